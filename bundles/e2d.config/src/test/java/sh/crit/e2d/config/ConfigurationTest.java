@@ -50,6 +50,16 @@ class ConfigurationTest {
   }
 
   @Test
+  void theAddressOfAContainerStandsForItsNameWithUnderscores() {
+    Configuration.Network told = Loading.valid("host: shop_node_1").network();
+    assertEquals("http://10.0.0.1:2380", told.peer().advertisedUrl());
+    assertEquals(new HostPort("10.0.0.1", 7980), told.gossip().advertised());
+    Configuration.Listener client = Loading.valid("clientAddr: shop_node_1").network().client();
+    assertEquals("10.0.0.1", client.bindHost());
+    assertEquals("http://10.0.0.1:2379", client.advertisedUrl());
+  }
+
+  @Test
   void aForgottenSizeIsWarnedOf() {
     String peers = "discovery: {initialPeers: [a, b, c]}\n";
     List<String> warnings = Loading.lines(Loading.loaded(peers, Map.of()).warnings());

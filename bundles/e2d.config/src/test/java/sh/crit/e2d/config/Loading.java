@@ -75,11 +75,11 @@ public final class Loading {
           .collect(Collectors.toMap(name -> name, name -> resolve(name).get(), (one, same) -> one));
     }
 
-    /** Resolves literals, one name, and this machine's own as Debian does. */
+    /** Resolves literals, two names of one machine, and this machine's own as Debian does. */
     @Override
     public Optional<InetAddress> resolve(String host) {
       try {
-        if (host.equals("node-1.example")) {
+        if (host.equals("node-1.example") || host.equals("shop_node_1")) {
           return Optional.of(InetAddress.getByName("10.0.0.1"));
         }
         if (host.equals("debian")) {

@@ -224,12 +224,12 @@ class TypedValuesTest {
         "peers: [a] | peers: is not a key here; did you mean discovery.initialPeers?",
         "snapshot: {s3: {accessKey: a}} | snapshot.s3.accessKey: is not a key: credentials are set"
             + " in the environment, for example E2D_AWS_ACCESS_KEY with E2D_AWS_SECRET_KEY",
-        "host: shop_etcd_1 | host: shop_etcd_1 has an underscore, which URLs and certificates do"
-            + " not allow; write an address, or give the machine or container a name like"
-            + " shop-etcd-1",
-        "clientAddr: shop_etcd_1 | clientAddr: shop_etcd_1 has an underscore, which URLs and"
-            + " certificates do not allow; write an address, or give the machine or container a"
-            + " name like shop-etcd-1",
+        "host: shop_etcd_1 | host: shop_etcd_1 has an underscore, which URLs do not allow, and"
+            + " resolves to no address that others reach; write an address, or give the machine or"
+            + " container a name like shop-etcd-1",
+        "clientAddr: shop_etcd_1 | clientAddr: shop_etcd_1 has an underscore, which URLs do not"
+            + " allow, and resolves to no address that others reach; write an address, or give the"
+            + " machine or container a name like shop-etcd-1",
         "snapshot: {file: 's3://b/k', s3: {endpoint: 'http://shop_minio_1:9000'}} |"
             + " snapshot.s3.endpoint: http://shop_minio_1:9000 has an underscore in its host, which"
             + " URLs do not allow; write the server's address, or give it another name",

@@ -43,22 +43,6 @@ public record Address(String host, int port) {
   }
 
   /**
-   * Requires that a host can be part of a URL, by which etcd and its clients are reached.
-   *
-   * @return the host
-   * @throws IllegalArgumentException as {@link #parse}
-   */
-  static String inUrl(String host) {
-    if (host.indexOf('_') >= 0) {
-      throw new IllegalArgumentException(
-          "has an underscore, which URLs and certificates do not allow; write an address, or give"
-              + " the machine or container a name like "
-              + MessageText.printable(host.replace('_', '-')));
-    }
-    return host;
-  }
-
-  /**
    * A name without the dot that ends it in the files of name servers, and an IPv4 address without
    * the zeros that fill its columns in lists.
    */

@@ -74,15 +74,19 @@ final class InterfaceAddresses {
       return own.length == its.length && difference.bitLength() <= own.length * Byte.SIZE - prefix;
     }
 
-    /** As people write it, without the name of an interface. */
     String text() {
-      String text = address.getHostAddress();
-      int zone = text.indexOf('%');
-      return ZEROS.matcher(zone < 0 ? text : text.substring(0, zone)).replaceFirst("::");
+      return InterfaceAddresses.text(address);
     }
   }
 
   private InterfaceAddresses() {}
+
+  /** As people write it, without the name of an interface. */
+  static String text(InetAddress address) {
+    String text = address.getHostAddress();
+    int zone = text.indexOf('%');
+    return ZEROS.matcher(zone < 0 ? text : text.substring(0, zone)).replaceFirst("::");
+  }
 
   /** All that other machines may reach; the first one of an interface is its primary address. */
   static List<Candidate> list() throws SocketException {

@@ -147,7 +147,7 @@ final class NetworkValues {
         text -> {
           boolean port = MessageText.isDigits(text);
           Address address = Address.parse(port ? ":" + text : text, defaultPort);
-          return new Address(Address.inUrl(address.host()), address.port());
+          return new Address(inUrl(address.host()), address.port());
         });
   }
 
@@ -176,11 +176,34 @@ final class NetworkValues {
       return Optional.empty();
     }
     try {
-      return Optional.of(Address.inUrl(bare));
+      return Optional.of(inUrl(bare));
     } catch (IllegalArgumentException e) {
       values.refuse(Key.HOST, given, e.getMessage());
       return Optional.empty();
     }
+  }
+
+  /**
+   * Containers have names with underscores, which URLs and certificates cannot have. The address of
+   * such a name stands for it.
+   *
+   * @throws IllegalArgumentException as {@link Address#parse}
+   */
+  private String inUrl(String name) {
+    if (name.indexOf('_') < 0) {
+      return name;
+    }
+    return hosts
+        .resolve(name)
+        .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+        .map(InterfaceAddresses::text)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "has an underscore, which URLs do not allow, and resolves to no address that"
+                        + " others reach; write an address, or give the machine or container a"
+                        + " name like "
+                        + MessageText.printable(name.replace('_', '-'))));
   }
 
   /**
