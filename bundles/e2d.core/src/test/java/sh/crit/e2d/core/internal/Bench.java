@@ -47,6 +47,7 @@ public final class Bench {
   public final List<PeerSighting> sightings = new ArrayList<>();
   public NodeState state = NodeState.NEW;
   public DataDescriptor onDisk = DataDescriptor.absent();
+  public boolean unused;
   public boolean running;
 
   /** How etcd ended when it was last started, and when it was started again. */
@@ -267,6 +268,11 @@ public final class Bench {
     @Override
     public DataDescriptor inspect() {
       return onDisk;
+    }
+
+    @Override
+    public boolean isUnused() {
+      return unused;
     }
 
     @Override

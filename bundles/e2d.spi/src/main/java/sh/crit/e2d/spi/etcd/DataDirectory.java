@@ -20,6 +20,14 @@ public interface DataDirectory {
   DataDescriptor inspect();
 
   /**
+   * Whether the log proves that this member was founded empty, was always alone, and never took a
+   * write of any kind. False in doubt. No etcd may be using the directory.
+   */
+  default boolean isUnused() {
+    return false;
+  }
+
+  /**
    * Moves the member data aside within the same file system, to a name with the time and the
    * reason, and makes that durable. Only the oldest of such directories are deleted, beyond the
    * number that is kept.

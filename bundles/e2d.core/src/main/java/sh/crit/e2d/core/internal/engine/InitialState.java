@@ -1,8 +1,12 @@
 package sh.crit.e2d.core.internal.engine;
 
+import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
 
 /**
@@ -12,6 +16,7 @@ import sh.crit.e2d.brain.NodeState;
  * @param data empty when etcd runs, because etcd must be asked instead
  */
 record InitialState(NodeState state, Optional<DataDescriptor> data) {
+  private static final Logger LOG = LoggerFactory.getLogger(InitialState.class);
   private static final int NAME_DIGITS = 8;
 
   /** Reads the disk, so it blocks. */
@@ -22,11 +27,40 @@ record InitialState(NodeState state, Optional<DataDescriptor> data) {
         parts.process().state().running()
             ? Optional.empty()
             : Optional.of(DataWatch.inspect(parts.data()));
+    if (data.isPresent() && isTemplate(config, saved, data.get()) && parts.data().isUnused()) {
+      return anew(config, parts);
+    }
     NodeState named = named(config, saved, data);
     if (!named.equals(saved)) {
       parts.store().save(named);
     }
     return new InitialState(named, data);
+  }
+
+  /**
+   * Whether the data may be that of a template on which a cluster of one was founded, while this
+   * machine is to be one of several. Every copy would be that same member.
+   */
+  private static boolean isTemplate(EngineConfig config, NodeState saved, DataDescriptor data) {
+    return config.spec().hasDataOfAnotherMachine()
+        && config.spec().requiredClusterSize() > 1
+        && saved.stance() == Stance.ACTIVE
+        && saved.rewind().isEmpty()
+        && data.isIntact()
+        && data.members().size() == 1
+        && !data.members().get(0).isAt(config.peerUrl());
+  }
+
+  /**
+   * Begins as a node that has never run; data that nobody wrote to has nothing to lose. After a
+   * crash in between, the data is found again.
+   */
+  private static InitialState anew(EngineConfig config, EngineParts parts) throws E2dException {
+    NodeState fresh = named(config, NodeState.NEW, Optional.empty());
+    parts.store().save(fresh);
+    Path aside = parts.data().moveAside("template");
+    LOG.warn("the data is that of another machine, and nobody wrote to it; moved to {}", aside);
+    return new InitialState(fresh, Optional.of(DataWatch.inspect(parts.data())));
   }
 
   /**

@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.Bench;
@@ -17,6 +22,7 @@ class InitialStateTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final Bench bench = new Bench();
+  private ClusterSpec spec = ClusterSpec.of(3, "token", MINUTE, MINUTE);
   private int starts;
 
   private String start(String configured, String machine) throws E2dException {
@@ -29,7 +35,7 @@ class InitialStateTest {
             Observations.PEER_URL,
             Observations.CLIENT_URL,
             Observations.GOSSIP,
-            ClusterSpec.of(3, "token", MINUTE, MINUTE),
+            spec,
             "",
             MINUTE,
             false);
@@ -62,6 +68,37 @@ class InitialStateTest {
     Ballot.Founder founder = new Ballot.Founder(name, Observations.PEER_URL);
     bench.state = before.withVote(new Ballot(1, "token-1", List.of(founder)));
     assertEquals(name, start("", "new"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, true,  true,  false, ACTIVE, true",
+    "1, true,  true,  false, ACTIVE, false",
+    "3, false, true,  false, ACTIVE, false",
+    "3, true,  false, false, ACTIVE, false",
+    "3, true,  true,  true,  ACTIVE, false",
+    "3, true,  true,  false, PAUSED, false"
+  })
+  void onlyTheUnusedClusterOfATemplateIsGivenUp(
+      int size, boolean copy, boolean unused, boolean sameUrl, Stance stance, boolean givenUp)
+      throws E2dException {
+    String url = sameUrl ? Observations.PEER_URL : "http://127.0.0.1:2380";
+    Member sole = new Member(7, "e2d-template", List.of(url), List.of(), false);
+    Ballot ballot = new Ballot(1, "token-1", List.of(new Ballot.Founder(sole.name(), url)));
+    NodeState founded = NodeState.NEW.withName(sole.name()).withVote(ballot).withHeldData(true);
+    bench.state = founded.withStance(stance);
+    bench.onDisk =
+        new DataDescriptor(
+            DataDescriptor.State.INTACT, 1, 7, sole.name(), 2, 2, 5, 1, List.of(sole), "");
+    bench.unused = unused;
+    spec = ClusterSpec.of(size, "token", MINUTE, MINUTE).withDataOfAnotherMachine(copy);
+
+    String name = start("", "copy");
+
+    assertEquals(givenUp, bench.onDisk.isAbsent());
+    assertEquals(givenUp, !name.equals(sole.name()));
+    assertEquals(
+        givenUp ? NodeState.NEW.withName(name, "copy") : founded.withStance(stance), bench.state);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.data;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import org.osgi.service.component.annotations.Activate;
@@ -39,6 +40,16 @@ public final class EtcdDataDirectory implements DataDirectory {
   @Override
   public DataDescriptor inspect() {
     return new DirectoryInspector(files.member()).inspect();
+  }
+
+  @Override
+  public boolean isUnused() {
+    try {
+      return UnusedMember.isProven(new MemberFiles(files.member()));
+    } catch (IOException | CorruptDataException e) {
+      // inspect() tells why.
+      return false;
+    }
   }
 
   @Override

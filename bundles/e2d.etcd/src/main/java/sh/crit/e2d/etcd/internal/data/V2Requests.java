@@ -51,14 +51,22 @@ public final class V2Requests {
       return false;
     }
     try {
-      byte[] second = field(entry.data(), 2);
-      boolean bare = METHOD.matcher(text(second)).matches();
-      byte[] request = bare ? entry.data() : second;
-      String line = text(field(request, 2)) + " " + text(field(request, 3));
-      return request.length > 0 && !ALLOWED.matcher(line).matches();
+      return request(entry).length > 0 && !isAllowed(entry);
     } catch (MalformedMessageException e) {
       return false;
     }
+  }
+
+  /** Whether it is a request of the v2 API that only tells about a member or the version. */
+  static boolean isAllowed(LogEntry entry) throws MalformedMessageException {
+    byte[] request = request(entry);
+    return ALLOWED.matcher(text(field(request, 2)) + " " + text(field(request, 3))).matches();
+  }
+
+  /** The request of the v2 API, bare or wrapped; nothing for other entries. */
+  private static byte[] request(LogEntry entry) throws MalformedMessageException {
+    byte[] second = field(entry.data(), 2);
+    return METHOD.matcher(text(second)).matches() ? entry.data() : second;
   }
 
   private static String text(byte[] bytes) {
