@@ -23,6 +23,12 @@ public record BackupState(Kind kind, Optional<Offer> newest, String store, List<
   /** The store is being read, and has not failed. */
   public static final BackupState READING = new BackupState(Kind.READING, Optional.empty());
 
+  /** How a status says that its node waits for nothing but the reading of its own store. */
+  public static final String STILL_READ = "it is still being read";
+
+  /** The same for the store of another node, after its name. */
+  public static final String TO_FINISH_READING = " to finish reading its backup store";
+
   /** No backup is configured. */
   public static final BackupState NOT_CONFIGURED =
       new BackupState(Kind.NOT_CONFIGURED, Optional.empty());

@@ -146,11 +146,17 @@ final class BackupChoice {
   }
 
   /**
-   * In the first moments nothing is known yet, and the operator should not be advised to found an
-   * empty cluster.
+   * In the first moments, and while the store is being read, nothing is known yet, and the operator
+   * should not be advised to found an empty cluster.
    */
   private static boolean isEarly(RuleContext context) {
-    return context.withoutQuorumNanos() < context.spec().healthTimeout().toNanos();
+    return context.withoutQuorumNanos() < patience(context, context.seen().backup().isPending());
+  }
+
+  /** For how many nanoseconds it is no trouble that the content of a store is unknown. */
+  private static long patience(RuleContext context, boolean reading) {
+    long usual = context.spec().healthTimeout().toNanos();
+    return reading ? Math.max(usual, LONGEST_READING.toNanos()) : usual;
   }
 
   /**
@@ -217,9 +223,7 @@ final class BackupChoice {
   private static boolean isNew(RuleContext context, KnownBackups.Untold untold) {
     long now = context.nowNanos();
     long since = context.memory().restoreProgress().untoldSince().getOrDefault(untold.node(), now);
-    Duration usual = context.spec().healthTimeout();
-    boolean longer = untold.reading() && usual.compareTo(LONGEST_READING) < 0;
-    return now - since <= (longer ? LONGEST_READING : usual).toNanos();
+    return now - since <= patience(context, untold.reading());
   }
 
   private static List<String> lines(List<KnownBackups.Untold> untold, String last) {

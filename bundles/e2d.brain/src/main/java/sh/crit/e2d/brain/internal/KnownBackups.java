@@ -178,7 +178,7 @@ final class KnownBackups {
   /** What a node has still to do, in words that follow its name. */
   static String announcement(NodeInfo node) {
     return isReading(node)
-        ? " to finish reading its backup store"
+        ? BackupState.TO_FINISH_READING
         : " to announce which backups it can read";
   }
 

@@ -20,6 +20,7 @@ final class Expected {
   private Optional<String> step = Optional.empty();
   private String reason = "";
   private final List<String> waits = new ArrayList<>();
+  private final List<String> omitted = new ArrayList<>();
   private final List<String> refused = new ArrayList<>();
 
   void add(Words words) {
@@ -30,6 +31,7 @@ final class Expected {
       case "step" -> step = Optional.of(words.rest());
       case "reason" -> reason = words.take("a part of the reason");
       case "waits" -> waits.add(words.take("a part of an awaited condition"));
+      case "omits" -> omitted.add(words.take("what no awaited condition has"));
       case "refused" -> refused.add(words.take("a part of a refusal"));
       default -> throw words.unknown(verb);
     }
@@ -53,6 +55,10 @@ final class Expected {
         () -> assertTrue(decision.reason().contains(reason), "reason: " + decision.reason()),
         () -> assertTrue(!decision.reason().isBlank(), "a decision must have a reason"),
         () -> assertTexts("waits", waits, decision.waitingFor()),
+        () ->
+            assertTrue(
+                omitted.stream().noneMatch(decision.waitingFor().toString()::contains),
+                "omits " + omitted + ": " + decision.waitingFor()),
         () -> assertTexts("refused", refused, decision.refused()));
   }
 

@@ -150,7 +150,7 @@ final class Observer {
     }
     Fact<BackupState> fact = backup.fact();
     return readsBackups && !storeFailed && fact.value().isEmpty()
-        ? new Fact.Unknown<>("it is still being read", fact.source(), fact.atNanos(), true)
+        ? new Fact.Unknown<>(BackupState.STILL_READ, fact.source(), fact.atNanos(), true)
         : fact;
   }
 

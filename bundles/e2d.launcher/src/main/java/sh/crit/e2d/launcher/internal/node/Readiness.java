@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 
 /**
@@ -104,6 +105,19 @@ record Readiness(
   /** Whether it restores a backup, which takes as long as the backup is large. */
   boolean restores() {
     return state.equalsIgnoreCase("restoring") && waitingFor.isEmpty();
+  }
+
+  /**
+   * Whether a backup store is being read, which takes as long as it has changes to check. When that
+   * has taken too long, the node adds advice for the operator.
+   */
+  boolean readsBackups() {
+    return waitingFor.stream().noneMatch(each -> each.contains("bootstrap"))
+        && waitingFor.stream()
+            .anyMatch(
+                each ->
+                    each.contains(BackupState.STILL_READ)
+                        || each.contains(BackupState.TO_FINISH_READING));
   }
 
   /**

@@ -81,7 +81,7 @@ final class StartWatch {
     if (status.serves()) {
       return true;
     }
-    if (status.restores()) {
+    if (status.restores() || status.readsBackups()) {
       livedAt = now;
       tell(status.line(), now);
       return false;

@@ -98,6 +98,22 @@ class StartWatchTest {
   }
 
   @Test
+  void waitsWhileAStoreIsBeingReadUntilTheNodeAsksForHelp() {
+    String own = "the backup store: it is still being read";
+    for (int second = 0; second < 1000; second++) {
+      String line = second < 500 ? own : "n2 to finish reading its backup store, for up to 30";
+      assertFalse(watch.isNews(waiting(line), seconds(second)));
+    }
+    Readiness hangs = waiting(own + " (to found an empty cluster anyway: e2d bootstrap --new)");
+    assertFalse(watch.isNews(hangs, seconds(1000)));
+    assertTrue(watch.isNews(hangs, seconds(1016)));
+  }
+
+  private static Readiness waiting(String line) {
+    return new Readiness("{}", "a", "waiting", "", 0, List.of(line), List.of());
+  }
+
+  @Test
   void givesNodesThatFoundAClusterMoreTime() {
     assertFalse(watch.isNews(status("founding", 0, "n2 has agreed"), seconds(1)));
     assertFalse(watch.isNews(status("founding", 0, "n2 has agreed"), seconds(50)));
