@@ -24,6 +24,8 @@
       <scope>test</scope>
     </dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><scope>test</scope></dependency>
+    <!-- The S3 server of the tests; it runs in a process of its own. -->
+    <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><scope>test</scope></dependency>
     <!-- These tests begin after those: each wants all processors, and has deadlines. -->
     <dependency>
       <groupId>sh.crit.e2d</groupId>

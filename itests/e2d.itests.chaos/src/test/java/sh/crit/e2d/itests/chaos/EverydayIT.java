@@ -3,22 +3,17 @@ package sh.crit.e2d.itests.chaos;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
-/** Three appliances on machines as people have them become one cluster. */
+/**
+ * Three appliances on machines as people have them: see {@link EverydayMachines}. {@link ChaosIT}
+ * has machines without IPv4, and addresses that change.
+ */
 class EverydayIT {
-  @BeforeAll
-  static void requireNamespaces() {
+  @Test
+  void becomeOneClusterThatIsBackedUpAndRestored() throws Exception {
     Namespaces.requireNamespaces();
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void becomesOneCluster(EverydayMachines machines) throws Exception {
-    String name = machines.name();
-    String text = Namespaces.run(0, EverydayMachines.class, name, List.of(name));
-    assertTrue(text.contains("3 voters"), text);
+    String text = Namespaces.run(0, EverydayCluster.class, "everyday", List.of());
+    assertTrue(text.contains(EverydayCluster.RESTORED), text);
   }
 }

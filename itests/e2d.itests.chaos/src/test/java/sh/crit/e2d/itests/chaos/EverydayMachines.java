@@ -1,127 +1,119 @@
 package sh.crit.e2d.itests.chaos;
 
-import io.etcd.jetcd.api.Member;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import sh.crit.e2d.itests.chaos.cluster.Appliance;
-import sh.crit.e2d.itests.chaos.cluster.Cluster;
-import sh.crit.e2d.itests.chaos.net.Network;
+import sh.crit.e2d.testkit.cloud.RealS3;
 
-/** Peculiarities of machines on which nodes start for the first time. */
+/**
+ * Three machines with all that has troubled operators. They are clones with one machine ID, allow
+ * no programs in /tmp and on their data disks, and have a proxy in their environment.
+ */
 enum EverydayMachines {
-  /** All disks are copies of one on which a node had started once. */
-  COPIED_DISKS {
+  /** No host; addresses that keepalived moves, an outdated one, and a bridge of Docker. */
+  MANY_ADDRESSES("", "10.77.0.1", "on the route to the peers") {
     @Override
-    void prepare(Path dir, List<Appliance> nodes) {
-      Appliance original = nodes.get(0);
-      original.run();
-      Waits.until("a first start", original::hasState);
-      original.powerOff();
-      nodes.stream().skip(1).forEach(copy -> copy.copyDisk(original));
+    void prepare(Appliance node) {
+      List.of(
+              "ip addr add 10.77.0.9/32 dev eth0",
+              "ip addr add 10.77.0.200/24 dev eth0",
+              "ip link add old0 up type bridge",
+              "ip addr add 10.66.0.1/24 dev old0 preferred_lft 0",
+              "ip link add docker0 up type bridge",
+              "ip addr add 172.17.0.1/16 dev docker0")
+          .forEach(command -> Commands.run(node.host().prefix(), command));
     }
   },
 
-  /** The first machine has addresses that keepalived moves between machines. */
-  FLOATING_ADDRESSES {
+  /** Debian's installer writes the machine's own name with a loopback address into /etc/hosts. */
+  DEBIAN("host: etcd-b\n", "etcd-b", "e2d.yaml") {
     @Override
-    void prepare(Path dir, List<Appliance> nodes) {
-      nodes.get(0).host().addFloating("10.77.0.9");
-      nodes.get(0).host().addFloating("10.77.0.200");
+    String hosts() {
+      return "127.0.1.1 etcd-b\n";
     }
   },
 
-  /**
-   * Debian's installer writes the machine's own name with a loopback address into /etc/hosts, and
-   * Compose gives containers names with underscores.
-   */
-  NAMES_IN_HOSTS_FILES {
+  /** Compose gives containers names with underscores. This one reaches the store directly. */
+  CONTAINER("host: shop_etcd_3\n", "10.77.0.3", "e2d.yaml") {
     @Override
-    void prepare(Path dir, List<Appliance> nodes) {
-      for (int own = 0; own < nodes.size(); own++) {
-        StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
-        hosts.append("127.0.1.1 etcd-").append(own).append('\n');
-        for (int i = 0; i < nodes.size(); i++) {
-          String address = nodes.get(i).host().address();
-          hosts.append(address + " shop_etcd_" + i + (i == own ? "" : " etcd-" + i) + '\n');
-        }
-        Path file = dir.resolve("hosts-" + own);
-        write(file, hosts.toString());
-        nodes.get(own).hostsFile(file);
-        nodes
-            .get(own)
-            .configure(
-                """
-                host: etcd-%d
-                requiredClusterSize: 3
-                discovery: {initialPeers: [shop_etcd_0, shop_etcd_1, shop_etcd_2]}
-                """
-                    .formatted(own));
-      }
+    String hosts() {
+      return super.hosts() + StoreBehindProxy.ADDRESS + " " + StoreBehindProxy.NAME + "\n";
+    }
+
+    @Override
+    List<String> proxy(StoreBehindProxy store) {
+      return List.of("HTTPS_PROXY=http://" + StoreBehindProxy.ADDRESS + ":9", "NO_PROXY=.test");
     }
   };
 
-  private static final Duration DEADLINE = Duration.ofSeconds(1);
-  private static final int SIZE = 3;
+  /** Arguments: hosts file, network card, appliance, directory of disks, command. */
+  private static final String MOUNTS =
+      """
+      set -e
+      mount --bind "$0" /etc/hosts
+      mount -t tmpfs none /sys/class/net
+      mkdir -p /sys/class/net/eth0/device
+      echo "$1" >/sys/class/net/eth0/address
+      mount --bind "$2" "$2"
+      mount --rbind /tmp /tmp
+      mount -o remount,bind,noexec /tmp
+      for disk in "$3"/*/disk; do mount -o remount,bind,noexec "$disk"; done
+      shift 3
+      exec "$@"
+      """;
 
-  abstract void prepare(Path dir, List<Appliance> nodes);
+  /** As people type them; no default may contradict the timeout. */
+  private static final String SETTINGS =
+      """
+      cluster: {size: 3, healthCheckTimeout: 50s}
+      etcd: {flags: {quota-backend-bytes: 8GB}}
+      discovery: {initialPeers: "10.77.0.1, etcd-b., shop_etcd_3,"}
+      snapshot:
+        file: s3://backups/etcd.snapshot
+        compression: zstd
+        s3: {endpoint: "%s", region: here, pathStyle: true}
+      """;
 
-  private static void write(Path file, String text) {
-    try {
-      Files.writeString(file, text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private final String written;
+
+  /** The host that others are told. */
+  final String told;
+
+  /** What {@code config show} says of it. */
+  final String origin;
+
+  EverydayMachines(String written, String told, String origin) {
+    this.written = written;
+    this.told = told;
+    this.origin = origin;
   }
 
-  /** Arguments: the unpacked appliance, and the name of a constant. */
-  public static void main(String[] words) throws IOException {
-    PrintStream out = System.out;
-    Path dir = Files.createTempDirectory("e2d-everyday");
-    Path home = Path.of(words[0]);
-    Duration timeout = Duration.ofSeconds(10);
-    boolean whole = false;
-    try (Cluster cluster = new Cluster(new Network(), home, dir, SIZE, SIZE, timeout)) {
-      List<Appliance> nodes = cluster.nodes();
-      valueOf(words[1]).prepare(dir, nodes);
-      nodes.forEach(Appliance::run);
-      Duration time = Waits.until("one cluster", () -> isOneCluster(nodes));
-      out.println(SIZE + " voters after " + time.toMillis() + " ms");
-      whole = true;
-    } catch (IllegalStateException e) {
-      out.println(e.getMessage() + "; see " + dir);
-    }
-    if (whole) {
-      Trees.delete(dir);
-    }
-    System.exit(whole ? 0 : 1);
+  void prepare(Appliance node) {}
+
+  String hosts() {
+    return "10.77.0.2 etcd-b\n";
   }
 
-  private static boolean isOneCluster(List<Appliance> nodes) {
-    Set<List<String>> views =
-        nodes.stream().map(EverydayMachines::voters).collect(Collectors.toSet());
-    return views.size() == 1 && new TreeSet<>(views.iterator().next()).size() == SIZE;
+  List<String> proxy(StoreBehindProxy store) {
+    return List.of("HTTPS_PROXY=" + store.proxy());
   }
 
-  /** The names of the voters as a node that serves knows them. */
-  private static List<String> voters(Appliance node) {
-    try {
-      node.endpoint().get("any", DEADLINE);
-      return node.endpoint().members(DEADLINE).getMembersList().stream()
-          .filter(m -> !m.getIsLearner() && !m.getName().isEmpty())
-          .map(Member::getName)
-          .sorted()
-          .toList();
-    } catch (StatusRuntimeException e) {
-      return List.of();
-    }
+  /** Makes this of the machine of a node. */
+  void build(Appliance node, Path home, Path dir, StoreBehindProxy store) throws IOException {
+    prepare(node);
+    Path hosts = dir.resolve(name() + ".hosts");
+    Files.writeString(hosts, "127.0.0.1 localhost\n10.77.0.3 shop_etcd_3\n" + hosts());
+    String card = "02:00:00:00:00:0" + node.host().address().substring("10.77.0.".length());
+    List<String> line = new ArrayList<>(List.of("unshare", "-m", "sh", "-c", MOUNTS));
+    line.addAll(List.of(hosts.toString(), card, home.toString(), dir.toString()));
+    line.addAll(List.of("env", "-u", "no_proxy", "-u", "NO_PROXY"));
+    line.add("E2D_JAVA_OPTS=-XX:TieredStopAtLevel=1 " + store.trust());
+    RealS3.ENVIRONMENT.forEach((name, value) -> line.add(name + "=" + value));
+    line.addAll(proxy(store));
+    node.within(line);
+    node.configure(written + SETTINGS.formatted(store.endpoint()));
   }
 }

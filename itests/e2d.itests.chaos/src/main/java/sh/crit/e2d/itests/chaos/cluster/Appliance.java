@@ -90,10 +90,9 @@ public final class Appliance implements AutoCloseable {
     return new NodeFiles(disk.data());
   }
 
-  /** Gives it another /etc/hosts, from its next start on. */
-  public void hostsFile(Path file) {
-    String mount = "mount --bind \"$0\" /etc/hosts && exec \"$@\"";
-    wrapper = List.of("unshare", "-m", "sh", "-c", mount, file.toString());
+  /** Puts a command before all later ones of this node, which gives them mounts or variables. */
+  public void within(List<String> command) {
+    wrapper = List.copyOf(command);
   }
 
   /** Gets a copy of the disk of a node that does not run. */
@@ -106,16 +105,19 @@ public final class Appliance implements AutoCloseable {
     return Files.exists(files().state());
   }
 
+  /** Whether it has recorded its machine, which it does when its member is healthy. */
+  public boolean hasServed() {
+    return Files.exists(files().machine());
+  }
+
   /** Starts it, unless it is running. */
   public void run() {
     if (process != null && process.isAlive()) {
       return;
     }
-    List<String> line = new ArrayList<>(host.prefix());
-    line.addAll(wrapper);
-    line.addAll(List.of(home.resolve("bin/e2d").toString(), "run", "-c", config().toString()));
     try {
-      ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+      ProcessBuilder builder =
+          new ProcessBuilder(command(List.of("run"))).redirectErrorStream(true);
       builder.environment().keySet().removeIf(k -> k.startsWith("E2D_"));
       builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()));
       process = builder.start();
@@ -140,7 +142,7 @@ public final class Appliance implements AutoCloseable {
    * @return whether it was carried out, rather than refused
    */
   public boolean order(String... words) {
-    Commands.Result result = Commands.attempt(command(List.of(words)));
+    Commands.Result result = e2d(words);
     Matcher plan = CONFIRMATION.matcher(result.output());
     if (result.exit() != 0 || !plan.find()) {
       return result.exit() == 0;
@@ -150,8 +152,14 @@ public final class Appliance implements AutoCloseable {
     return Commands.attempt(command(confirmed)).exit() == 0;
   }
 
+  /** Runs a command to its end. */
+  public Commands.Result e2d(String... words) {
+    return Commands.attempt(command(List.of(words)));
+  }
+
   private List<String> command(List<String> words) {
     List<String> line = new ArrayList<>(host.prefix());
+    line.addAll(wrapper);
     line.add(home.resolve("bin/e2d").toString());
     line.addAll(words);
     line.addAll(List.of("-c", config().toString()));

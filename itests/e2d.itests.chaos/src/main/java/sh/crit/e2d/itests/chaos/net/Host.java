@@ -64,11 +64,6 @@ public final class Host implements AutoCloseable {
     return family == Family.IPV6 ? "[" + address + "]" : address;
   }
 
-  /** Adds an address that may wander to another host, as keepalived does. */
-  public void addFloating(String other) {
-    run("ip addr add " + other + "/32 dev eth0");
-  }
-
   /** Takes its address away. */
   void leave() {
     run(family.delete(address) + "eth0");
