@@ -39,6 +39,15 @@ public class NewestBenchmark {
     return found;
   }
 
+  /** A table that was just opened does not know yet where its last rows begin. */
+  @Benchmark
+  public Object e2dbNewestRowsAtFirst(Bench bench, Filled filled) {
+    var rows = bench.db.table(Bench.Row.class);
+    var found = rows.query().orderBy(Bench.Row::number).reverse().limit(NEWEST).list();
+    check(found.size());
+    return found;
+  }
+
   @Benchmark
   public Object rawRangeOfTheSameRows(Bench bench, Filled filled) throws Exception {
     String index = "/e2db/default/data/row/index/number/";

@@ -1,5 +1,6 @@
 package sh.crit.e2d.db.internal.query;
 
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeRequest.SortOrder;
@@ -81,22 +82,35 @@ final class RangeReader implements Iterator<List<KeyValue>> {
       Collections.reverse(order);
     }
     this.ending = reverse && wanted != UNKNOWN && order.size() == 1 ? order.get(0) : null;
-    if (ending != null) {
-      table
-          .ends()
-          .begin(ending)
-          .ifPresent(
-              begin -> {
-                order.set(0, new KeyRange(begin, ending.to()));
-                rest = new KeyRange(ending.from(), begin);
-              });
+    if (ending == null) {
+      order.forEach(range -> ahead.add(Stretch.of(range, UNKNOWN)));
+    } else {
+      rest = ending;
+      table.ends().begin(ending).ifPresent(this::takeRestFrom);
     }
-    order.forEach(range -> ahead.add(Stretch.of(range, UNKNOWN)));
+  }
+
+  private void takeRestFrom(ByteString begin) {
+    ahead.add(Stretch.of(new KeyRange(begin, rest.to()), UNKNOWN));
+    rest = begin.equals(rest.from()) ? null : new KeyRange(rest.from(), begin);
+  }
+
+  private void takeEndOfRest() {
+    if (rest.isSingle()) {
+      takeRestFrom(rest.from());
+      return;
+    }
+    ByteString begin = RangeTail.begin(table, reader, rest, Math.max(1, wanted));
+    table.ends().begin(ending, begin);
+    takeRestFrom(begin);
   }
 
   /** Finds out, in the first request, whether the index cannot be used. To be called once. */
   boolean hasGaps() {
     if (!gaps.equals(Gaps.NONE)) {
+      if (ahead.isEmpty() && rest != null) {
+        takeEndOfRest();
+      }
       readAhead(gaps);
     }
     return hasGaps;
@@ -114,8 +128,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
       if (rest == null) {
         throw new NoSuchElementException();
       }
-      ahead.add(Stretch.of(rest, UNKNOWN));
-      rest = null;
+      takeEndOfRest();
     }
     if (!ahead.peek().isRead()) {
       readAhead(Gaps.NONE);

@@ -16,6 +16,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.codec.DocumentCodec;
 import sh.crit.e2d.db.internal.codec.RowCodec;
@@ -38,6 +40,7 @@ class RangeReaderTest {
   private final Access all =
       new Access(Optional.empty(), List.of(OpenTable.below(table.rows())), Gaps.NONE);
   private int visited;
+  private int sorted;
 
   private static OpenTable table() {
     TableModel model = ModelReader.read(Event.class, Map.of());
@@ -88,6 +91,32 @@ class RangeReaderTest {
     assertTrue(visited < 100, visited + " keys were visited");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"%09d", "%d", "2026-11-24T08:00:00.%09dZ+row", "%x+ä", "ä%d"})
+  void etcdSortsFewRowsForTheFirstWhoAsks(String form) {
+    for (int i = 0; i < 30_003; i++) {
+      stored.add(table.row(ByteString.copyFromUtf8(form.formatted(i))));
+    }
+    for (int count : new int[] {20, 1, 700}) {
+      sorted = 0;
+      assertEquals(stored.descendingSet().stream().limit(count).toList(), last(count));
+      assertTrue(sorted < 2000, sorted + " rows were sorted");
+    }
+  }
+
+  @Test
+  void theLastOfAnyKeysAreFound() {
+    Random random = new Random(3);
+    for (int round = 0; round < 40; round++) {
+      for (int i = 0; i < 200; i++) {
+        String key = Character.toString(random.nextInt('+', 0x500));
+        stored.add(table.row(ByteString.copyFromUtf8(key + random.nextInt(1000))));
+      }
+      int count = 1 + random.nextInt(1500);
+      assertEquals(stored.descendingSet().stream().limit(count).toList(), last(count));
+    }
+  }
+
   /** Answers as etcd does. */
   private final class Visits implements Reader {
     @Override
@@ -102,9 +131,12 @@ class RangeReaderTest {
       boolean more = range.size() > request.getLimit();
       RangeResponse.Builder answer =
           RangeResponse.newBuilder().setCount(range.size()).setMore(more);
-      range.descendingSet().stream()
-          .limit(request.getLimit())
-          .forEach(key -> answer.addKvs(KeyValue.newBuilder().setKey(key)));
+      boolean backwards = request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
+      sorted += backwards ? range.size() : 0;
+      (backwards ? range.descendingSet() : range)
+          .stream()
+              .limit(request.getLimit())
+              .forEach(key -> answer.addKvs(KeyValue.newBuilder().setKey(key)));
       return answer.build();
     }
 
