@@ -16,7 +16,8 @@ import sh.crit.e2d.db.E2dbException;
  */
 public interface Watch<T> extends AutoCloseable {
   /**
-   * Waits for the next changes.
+   * Waits for the next changes. It may take a second longer to find that no member answers, and as
+   * long as it takes to read the rows of a reset.
    *
    * @return empty if there were none in time, or no member of etcd could be reached
    * @throws E2dbException CLOSED; REFUSED; SCHEMA_DIFFERS if a newer model has written a row

@@ -39,6 +39,7 @@ public final class Etcd implements AutoCloseable {
   /** The timeout of one attempt, long enough for an election; then the next member is tried. */
   private static final long ATTEMPT_MILLIS = 4000;
 
+  private static final Duration PROBE = Duration.ofSeconds(1);
   private static final long PAUSE_MILLIS = 25;
   private static final long LONGEST_PAUSE_MILLIS = 400;
 
@@ -114,6 +115,24 @@ public final class Etcd implements AutoCloseable {
         .getRevision();
   }
 
+  /**
+   * Whether a member answers within a second, for callers that must not wait for the timeout.
+   *
+   * @param key which the user may read
+   */
+  public boolean answers(ByteString key) {
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(key).setCountOnly(true).setSerializable(true).build();
+    try {
+      return read(PROBE, (channel, millis) -> kv(channel, millis).range(request)).hasHeader();
+    } catch (E2dbException e) {
+      if (e.reason() != Reason.UNAVAILABLE || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /** Runs a transaction that may be applied any number of times. */
   public TxnResponse repeatable(TxnRequest request) {
     return read((channel, millis) -> kv(channel, millis).txn(request));
@@ -125,7 +144,7 @@ public final class Etcd implements AutoCloseable {
    * @throws OutcomeUnknown if it may have been applied, or may still be
    */
   public TxnResponse once(TxnRequest request) throws OutcomeUnknown {
-    Attempts attempts = new Attempts();
+    Attempts attempts = new Attempts(timeout);
     while (true) {
       ManagedChannel channel = channel();
       try {
@@ -187,7 +206,11 @@ public final class Etcd implements AutoCloseable {
   }
 
   private <T> T read(Call<T> call) {
-    Attempts attempts = new Attempts();
+    return read(timeout, call);
+  }
+
+  private <T> T read(Duration time, Call<T> call) {
+    Attempts attempts = new Attempts(time);
     while (true) {
       ManagedChannel channel = channel();
       try {
@@ -256,8 +279,14 @@ public final class Etcd implements AutoCloseable {
 
   /** The attempts of one operation. */
   private final class Attempts {
-    private final long end = Arguments.end(timeout, "E2dbConfig.timeout");
+    private final Duration time;
+    private final long end;
     private int failed;
+
+    Attempts(Duration time) {
+      this.time = time;
+      this.end = Arguments.end(time, "E2dbConfig.timeout");
+    }
 
     long millis() {
       return Math.max(1, Math.min(ATTEMPT_MILLIS, leftMillis()));
@@ -277,7 +306,7 @@ public final class Etcd implements AutoCloseable {
             Reason.UNAVAILABLE,
             "",
             "etcd did not answer within "
-                + timeout
+                + time
                 + ", asked "
                 + failed
                 + " times; last: "

@@ -26,6 +26,7 @@ import sh.crit.e2d.db.watch.Watch;
 
 /** Converts changes of keys to changes of the rows that match a condition. */
 public final class QueryWatch<T> implements Watch<T> {
+  private final Etcd etcd;
   private final OpenTable table;
   private final Condition condition;
   private final Supplier<Snapshot<T>> present;
@@ -44,6 +45,7 @@ public final class QueryWatch<T> implements Watch<T> {
    */
   public QueryWatch(
       Etcd etcd, OpenTable table, Condition condition, long after, Supplier<Snapshot<T>> present) {
+    this.etcd = etcd;
     this.table = table;
     this.condition = condition;
     this.present = present;
@@ -63,6 +65,10 @@ public final class QueryWatch<T> implements Watch<T> {
   }
 
   private Optional<Changes<T>> reset() {
+    // Without etcd, to read the rows would take longer than the caller waits.
+    if (!etcd.answers(table.rows())) {
+      return Optional.empty();
+    }
     Snapshot<T> now;
     try {
       now = present.get();

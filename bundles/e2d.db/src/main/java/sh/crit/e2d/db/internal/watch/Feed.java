@@ -125,6 +125,11 @@ public final class Feed implements AutoCloseable {
 
   private void receive(long nanos) throws StreamBrokenException, InterruptedException {
     if (stream == null) {
+      // To open a stream may take longer than the caller waits.
+      if (!etcd.answers(range.from())) {
+        throwIfClosed();
+        return;
+      }
       stream = new WatchStream(etcd, range.from(), range.to(), known + 1, timeout);
     }
     throwIfClosed();
