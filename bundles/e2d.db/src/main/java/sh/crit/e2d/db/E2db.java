@@ -123,6 +123,7 @@ public interface E2db extends AutoCloseable {
    * Deletes a table with its rows, in steps.
    *
    * @return whether there was one
+   * @throws E2dbException BAD_QUERY inside of a transaction
    */
   boolean drop(String table);
 

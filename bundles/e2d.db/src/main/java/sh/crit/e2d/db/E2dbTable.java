@@ -87,6 +87,21 @@ public interface E2dbTable<T> {
   /** Deletes all rows with this value in one transaction; returns their number. */
   <V> long deleteBy(Property<T, V> field, V value);
 
+  /**
+   * Deletes all rows; returns their number. Outside of a transaction it takes as many as it needs.
+   * {@link Increment} continues where it was.
+   */
+  long deleteAll();
+
+  /**
+   * Deletes the table with its rows, as {@link E2db#drop} does. This object stays usable: its next
+   * use creates the table anew.
+   *
+   * @return whether there was one
+   * @throws E2dbException BAD_QUERY inside of a transaction
+   */
+  boolean drop();
+
   /** Keeps all rows in memory and up to date; see {@link #cache(Filter)}. */
   default Cache<T> cache() {
     return cache(Filter.and());
@@ -111,8 +126,9 @@ public interface E2dbTable<T> {
 
   /**
    * Copies the rows of a table that e2db for Go has written; existing ones with the same key are
-   * replaced. Names of fields are compared without regard to case and {@code _}. The Go table stays
-   * as it is. Not available inside of a transaction.
+   * replaced. Names of fields are compared without regard to case and {@code _}. {@link Increment}
+   * continues after Go's last number. The Go table stays as it is. Not available inside of a
+   * transaction.
    *
    * @return how many rows there were
    * @throws E2dbException NOT_FOUND, BAD_DATA, BAD_VALUE, WRONG_SECRET, NOT_UNIQUE

@@ -10,4 +10,7 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.RECORD_COMPONENT})
-public @interface Required {}
+public @interface Required {
+  /** Whether 0, false, and an empty text, collection or map are refused too, as in e2db for Go. */
+  boolean nonZero() default false;
+}

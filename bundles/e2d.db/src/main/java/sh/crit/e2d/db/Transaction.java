@@ -4,7 +4,7 @@ import sh.crit.e2d.db.lock.HeldLock;
 
 /**
  * Several operations that are applied together or not at all, isolated from all other transactions
- * (serializable). For one thread, until its work returns.
+ * (serializable). Usable until its work returns; threads that share it take turns.
  */
 public interface Transaction {
   /**

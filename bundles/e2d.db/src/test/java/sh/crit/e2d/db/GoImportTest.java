@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.math.BigInteger;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -59,6 +61,21 @@ class GoImportTest {
 
   record Hidden(@Id String key, String value) {}
 
+  record File(@Id String path, int size) {}
+
+  record ReadFile(@Id String path, Instant read) {}
+
+  record Ticket(@Id @Increment long id, String name, String baseName, Instant created) {}
+
+  record Base(long id, String name) {}
+
+  record Nested(@Id String name, Base base) {}
+
+  record Rare(@Id String name, Map<String, String> counts, InetAddress host, BigInteger big) {}
+
+  private static final GoTable FILES = GoTable.of("File").withNamespace("prod");
+  private static final GoTable TICKETS = GoTable.of("Ticket").withNamespace("prod");
+  private static final Instant THEN = Instant.parse("2026-11-24T08:00:00Z");
   private static final GoTable USERS =
       GoTable.of("User").withNamespace("/prod").withSecretKey("field secret".getBytes(UTF_8));
 
@@ -122,6 +139,51 @@ class GoImportTest {
     E2dbTable<When> when = db.table(When.class);
     assertEquals(4, when.importFrom(USERS));
     assertEquals(Instant.parse("2026-11-24T07:00:00.000005Z"), when.get(1).orElseThrow().joined());
+  }
+
+  @Test
+  void aKeyMayBeginWithAnUnderscore() {
+    E2dbTable<File> files = db.table(File.class);
+    assertEquals(2, files.importFrom(FILES));
+    assertEquals(List.of(new File("/etc/hosts", 2), new File("_config", 1)), files.all());
+  }
+
+  @Test
+  void aPointerToATimeIsATime() {
+    E2dbTable<ReadFile> files = db.table(ReadFile.class);
+    files.importFrom(FILES);
+    assertEquals(
+        List.of(new ReadFile("/etc/hosts", null), new ReadFile("_config", THEN)), files.all());
+  }
+
+  @Test
+  void fieldsOfEmbeddedStructsAreThoseOfTheRow() {
+    E2dbTable<Ticket> tickets = db.table(Ticket.class);
+    tickets.importFrom(TICKETS);
+    assertEquals(List.of(new Ticket(7, "outer", "inner", THEN)), tickets.all());
+
+    E2dbTable<Nested> nested = db.table(Nested.class);
+    nested.importFrom(TICKETS);
+    assertEquals(List.of(new Nested("outer", new Base(7, "inner"))), nested.all());
+  }
+
+  @Test
+  void numbersOfDeletedRowsAreNotGivenAgain() {
+    E2dbTable<Ticket> tickets = db.table(Ticket.class);
+    tickets.importFrom(TICKETS);
+    assertEquals(10, tickets.insert(new Ticket(0, "new", null, null)).id());
+    tickets.importFrom(TICKETS);
+    assertEquals(11, tickets.insert(new Ticket(0, "new", null, null)).id());
+  }
+
+  @Test
+  void addressesGreatNumbersAndMapsByNumberAreTakenOver() {
+    E2dbTable<Rare> table = db.table(Rare.class);
+    table.importFrom(TICKETS);
+    Rare rare = table.get("outer").orElseThrow();
+    assertEquals(Map.of("3", "three"), rare.counts());
+    assertEquals("10.0.2.15", rare.host().getHostAddress());
+    assertEquals(new BigInteger("9223372036854775813"), rare.big());
   }
 
   @Test

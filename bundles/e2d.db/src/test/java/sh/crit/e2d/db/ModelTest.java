@@ -118,7 +118,7 @@ class ModelTest {
   }
 
   static class Base {
-    int size;
+    @Index int size;
   }
 
   static final class NameTwice extends Base {
@@ -132,6 +132,10 @@ class ModelTest {
   class NotStatic {
     @Id long id;
   }
+
+  record ZeroTime(@Id long id, @Required(nonZero = true) Instant at) {}
+
+  record ZeroNumber(@Id @Increment @Required(nonZero = true) long id) {}
 
   interface Face {}
 
@@ -173,8 +177,10 @@ class ModelTest {
         Arguments.of(BadName.class, "BadName: 'a/b' is not a valid name of a table"),
         Arguments.of(BadVersion.class, "BadVersion: has version 0"),
         Arguments.of(NoConstructor.class, "NoConstructor: has no constructor without"),
-        Arguments.of(NameTwice.class, "NameTwice.size: is in a superclass too; rename"),
+        Arguments.of(NameTwice.class, "NameTwice.size: hides a field of Base that has annotations"),
         Arguments.of(NotStatic.class, "NotStatic"),
+        Arguments.of(ZeroTime.class, "ZeroTime.at: is instant, which has no zero; remove"),
+        Arguments.of(ZeroNumber.class, "ZeroNumber.id: gets its number from e2db; remove"),
         Arguments.of(Face.class, "Face: it cannot be a table"),
         Arguments.of(Nothing.class, "Nothing: has no fields to store"));
   }
@@ -201,7 +207,7 @@ class ModelTest {
     }
     assertEquals(
         List.of(
-            "Useless.size: has @Required without effect, as a primitive is never null; remove it",
+            "Useless.size: is primitive and never null; remove @Required, or add nonZero = true",
             "Useless.id: is unique as the primary key; remove @Unique",
             "Useless.name-size-name: an index names a field twice; name it once"),
         seen.list.stream().map(ILoggingEvent::getFormattedMessage).toList());

@@ -27,14 +27,16 @@ final class Bulk<T> implements BulkWriter<T> {
 
   private final OpenTable table;
   private final Scope scope;
+  private final Running running;
   private final Deque<Step> waiting = new ArrayDeque<>();
   private final int usual;
   private long written;
   private boolean failed;
 
-  Bulk(OpenTable table, Scope scope, int operationLimit) {
+  Bulk(OpenTable table, Scope scope, Running running, int operationLimit) {
     this.table = table;
     this.scope = scope;
+    this.running = running;
     // A changed row adds an entry to each index and removes one.
     int perRow = 1 + 2 * table.indexes(table.state()).size();
     this.usual = Math.max(1, (operationLimit - OVERHEAD) / perRow);
@@ -49,6 +51,7 @@ final class Bulk<T> implements BulkWriter<T> {
   private record Step(List<ByteString> reads, Predicate<Attempt> work) {}
 
   private void add(Step step) {
+    running.mustBeOutside("BulkWriter");
     waiting.add(step);
     if (waiting.size() >= KEPT) {
       flush();
@@ -90,6 +93,7 @@ final class Bulk<T> implements BulkWriter<T> {
 
   @Override
   public long deleteAll(Query<T> query) {
+    running.mustBeOutside("BulkWriter");
     TableQuery<T> all =
         ((TableQuery<T>) Arguments.asked(query, table.model().typeName(), "a query"))
             .on(table, scope);
@@ -122,6 +126,9 @@ final class Bulk<T> implements BulkWriter<T> {
 
   @Override
   public void flush() {
+    if (!waiting.isEmpty()) {
+      running.mustBeOutside("BulkWriter");
+    }
     int size = usual;
     failed = true;
     while (!waiting.isEmpty()) {

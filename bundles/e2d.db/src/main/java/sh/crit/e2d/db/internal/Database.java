@@ -18,8 +18,8 @@ import sh.crit.e2d.db.internal.codec.RowCodec;
 import sh.crit.e2d.db.internal.codec.Sealer;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.key.Layout;
-import sh.crit.e2d.db.internal.lock.HeldTicket;
 import sh.crit.e2d.db.internal.lock.LockService;
+import sh.crit.e2d.db.internal.model.IgnoredAnnotations;
 import sh.crit.e2d.db.internal.model.ModelReader;
 import sh.crit.e2d.db.internal.model.TableModel;
 import sh.crit.e2d.db.internal.schema.BackgroundMaintenance;
@@ -27,12 +27,10 @@ import sh.crit.e2d.db.internal.schema.Schemas;
 import sh.crit.e2d.db.internal.schema.TableMaintenance;
 import sh.crit.e2d.db.internal.schema.TableState;
 import sh.crit.e2d.db.internal.txn.Attempt;
-import sh.crit.e2d.db.internal.txn.Conflict;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.txn.Transactions;
-import sh.crit.e2d.db.lock.HeldLock;
 import sh.crit.e2d.db.lock.Locks;
 
 /** The implementation of {@link E2db}, which connects its parts. */
@@ -52,14 +50,8 @@ public final class Database implements E2db {
   private final Calls quiet;
 
   private final Scope standalone;
-
-  /**
-   * The transaction whose work the thread runs. Not static, because one of another database may run
-   * inside of it; it is removed after each.
-   */
-  @SuppressWarnings("ThreadLocalUsage")
-  private final ThreadLocal<Together> running = new ThreadLocal<>();
-
+  private final Running running = new Running();
+  private final WholeTables whole;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Database(E2dbConfig config) {
@@ -71,6 +63,7 @@ public final class Database implements E2db {
     this.transactions = new Transactions(etcd, layout, config, this::refresh);
     this.maintenance = new TableMaintenance(etcd, schemas, transactions, config.operationLimit());
     this.background = new BackgroundMaintenance(etcd, maintenance);
+    this.whole = new WholeTables(maintenance, running, config.operationLimit());
     this.locks = new LockService(etcd, layout);
     this.expiry = new Expiry(etcd);
     this.calls = new Calls(etcd, config, transactions, this::refresh, schemas);
@@ -99,6 +92,7 @@ public final class Database implements E2db {
           "has @Encrypted, but was opened without a secret; give one with"
               + " TableOptions.withSecrets, or drop the annotation");
     }
+    IgnoredAnnotations.check(model, schemas::fields);
     TableState state =
         schemas.open(
             model,
@@ -121,12 +115,16 @@ public final class Database implements E2db {
       }
     }
     if (model.expires().isPresent()) {
-      expiry.begin(new TableView<>(table, type, new Standalone(quiet), config.operationLimit()));
+      expiry.begin(new TableView<>(table, type, new Standalone(quiet), whole));
     }
-    return new TableView<>(table, type, new Joining(), config.operationLimit());
+    return new TableView<>(table, type, new Joining(), whole);
   }
 
   private void refresh(OpenTable table) {
+    if (table.dropped()) {
+      schemas.create(table.model(), table.codec());
+      table.dropped(false);
+    }
     table.state(schemas.refresh(table.model(), table.codec()));
   }
 
@@ -143,28 +141,20 @@ public final class Database implements E2db {
   @Override
   public Documents documents(String table) {
     Arguments.asked(table, "E2db.documents", "the name of a table");
-    return new StoredTable(table, schemas, layout, etcd, config);
+    return new StoredTable(table, schemas, layout, etcd, config, running);
   }
 
   @Override
   public <R, X extends Exception> R transact(Transaction.Work<R, X> work) throws X {
     Arguments.asked(work, "E2db.transact", "the work");
-    Together around = running.get();
+    Together around = running.now();
     return around == null
         ? calls.write(Kind.TRANSACTION, attempt -> begin(attempt, work))
         : around.join(work);
   }
 
   private <R, X extends Exception> R begin(Attempt attempt, Transaction.Work<R, X> work) throws X {
-    Together begun = new Together(attempt);
-    running.set(begun);
-    try {
-      R result = work.run(begun);
-      begun.mustBeWhole();
-      return result;
-    } finally {
-      running.remove();
-    }
+    return running.run(new Together(attempt, standalone), work);
   }
 
   @Override
@@ -179,31 +169,24 @@ public final class Database implements E2db {
 
   @Override
   public long reindex(E2dbTable<?> table) {
+    running.mustBeOutside("E2db.reindex");
     return maintenance.reindex(view("E2db.reindex", table).table());
   }
 
   @Override
   public boolean rotate(E2dbTable<?> table) {
+    running.mustBeOutside("E2db.rotate");
     return maintenance.rotate(view("E2db.rotate", table).table());
   }
 
   @Override
   public boolean drop(String table) {
+    running.mustBeOutside("E2db.drop");
     return maintenance.drop(Arguments.asked(table, "E2db.drop", "the name of a table"));
   }
 
-  /** A table of another database would write into this one, to other rows. */
   private <T> TableView<T> view(String method, E2dbTable<T> table) {
-    TableView<T> view = (TableView<T>) Arguments.asked(table, method, "a table of this database");
-    if (view.scope().home() != standalone) {
-      throw new E2dbException(
-          Reason.BAD_QUERY,
-          method,
-          "the table "
-              + table.name()
-              + " belongs to another E2db; open it with E2db.table of this one");
-    }
-    return view;
+    return TableView.of(method, table, standalone);
   }
 
   @Override
@@ -265,7 +248,7 @@ public final class Database implements E2db {
    */
   private final class Joining implements Scope {
     private Scope now() {
-      Together around = running.get();
+      Together around = running.now();
       return around == null ? standalone : around;
     }
 
@@ -291,7 +274,7 @@ public final class Database implements E2db {
 
     @Override
     public <R> R write(Function<Attempt, R> work) {
-      Together around = running.get();
+      Together around = running.now();
       // The function of an update may also use the database.
       return around == null
           ? calls.write(Kind.WRITE, attempt -> begin(attempt, tx -> work.apply(attempt)))
@@ -306,89 +289,6 @@ public final class Database implements E2db {
     @Override
     public Etcd etcd() {
       return etcd;
-    }
-  }
-
-  /** Runs all operations in one transaction. */
-  private final class Together implements Scope, Transaction {
-    private final Attempt attempt;
-
-    /** Why a part of it failed; null if none has. */
-    private Throwable failure;
-
-    Together(Attempt attempt) {
-      this.attempt = attempt;
-    }
-
-    @Override
-    public Scope home() {
-      return standalone;
-    }
-
-    /** Runs the work of a transaction that was begun inside of this one. */
-    <R, X extends Exception> R join(Transaction.Work<R, X> work) throws X {
-      try {
-        return work.run(this);
-      } catch (Throwable e) {
-        failure = e;
-        throw e;
-      }
-    }
-
-    /** Refuses to commit a part of what belongs together. */
-    void mustBeWhole() {
-      if (failure instanceof Conflict again) {
-        throw again;
-      }
-      if (failure != null) {
-        throw new E2dbException(
-            Reason.BAD_QUERY,
-            "E2db.transact",
-            "a transaction inside of this one failed, so nothing is stored; do not catch its"
-                + " exception: "
-                + failure.getMessage(),
-            failure);
-      }
-    }
-
-    @Override
-    public <T> E2dbTable<T> in(E2dbTable<T> table) {
-      return view("Transaction.in", table).in(this);
-    }
-
-    @Override
-    public void holding(HeldLock lock) {
-      Arguments.asked(lock, "Transaction.holding", "an acquired lock");
-      E2dbException lost = HeldTicket.lost(lock.name());
-      if (!lock.isHeld()) {
-        throw lost;
-      }
-      attempt.guard(new Attempt.Guard(((HeldTicket) lock).key(), lock.token(), lost));
-    }
-
-    @Override
-    public <R> R read(OpenTable table, Function<Reader, R> work) {
-      return work.apply(attempt);
-    }
-
-    @Override
-    public <R> R readAt(OpenTable table, long revision, Function<Reader, R> work) {
-      throw new IllegalStateException("a transaction reads at its own revision");
-    }
-
-    @Override
-    public <R> R write(Function<Attempt, R> work) {
-      return work.apply(attempt);
-    }
-
-    @Override
-    public boolean transactional() {
-      return true;
-    }
-
-    @Override
-    public Etcd etcd() {
-      throw new IllegalStateException("a transaction asks at its own revision");
     }
   }
 }

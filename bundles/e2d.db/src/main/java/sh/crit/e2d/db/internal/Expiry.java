@@ -60,7 +60,8 @@ final class Expiry {
   private void run() {
     try {
       while (true) {
-        tables.values().forEach(this::clean);
+        // To look into a table that its program has dropped would create it anew.
+        tables.values().stream().filter(view -> !view.table().dropped()).forEach(this::clean);
         // Programs that were started together should not all find the same rows.
         etcd.pause(PAUSE_MILLIS + ThreadLocalRandom.current().nextLong(PAUSE_MILLIS / 2));
       }

@@ -40,13 +40,16 @@ final class StoredTable implements Documents {
   private final Layout layout;
   private final Etcd etcd;
   private final E2dbConfig config;
+  private final Running running;
 
-  StoredTable(String name, Schemas schemas, Layout layout, Etcd etcd, E2dbConfig config) {
+  StoredTable(
+      String name, Schemas schemas, Layout layout, Etcd etcd, E2dbConfig config, Running running) {
     this.name = name;
     this.schemas = schemas;
     this.layout = layout;
     this.etcd = etcd;
     this.config = config;
+    this.running = running;
   }
 
   @Override
@@ -56,6 +59,7 @@ final class StoredTable implements Documents {
 
   @Override
   public long count() {
+    running.readsApart("E2db.documents");
     KeyRange rows = OpenTable.below(layout.rows(name));
     return etcd.range(
             RangeRequest.newBuilder()
@@ -83,6 +87,7 @@ final class StoredTable implements Documents {
   }
 
   private <R> R read(Function<Current, R> work) {
+    running.readsApart("E2db.documents");
     for (int attempt = 1; ; attempt++) {
       Schemas.Described described = schemas.describe(name);
       TableInfo info = described.info();

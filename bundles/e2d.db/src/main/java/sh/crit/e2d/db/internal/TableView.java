@@ -30,25 +30,35 @@ final class TableView<T> implements E2dbTable<T> {
   private final OpenTable table;
   private final Class<T> type;
   private final Scope scope;
-  private final int operationLimit;
+  private final WholeTables whole;
 
-  TableView(OpenTable table, Class<T> type, Scope scope, int operationLimit) {
+  TableView(OpenTable table, Class<T> type, Scope scope, WholeTables whole) {
     this.table = table;
     this.type = type;
     this.scope = scope;
-    this.operationLimit = operationLimit;
+    this.whole = whole;
+  }
+
+  /** A table of another database would write into this one, to other rows. */
+  static <T> TableView<T> of(String method, E2dbTable<T> table, Scope home) {
+    TableView<T> view = (TableView<T>) Arguments.asked(table, method, "a table of this database");
+    if (view.scope.home() != home) {
+      throw new E2dbException(
+          Reason.BAD_QUERY,
+          method,
+          "the table "
+              + table.name()
+              + " belongs to another E2db; open it with E2db.table of this one");
+    }
+    return view;
   }
 
   OpenTable table() {
     return table;
   }
 
-  Scope scope() {
-    return scope;
-  }
-
   TableView<T> in(Scope other) {
-    return new TableView<>(table, type, other, operationLimit);
+    return new TableView<>(table, type, other, whole);
   }
 
   @Override
@@ -186,6 +196,24 @@ final class TableView<T> implements E2dbTable<T> {
   }
 
   @Override
+  public long deleteAll() {
+    if (scope.transactional()) {
+      return query().delete();
+    }
+    try (BulkWriter<T> bulk = bulk()) {
+      return bulk.deleteAll(query());
+    }
+  }
+
+  @Override
+  public boolean drop() {
+    if (scope.transactional()) {
+      throw outside("a table is dropped in several transactions");
+    }
+    return whole.drop(table);
+  }
+
+  @Override
   public Cache<T> cache(Filter<T> filter) {
     Scope apart = apart("a cache cannot be part of a transaction");
     String all = "a filter; cache() without one keeps all rows";
@@ -213,9 +241,15 @@ final class TableView<T> implements E2dbTable<T> {
   @Override
   public long importFrom(GoTable source) {
     Arguments.notNull(source, Reason.BAD_CONFIGURATION, "E2dbTable.importFrom", "a GoTable");
+    GoImport rows = new GoImport(source, table.model().struct());
     try (BulkWriter<T> bulk = bulk()) {
-      return new GoImport(source, table.model().struct())
-          .read(scope.etcd(), row -> bulk.upsert(type.cast(row)));
+      long count = rows.read(scope.etcd(), row -> bulk.upsert(type.cast(row)));
+      scope.write(
+          attempt -> {
+            attempt.numberAfter(table, rows.lastNumber());
+            return 0L;
+          });
+      return count;
     }
   }
 
@@ -224,6 +258,6 @@ final class TableView<T> implements E2dbTable<T> {
     if (scope.transactional()) {
       throw outside("the bulk writer uses its own transactions");
     }
-    return new Bulk<>(table, scope.home(), operationLimit);
+    return whole.bulk(table, scope.home());
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -26,13 +27,15 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Pages;
 
 /**
- * Reads the rows of a table of e2db for Go. They are below {@code /NAMESPACE/MODEL/}, and what
- * begins with {@code _} there are indexes, locks and the table's description.
+ * Reads the rows of a table of e2db for Go. They are below {@code /NAMESPACE/MODEL/}, beside {@code
+ * _index} with its indexes, and {@code _table} with its description, lock and last number.
  */
 public final class GoImport {
   private static final Logger LOGGER = LoggerFactory.getLogger(GoImport.class);
   private static final byte[] ENCRYPTED = "ENCRYPTED:".getBytes(StandardCharsets.US_ASCII);
-  private static final ByteString OTHERS = ByteString.copyFromUtf8("_");
+  private static final Pattern OTHERS =
+      Pattern.compile("_table|(_table|_index)/.*", Pattern.DOTALL);
+  private static final Pattern SEQUENCE = Pattern.compile("_table/[^/]+/last");
   private static final String HASH = "SHA-512/256";
   private static final int KEY_BYTES = 32;
   private static final int NONCE_BYTES = 12;
@@ -42,6 +45,7 @@ public final class GoImport {
   private final Struct type;
   private final ByteString prefix;
   private boolean told;
+  private long lastNumber;
 
   /**
    * @param type of the rows in Java
@@ -71,10 +75,8 @@ public final class GoImport {
             false,
             page -> {
               found[0] |= !page.isEmpty();
-              List<KeyValue> ofRows =
-                  page.stream()
-                      .filter(kv -> !kv.getKey().substring(prefix.size()).startsWith(OTHERS))
-                      .toList();
+              page.stream().filter(kv -> is(SEQUENCE, kv)).forEach(this::noteNumber);
+              List<KeyValue> ofRows = page.stream().filter(kv -> !is(OTHERS, kv)).toList();
               ofRows.forEach(kv -> rows.accept(row(kv)));
               return ofRows.size();
             });
@@ -87,11 +89,32 @@ public final class GoImport {
     return count;
   }
 
+  /** Returns the last number that a row was given, after {@link #read}; 0 if there is none. */
+  public long lastNumber() {
+    return lastNumber;
+  }
+
+  private boolean is(Pattern kind, KeyValue stored) {
+    return kind.matcher(stored.getKey().substring(prefix.size()).toStringUtf8()).matches();
+  }
+
+  private void noteNumber(KeyValue stored) {
+    try {
+      lastNumber = Math.max(lastNumber, Long.parseLong(stored.getValue().toStringUtf8()));
+    } catch (NumberFormatException e) {
+      throw new E2dbException(
+          Reason.BAD_DATA,
+          source.model(),
+          stored.getKey().toStringUtf8() + " is not a number; correct or delete it",
+          e);
+    }
+  }
+
   private Object row(KeyValue stored) {
     byte[] bytes = stored.getValue().toByteArray();
     try {
-      Map<?, ?> values =
-          (Map<?, ?>) GobReader.read(isEncrypted(bytes) ? opened(bytes, tableKey()) : bytes);
+      Object read = GobReader.read(isEncrypted(bytes) ? opened(bytes, tableKey()) : bytes);
+      Map<?, ?> values = PlainValues.promoted(type, (Map<?, ?>) read);
       List<String> unknown = PlainValues.unknown(type, values);
       if (!told && !unknown.isEmpty()) {
         told = true;

@@ -1,10 +1,8 @@
 package sh.crit.e2d.db.internal.go;
 
+import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.db.internal.key.Parts;
+import sh.crit.e2d.db.internal.model.PlainValues;
 
 /**
  * Reads one value that Go's package {@code encoding/gob} wrote, with the types that it describes. A
@@ -63,9 +62,6 @@ final class GobReader {
 
   private static final int DESCRIPTION = 16;
 
-  /** Seconds from the year 1 to 1970. */
-  private static final long TO_1970 = 62_135_596_800L;
-
   private final ByteBuffer in;
   private final Map<Integer, Type> types = new HashMap<>(DESCRIPTIONS);
 
@@ -73,7 +69,11 @@ final class GobReader {
 
   /** A type that is no basic one. */
   private sealed interface Type {
-    record Struct(List<Field> fields) implements Type {}
+    record Struct(String name, List<Field> fields) implements Type {
+      Struct(List<Field> fields) {
+        this("", fields);
+      }
+    }
 
     record Many(int element) implements Type {}
 
@@ -119,6 +119,7 @@ final class GobReader {
   private static Type described(Map<?, ?> wire) {
     if (wire.get("struct") instanceof Map<?, ?> struct) {
       return new Type.Struct(
+          (String) ((Map<?, ?>) struct.get("common")).get("name"),
           ((List<?>) struct.get("fields"))
               .stream()
                   .map(Map.class::cast)
@@ -149,7 +150,7 @@ final class GobReader {
     return switch (type) {
       case BOOL -> unsigned() != 0;
       case INT -> signed();
-      case UINT -> unsigned();
+      case UINT -> natural(unsigned());
       case FLOAT -> Double.longBitsToDouble(Long.reverseBytes(unsigned()));
       case BYTES -> bytes();
       case STRING -> text(bytes());
@@ -157,6 +158,10 @@ final class GobReader {
           throw new IllegalArgumentException("has a complex number or an interface");
       default -> composed(types.get(type));
     };
+  }
+
+  private static Object natural(long bits) {
+    return bits < 0 ? new BigInteger(Long.toUnsignedString(bits)) : (Object) bits;
   }
 
   /** Texts of Go can have any bytes; those that are no text here stay as they are. */
@@ -186,17 +191,9 @@ final class GobReader {
     }
     if (type instanceof Type.ByMethod own) {
       byte[] written = bytes();
-      return own.name().equals("Time") ? time(ByteBuffer.wrap(written)) : written;
+      return own.name().equals("Time") ? PlainValues.time(written) : written;
     }
     throw new IllegalArgumentException("has a type that it does not describe");
-  }
-
-  /** A version, seconds since the year 1, nanoseconds, and the offset in minutes, -1 for UTC. */
-  private static OffsetDateTime time(ByteBuffer written) {
-    written.get();
-    Instant instant = Instant.ofEpochSecond(written.getLong() - TO_1970, written.getInt());
-    int minutes = written.getShort();
-    return instant.atOffset(ZoneOffset.ofTotalSeconds(minutes == -1 ? 0 : minutes * 60));
   }
 
   private Map<String, Object> struct(Type.Struct type) {
@@ -209,7 +206,11 @@ final class GobReader {
         throw new IllegalArgumentException("has a field that its type does not have");
       }
       Field field = type.fields().get(at);
-      values.put(field.name(), value(field.type()));
+      Object value = value(field.type());
+      // Nothing else tells an embedded struct from a field.
+      boolean embedded =
+          types.get(field.type()) instanceof Type.Struct inner && inner.name().equals(field.name());
+      values.put(field.name(), embedded ? new PlainValues.Embedded((Map<?, ?>) value) : value);
     }
     return values;
   }

@@ -57,7 +57,8 @@ public final class DescribedModel {
                 boolean inKey = info.key().contains(path);
                 ValueType known = type(type, path);
                 fields.add(
-                    new FieldModel(name, null, inKey ? Scalars.inKey(known) : known, inKey, false));
+                    new FieldModel(
+                        name, null, inKey ? Scalars.inKey(known) : known, inKey, false, false));
               }
             });
     return new Struct(Map.class, null, List.copyOf(fields));

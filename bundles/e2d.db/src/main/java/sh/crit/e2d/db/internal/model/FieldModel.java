@@ -7,9 +7,15 @@ import java.lang.reflect.Field;
  *
  * @param required never null: by annotation, because it is part of the key, or by its primitive
  *     type
+ * @param nonZero whether zero, false and empty values are refused
  */
 public record FieldModel(
-    String name, Field field, ValueType type, boolean required, boolean encrypted) {
+    String name,
+    Field field,
+    ValueType type,
+    boolean required,
+    boolean encrypted,
+    boolean nonZero) {
   /** Reads the field of an object. */
   public Object get(Object holder) {
     try {

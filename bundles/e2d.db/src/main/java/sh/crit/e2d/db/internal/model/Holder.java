@@ -27,6 +27,11 @@ sealed interface Holder extends ValueType {
     return type instanceof OfMap || (type instanceof Holder holder && hasMap(holder.held()));
   }
 
+  /** Whether the objects of a type are in a collection or a map. */
+  static boolean hasMany(ValueType type) {
+    return type instanceof OfOptional optional ? hasMany(optional.held()) : type instanceof Holder;
+  }
+
   /** The classes of unmodifiable collections, also of copies that a record's constructor makes. */
   Set<Class<?>> UNMODIFIABLE =
       Stream.of(

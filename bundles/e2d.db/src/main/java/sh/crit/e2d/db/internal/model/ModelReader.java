@@ -10,7 +10,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import sh.crit.e2d.db.E2dbConfig.Converter;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
@@ -177,13 +179,9 @@ public final class ModelReader {
 
   private List<IndexModel> indexes() {
     List<IndexModel> found = new ArrayList<>();
-    for (Index index : type.getAnnotationsByType(Index.class)) {
-      found.add(composite(index.name(), false, index.fields(), index.holds()));
-    }
-    for (Unique unique : type.getAnnotationsByType(Unique.class)) {
-      found.add(composite(unique.name(), true, unique.fields(), unique.holds()));
-    }
+    found.addAll(ofType("", type));
     annotated("", struct, false, found);
+    inherited("", struct, false, found);
     // One with more fields lacks rows, or has them in another order.
     expires()
         .map(FieldModel::name)
@@ -239,6 +237,54 @@ public final class ModelReader {
     }
   }
 
+  /** Returns the indexes that stand on one class, of the row or of the object at a place. */
+  private List<IndexModel> ofType(String place, Class<?> annotated) {
+    List<IndexModel> found = new ArrayList<>();
+    for (Index index : annotated.getDeclaredAnnotationsByType(Index.class)) {
+      found.add(composite(place, index.name(), false, index.fields(), index.holds()));
+    }
+    for (Unique unique : annotated.getDeclaredAnnotationsByType(Unique.class)) {
+      found.add(composite(place, unique.name(), true, unique.fields(), unique.holds()));
+    }
+    return found;
+  }
+
+  /**
+   * Adds the indexes that stand on superclasses and embedded types, unless the row has its own with
+   * the same name.
+   *
+   * @param many whether the object is in a collection or map
+   */
+  private void inherited(String place, Struct of, boolean many, List<IndexModel> found) {
+    Class<?> first = place.isEmpty() ? type.getSuperclass() : of.java();
+    for (Class<?> at = first; at != null; at = at.getSuperclass()) {
+      if (many && Stream.of(Index.class, Unique.class).anyMatch(annotates(at))) {
+        throw TypeReader.bad(
+            type,
+            place.substring(0, place.length() - 1),
+            "is a collection or map, in which the index on %s has no effect; remove it"
+                .formatted(at.getSimpleName()));
+      }
+      for (IndexModel index : ofType(place, at)) {
+        if (found.stream().noneMatch(own -> own.name().equals(index.name()))) {
+          found.add(index);
+        }
+      }
+    }
+    for (FieldModel field : of.fields()) {
+      boolean inMany = many || Holder.hasMany(field.type());
+      field
+          .type()
+          .objects()
+          .filter(inner -> !isRow(inner))
+          .ifPresent(inner -> inherited(place + field.name() + ".", inner, inMany, found));
+    }
+  }
+
+  private static Predicate<Class<? extends Annotation>> annotates(Class<?> type) {
+    return annotation -> type.getDeclaredAnnotationsByType(annotation).length > 0;
+  }
+
   private static boolean isRow(Struct embedded) {
     return embedded.java().isAnnotationPresent(Table.class)
         || embedded.fields().stream()
@@ -254,11 +300,13 @@ public final class ModelReader {
     return index(name, unique, List.of(path), holds);
   }
 
-  private IndexModel composite(String name, boolean unique, String[] fields, Index.Holds holds) {
+  private IndexModel composite(
+      String place, String name, boolean unique, String[] fields, Index.Holds holds) {
     if (fields.length == 0) {
       throw TypeReader.bad(type, name, "an index on the type must name its fields: add fields=");
     }
-    return index(name, unique, List.of(fields), holds);
+    List<String> paths = Stream.of(fields).map(field -> place + field).toList();
+    return index(name.isEmpty() ? "" : place + name, unique, paths, holds);
   }
 
   private IndexModel index(String name, boolean unique, List<String> fields, Index.Holds holds) {

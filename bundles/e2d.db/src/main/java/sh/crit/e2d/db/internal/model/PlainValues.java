@@ -1,10 +1,15 @@
 package sh.crit.e2d.db.internal.model;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -12,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
@@ -22,7 +28,34 @@ public final class PlainValues {
   /** Where Go's time begins; it stands for none. */
   private static final int NO_YEAR = 1;
 
+  private static final Set<String> TIMES =
+      Set.of("instant", "date", "time", "datetime", "offset-datetime", "zoned-datetime");
+
+  /** Seconds from the year 1 to 1970. */
+  private static final long TO_1970 = 62_135_596_800L;
+
   private PlainValues() {}
+
+  /** A struct that has the name of its field, as those have that Go embeds in another. */
+  public record Embedded(Map<?, ?> values) {}
+
+  /**
+   * Returns the values with those of embedded structs among them, unless the type has a field for
+   * such a struct. One that an outer value hides gets the name of its struct in front.
+   */
+  public static Map<String, Object> promoted(Struct type, Map<?, ?> values) {
+    Map<String, Object> all = new LinkedHashMap<>();
+    values.forEach((name, value) -> all.put((String) name, value));
+    for (String name : unknown(type, values)) {
+      if (all.get(name) instanceof Embedded inner) {
+        all.remove(name);
+        promoted(type, inner.values())
+            .forEach(
+                (field, of) -> all.put(all.containsKey(field) ? name + "_" + field : field, of));
+      }
+    }
+    return all;
+  }
 
   /**
    * Converts a row. Names of fields are compared without regard to case and {@code _}.
@@ -31,7 +64,7 @@ public final class PlainValues {
    */
   public static Map<String, Object> document(Struct type, Map<?, ?> values) {
     Map<String, Object> byName = new LinkedHashMap<>();
-    values.forEach((name, value) -> byName.put(plain((String) name), value));
+    promoted(type, values).forEach((name, value) -> byName.put(plain(name), value));
     Map<String, Object> document = new LinkedHashMap<>();
     for (FieldModel field : type.fields()) {
       Object value = byName.get(plain(field.name()));
@@ -65,6 +98,9 @@ public final class PlainValues {
   }
 
   private static Object stored(ValueType type, Object value) {
+    if (value instanceof Embedded inner) {
+      return stored(type, inner.values());
+    }
     if (type instanceof Holder.OfOptional optional) {
       return isZero(value) ? null : stored(optional.held(), value);
     }
@@ -76,7 +112,11 @@ public final class PlainValues {
     if (type instanceof Holder.OfMap map) {
       Map<String, Object> elements = new LinkedHashMap<>();
       ((Map<?, ?>) value)
-          .forEach((key, element) -> elements.put((String) key, stored(map.held(), element)));
+          .forEach(
+              (key, element) ->
+                  elements.put(
+                      key instanceof Number ? key.toString() : (String) key,
+                      stored(map.held(), element)));
       return elements;
     }
     return type instanceof Struct struct
@@ -95,7 +135,8 @@ public final class PlainValues {
       return time.getYear() == NO_YEAR ? null : time(wanted, time);
     }
     if (value instanceof byte[] bytes) {
-      return bytes(wanted, bytes);
+      // The type of a pointer to a time has no name.
+      return TIMES.contains(wanted) ? scalar(type, time(bytes)) : bytes(wanted, bytes);
     }
     if (value instanceof List<?> elements) {
       ByteBuffer bytes = ByteBuffer.allocate(elements.size());
@@ -106,6 +147,7 @@ public final class PlainValues {
       case "bytes" -> bytes(wanted, value.toString().getBytes(StandardCharsets.UTF_8));
       case "float64", "float32" -> ((Number) value).doubleValue();
       case "duration" -> Duration.ofNanos((Long) value).toString();
+      case "int64" -> value instanceof BigInteger unsigned ? unsigned.longValue() : value;
       case "integer" -> value.toString();
       case "decimal" -> new BigDecimal(value.toString()).toString();
       default -> value;
@@ -126,6 +168,7 @@ public final class PlainValues {
   private static Object bytes(String wanted, byte[] bytes) {
     return switch (wanted) {
       case "bytes" -> Base64.getEncoder().encodeToString(bytes);
+      case "address" -> address(bytes);
       case "uuid" -> {
         ByteBuffer halves = ByteBuffer.wrap(bytes);
         yield new UUID(halves.getLong(), halves.getLong()).toString();
@@ -137,6 +180,29 @@ public final class PlainValues {
                   () ->
                       new IllegalArgumentException("they are not UTF-8; make the field a byte[]"));
     };
+  }
+
+  /**
+   * Reads Go's time: a version, seconds since the year 1, nanoseconds, and the offset in minutes,
+   * -1 for UTC.
+   */
+  public static OffsetDateTime time(byte[] bytes) {
+    ByteBuffer written = ByteBuffer.wrap(bytes);
+    int version = written.get();
+    if (version != 1 && version != 2) {
+      throw new IllegalArgumentException("they are no time of Go");
+    }
+    Instant instant = Instant.ofEpochSecond(written.getLong() - TO_1970, written.getInt());
+    int minutes = written.getShort();
+    return instant.atOffset(ZoneOffset.ofTotalSeconds(minutes == -1 ? 0 : minutes * 60));
+  }
+
+  private static String address(byte[] bytes) {
+    try {
+      return InetAddress.getByAddress(bytes).getHostAddress();
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException("they are no IP address", e);
+    }
   }
 
   /** Returns the fields of the values that the type lacks. */

@@ -59,7 +59,11 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
       return null;
     }
     try {
-      return field.type().toDocument(value);
+      Object stored = field.type().toDocument(value);
+      if (field.nonZero() && Zeros.is(field.type(), stored)) {
+        throw new IllegalArgumentException("is zero or empty but required; set it");
+      }
+      return stored;
     } catch (IllegalArgumentException e) {
       throw bad(Reason.BAD_VALUE, field, e.getMessage(), e);
     }
@@ -88,16 +92,21 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
   @Override
   public Object fromDocument(Object stored) {
     Map<?, ?> document = (Map<?, ?>) stored;
+    Object[] values = new Object[fields.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = value(fields.get(i), document.get(fields.get(i).name()));
+    }
+    return of(values);
+  }
+
+  /** Makes an object of the values of all its fields. */
+  Object of(Object[] values) {
     if (java.isRecord()) {
-      Object[] values = new Object[fields.size()];
-      for (int i = 0; i < values.length; i++) {
-        values[i] = value(fields.get(i), document.get(fields.get(i).name()));
-      }
       return make(values);
     }
     Object made = make();
-    for (FieldModel field : fields) {
-      field.set(made, value(field, document.get(field.name())));
+    for (int i = 0; i < values.length; i++) {
+      fields.get(i).set(made, values[i]);
     }
     return made;
   }

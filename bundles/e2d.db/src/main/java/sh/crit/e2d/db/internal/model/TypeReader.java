@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.db.E2dbConfig.Converter;
@@ -71,11 +72,13 @@ final class TypeReader {
     try {
       List<FieldModel> fields = new ArrayList<>();
       Set<String> names = new HashSet<>();
-      for (Field field : fieldsOf(type)) {
-        if (!names.add(field.getName())) {
-          throw bad(type, field.getName(), "is in a superclass too; rename one of the two fields");
+      List<Field> all = fieldsOf(type);
+      for (Field field : all) {
+        String name = storedName(type, field, all.subList(fields.size() + 1, all.size()));
+        if (!names.add(name)) {
+          throw bad(type, name, "is also the name of a hidden field; rename one of the two");
         }
-        fields.add(field(type, field));
+        fields.add(field(type, field, name));
       }
       if (fields.isEmpty()) {
         throw bad(type, "", "has no fields to store; add some, or remove it");
@@ -84,6 +87,21 @@ final class TypeReader {
     } finally {
       open.remove(type);
     }
+  }
+
+  /** A field that one of a subclass hides is stored with the name of its class in front. */
+  private static String storedName(Class<?> type, Field field, List<Field> outer) {
+    if (outer.stream().noneMatch(other -> other.getName().equals(field.getName()))) {
+      return field.getName();
+    }
+    String owner = field.getDeclaringClass().getSimpleName();
+    if (ANNOTATIONS.stream().anyMatch(one -> field.getAnnotationsByType(one).length > 0)) {
+      throw bad(
+          type,
+          field.getName(),
+          "hides a field of " + owner + " that has annotations; rename one of the two fields");
+    }
+    return owner + "_" + field.getName();
   }
 
   private static List<Field> fieldsOf(Class<?> type) {
@@ -126,8 +144,7 @@ final class TypeReader {
     }
   }
 
-  private FieldModel field(Class<?> owner, Field field) {
-    String name = field.getName();
+  private FieldModel field(Class<?> owner, Field field, String name) {
     if (name.startsWith("_") || name.indexOf('.') >= 0) {
       throw bad(owner, name, "names that begin with _ are reserved; rename the field");
     }
@@ -135,8 +152,13 @@ final class TypeReader {
     ValueType type = type(owner, name, field.getGenericType());
     boolean id = field.isAnnotationPresent(Id.class);
     boolean required = id || field.isAnnotationPresent(Required.class);
-    if (field.isAnnotationPresent(Required.class) && field.getType().isPrimitive()) {
-      warn(owner, name, "has @Required without effect, as a primitive is never null; remove it");
+    Required wish = field.getAnnotation(Required.class);
+    boolean nonZero = wish != null && wish.nonZero();
+    if (wish != null && !nonZero && field.getType().isPrimitive()) {
+      warn(owner, name, "is primitive and never null; remove @Required, or add nonZero = true");
+    }
+    if (nonZero) {
+      mustHaveZero(owner, field, type);
     }
     if (required && type instanceof Holder.OfOptional) {
       throw bad(owner, name, "is both optional and required; choose one");
@@ -146,7 +168,18 @@ final class TypeReader {
         field,
         id ? Scalars.inKey(type) : type,
         required || field.getType().isPrimitive(),
-        field.isAnnotationPresent(Encrypted.class));
+        field.isAnnotationPresent(Encrypted.class),
+        nonZero);
+  }
+
+  private static void mustHaveZero(Class<?> owner, Field field, ValueType type) {
+    if (Stream.of(Increment.class, Version.class).anyMatch(field::isAnnotationPresent)) {
+      throw bad(owner, field.getName(), "gets its number from e2db; remove nonZero");
+    }
+    if (!Zeros.exist(type)) {
+      throw bad(
+          owner, field.getName(), "is " + type.name() + ", which has no zero; remove nonZero");
+    }
   }
 
   private ValueType type(Class<?> owner, String field, Type type) {
@@ -247,7 +280,7 @@ final class TypeReader {
 
   /** Reports what is useless, but was accepted before, so that existing programs go on. */
   static void warn(Class<?> type, String field, String what) {
-    LOGGER.warn("{}.{}: {}", type.getSimpleName(), field, what);
+    LOGGER.warn("{}", bad(type, field, what).getMessage());
   }
 
   static E2dbException bad(Class<?> type, String field, String what) {

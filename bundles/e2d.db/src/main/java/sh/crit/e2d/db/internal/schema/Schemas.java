@@ -123,7 +123,7 @@ public final class Schemas {
   public TableState open(
       TableModel model, RowCodec codec, TableOptions options, Consumer<TableState> before) {
     Description wanted = Description.of(model, codec.codecName());
-    Description first = codec.seals() ? wanted.withSecrets(List.of(codec.secret())) : wanted;
+    Description first = first(model, codec);
     while (true) {
       Optional<Stored> found = read(model.name());
       if (found.isPresent() && found.get().description().dropped()) {
@@ -144,6 +144,21 @@ public final class Schemas {
         return next.state(written.get().revision(), model);
       }
     }
+  }
+
+  private static Description first(TableModel model, RowCodec codec) {
+    Description wanted = Description.of(model, codec.codecName());
+    return codec.seals() ? wanted.withSecrets(List.of(codec.secret())) : wanted;
+  }
+
+  /** Creates a table, unless one has its name. */
+  public void create(TableModel model, RowCodec codec) {
+    Optional<Stored> unused = write(first(model, codec), 0);
+  }
+
+  /** Returns the names of a table's fields; empty if there is no such table. */
+  public Optional<Set<String>> fields(String table) {
+    return read(table).map(stored -> stored.description().fields().keySet());
   }
 
   /** Refuses a wrong secret before it is used for a row. */

@@ -220,7 +220,7 @@ public final class Attempt implements Reader {
     Map<String, Object> document = table.codec().document(row);
     ByteString key = table.model().keyOf(document);
     if (!numbered) {
-      numbers.reserve(table, writes, row);
+      numbers.reserveOf(table, writes, row);
     }
     Change before = writes.get(key);
     if (before == null) {
@@ -235,6 +235,11 @@ public final class Attempt implements Reader {
       writes.put(key, new Change(before.before(), document, before.inserted(), numbered));
     }
     return row;
+  }
+
+  /** Makes numbering continue after a number, if the table has numbers. */
+  public void numberAfter(OpenTable table, long number) {
+    numbers.reserve(table, writes(table), number);
   }
 
   static E2dbException duplicate(OpenTable table, Map<String, Object> row) {

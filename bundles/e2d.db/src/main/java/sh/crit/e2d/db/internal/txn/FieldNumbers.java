@@ -73,9 +73,13 @@ final class FieldNumbers {
   }
 
   /** Makes numbering continue after a number that the caller has set. */
-  void reserve(OpenTable table, WriteSet writes, Object row) {
+  void reserveOf(OpenTable table, WriteSet writes, Object row) {
+    table.model().increment().ifPresent(field -> reserve(table, writes, number(field, row)));
+  }
+
+  /** Makes numbering continue after a number. */
+  void reserve(OpenTable table, WriteSet writes, long number) {
     if (table.model().increment().isPresent()) {
-      long number = number(table.model().increment().get(), row);
       Sequence known = sequence(writes);
       if (number > known.last()) {
         writes.reserve(known, number);

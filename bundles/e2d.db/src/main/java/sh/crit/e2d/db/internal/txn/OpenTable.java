@@ -39,6 +39,7 @@ public final class OpenTable {
   private final ByteString rows;
   private volatile TableState state;
   private volatile Sequence sequence;
+  private volatile boolean dropped;
 
   /** Null until needed. */
   private final AtomicReference<FutureTask<UniqueValues>> uniqueValues = new AtomicReference<>();
@@ -84,6 +85,17 @@ public final class OpenTable {
     if (!hasNewUnique(newer)) {
       uniqueValues.set(null);
     }
+  }
+
+  /** Whether it was dropped through this object, so that its next use is to create it. */
+  public boolean dropped() {
+    return dropped;
+  }
+
+  /** Notes that it was dropped through this object, or created again. */
+  public void dropped(boolean now) {
+    sequence = null;
+    dropped = now;
   }
 
   /** Returns the key of its description. */

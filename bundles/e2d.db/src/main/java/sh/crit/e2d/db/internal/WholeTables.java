@@ -1,0 +1,19 @@
+package sh.crit.e2d.db.internal;
+
+import sh.crit.e2d.db.BulkWriter;
+import sh.crit.e2d.db.internal.schema.TableMaintenance;
+import sh.crit.e2d.db.internal.txn.OpenTable;
+import sh.crit.e2d.db.internal.txn.Scope;
+
+/** The work on a table that takes several transactions. */
+record WholeTables(TableMaintenance maintenance, Running running, int operationLimit) {
+  <T> BulkWriter<T> bulk(OpenTable table, Scope home) {
+    return new Bulk<>(table, home, running, operationLimit);
+  }
+
+  boolean drop(OpenTable table) {
+    boolean existed = maintenance.drop(table.model().name());
+    table.dropped(true);
+    return existed;
+  }
+}

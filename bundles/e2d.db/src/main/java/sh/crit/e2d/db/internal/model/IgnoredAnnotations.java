@@ -1,0 +1,110 @@
+package sh.crit.e2d.db.internal.model;
+
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import sh.crit.e2d.db.Encrypted;
+import sh.crit.e2d.db.Id;
+import sh.crit.e2d.db.Table;
+
+/**
+ * Refuses annotations that would count on the row's own type, but stand on an embedded type or a
+ * superclass. Where etcd has the field already, they are only logged, so that its rows stay in use.
+ */
+public final class IgnoredAnnotations {
+  private final Class<?> type;
+  private final TableModel model;
+  private final Function<String, Optional<Set<String>>> stored;
+
+  private IgnoredAnnotations(TableModel model, Function<String, Optional<Set<String>>> stored) {
+    this.type = model.struct().java();
+    this.model = model;
+    this.stored = stored;
+  }
+
+  /**
+   * Checks a model.
+   *
+   * @param stored returns the fields of a table in etcd; empty if there is no such table
+   * @throws sh.crit.e2d.db.E2dbException BAD_MODEL
+   */
+  public static void check(TableModel model, Function<String, Optional<Set<String>>> stored) {
+    IgnoredAnnotations check = new IgnoredAnnotations(model, stored);
+    check.superclasses();
+    for (FieldModel field : model.struct().fields()) {
+      if (!model.encrypted() && !field.encrypted()) {
+        check.encrypted(field.name(), field.type());
+      }
+      check.keys(field.name(), field.type());
+    }
+  }
+
+  private void superclasses() {
+    String has =
+        "its superclass %s has @%s, which is not inherited; put it on " + model.typeName() + " too";
+    for (Class<?> at = type.getSuperclass(); at != null; at = at.getSuperclass()) {
+      if (at.isAnnotationPresent(Encrypted.class) && !model.encrypted()) {
+        found("", has.formatted(at.getSimpleName(), "Encrypted"));
+      }
+      if (at.isAnnotationPresent(Table.class)
+          && Modifier.isAbstract(at.getModifiers())
+          && !type.isAnnotationPresent(Table.class)) {
+        found("", has.formatted(at.getSimpleName(), "Table"));
+      }
+    }
+  }
+
+  private void encrypted(String path, ValueType of) {
+    if (of instanceof Holder holder) {
+      encrypted(path, holder.held());
+      return;
+    }
+    Class<?> java = of instanceof Struct struct ? struct.java() : ((Scalar) of).java();
+    for (Class<?> at = java; at != null; at = at.getSuperclass()) {
+      if (at.isAnnotationPresent(Encrypted.class)) {
+        found(
+            path,
+            "%s has @Encrypted, which has no effect where it is embedded; put it on the field %s"
+                .formatted(at.getSimpleName(), outermost(path)));
+      }
+    }
+    of.objects()
+        .ifPresent(
+            inner -> inner.fields().forEach(f -> encrypted(path + "." + f.name(), f.type())));
+  }
+
+  private void keys(String path, ValueType of) {
+    Optional<Struct> embedded =
+        of.objects().filter(s -> !s.java().isAnnotationPresent(Table.class));
+    for (FieldModel field : embedded.map(Struct::fields).orElse(List.of())) {
+      if (field.field().isAnnotationPresent(Id.class)) {
+        String name = embedded.orElseThrow().java().getSimpleName();
+        if (stored.apply(name.toLowerCase(Locale.ROOT)).isEmpty()) {
+          found(
+              path + "." + field.name(),
+              "has @Id in an embedded object, so that none of its annotations count; remove it, or"
+                  + " put @Table on %s if it is a row of another table".formatted(name));
+        }
+        return;
+      }
+      keys(path + "." + field.name(), field.type());
+    }
+  }
+
+  private static String outermost(String path) {
+    return path.split("\\.", -1)[0];
+  }
+
+  private void found(String path, String what) {
+    if (stored
+        .apply(model.name())
+        .filter(fields -> path.isEmpty() || fields.contains(outermost(path)))
+        .isEmpty()) {
+      throw TypeReader.bad(type, path, what);
+    }
+    TypeReader.warn(type, path, what);
+  }
+}
