@@ -13,6 +13,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.codec.DocumentCodec;
 import sh.crit.e2d.db.internal.codec.Sealer.Place;
 import sh.crit.e2d.db.internal.key.Parts;
+import sh.crit.e2d.db.internal.model.DirectReader;
 import sh.crit.e2d.db.internal.model.FieldModel;
 import sh.crit.e2d.db.internal.model.FieldPath;
 import sh.crit.e2d.db.internal.model.TableModel;
@@ -33,6 +34,7 @@ public final class RowCodec {
   private final Sealer sealer;
   private final Migrations migrations;
   private final boolean sealedFields;
+  private final Optional<DirectReader> direct;
 
   /**
    * Creates a codec.
@@ -49,6 +51,11 @@ public final class RowCodec {
     this.sealer = sealer;
     this.migrations = new Migrations(model, Map.copyOf(migrations));
     this.sealedFields = model.struct().fields().stream().anyMatch(FieldModel::encrypted);
+    String head = model.version() > 1 ? "\"" + VERSION + "\":" + model.version() + "," : "";
+    this.direct =
+        codec instanceof JsonCodec && !sealedFields && !model.encrypted()
+            ? Optional.of(new DirectReader(model.struct(), head))
+            : Optional.empty();
   }
 
   /** Returns the name of the codec, which is stored in the table's description. */
@@ -74,6 +81,11 @@ public final class RowCodec {
   /** Converts a document to an object. */
   public Object object(Map<String, Object> document) {
     return model.struct().fromDocument(document);
+  }
+
+  /** Converts bytes to an object in less time; empty if that needs {@link #decode}. */
+  public Optional<Object> directly(ByteString bytes) {
+    return direct.flatMap(reader -> reader.read(bytes.toByteArray()));
   }
 
   /** Whether nobody can change an object that was read. */

@@ -31,6 +31,7 @@ public final class Execution {
   private final Condition condition;
   private final Planner planner;
   private Planner.Plan plan;
+  private boolean onlyObjects;
 
   public Execution(OpenTable table, QuerySpec spec, Reader reader) {
     this.table = table;
@@ -40,6 +41,12 @@ public final class Execution {
     this.condition = new Binder(table.model()).bind(spec.filter());
     this.planner = new Planner(table, reader.state(table), order);
     this.plan = planner.plan(condition);
+  }
+
+  /** Says that the rows are only asked for their objects, which saves their documents. */
+  Execution forObjects() {
+    onlyObjects = true;
+    return this;
   }
 
   /** A row and its position in the requested order. */
@@ -96,10 +103,14 @@ public final class Execution {
     Access access = after == null ? all : all.after(after, spec.reverse());
     // Each row that was written may replace one in etcd.
     long most = Math.min(wanted, Long.MAX_VALUE - pending.size()) + pending.size();
-    Scan scan =
-        new Scan(table, reader, access, spec.reverse(), plan.exact() ? most : Long.MAX_VALUE);
+    long needed = plan.exact() ? most : Long.MAX_VALUE;
+    boolean asRead = plan.exact() && pending.isEmpty();
+    Scan scan = new Scan(table, reader, access, spec.reverse(), needed, asRead && onlyObjects);
     if (scan.hasGaps()) {
       return withoutIndexes(after, wanted);
+    }
+    if (asRead) {
+      return stream(scan).map(row -> new Placed(row.place(), row));
     }
     Stream<Row> stored =
         stream(scan)
@@ -122,7 +133,7 @@ public final class Execution {
       Map<ByteString, Map<String, Object>> pending, ByteString after, long wanted) {
     List<Scan> scans =
         plan.accesses().stream()
-            .map(access -> new Scan(table, reader, access, false, Long.MAX_VALUE))
+            .map(access -> new Scan(table, reader, access, false, Long.MAX_VALUE, false))
             .toList();
     if (scans.stream().anyMatch(Scan::hasGaps)) {
       return withoutIndexes(after, wanted);

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Index;
@@ -24,13 +25,22 @@ final class Scan implements Iterator<Row> {
   private final Access access;
   private final RangeReader ahead;
   private final Deque<Row> page = new ArrayDeque<>();
+  private final boolean onlyObjects;
 
   /**
    * Creates it.
    *
    * @param wanted how many rows will be read, as far as known
+   * @param onlyObjects whether nobody asks the rows for their keys and documents
    */
-  Scan(OpenTable table, Reader reader, Access access, boolean reverse, long wanted) {
+  Scan(
+      OpenTable table,
+      Reader reader,
+      Access access,
+      boolean reverse,
+      long wanted,
+      boolean onlyObjects) {
+    this.onlyObjects = onlyObjects;
     this.table = table;
     this.reader = reader;
     this.access = access;
@@ -63,12 +73,32 @@ final class Scan implements Iterator<Row> {
       fetch(found);
       return;
     }
-    List<ByteString> values = found.stream().map(KeyValue::getValue).toList();
-    table.sawRows(values.stream().mapToLong(ByteString::size).sum(), found.size());
-    rows(found.stream().map(KeyValue::getKey).toList(), values);
+    long bytes = 0;
+    for (KeyValue entry : found) {
+      bytes += entry.getValue().size();
+    }
+    table.sawRows(bytes, found.size());
+    rows(found, found);
   }
 
-  private void rows(List<ByteString> places, List<ByteString> values) {
+  /** Adds rows, with the keys of some entries as their places, and the values of others. */
+  private void rows(List<KeyValue> places, List<KeyValue> values) {
+    int done = 0;
+    while (onlyObjects && done < values.size()) {
+      Optional<Object> made = table.codec().directly(values.get(done).getValue());
+      if (made.isEmpty()) {
+        break;
+      }
+      page.add(Row.made(places.get(done++).getKey(), made.get()));
+    }
+    if (done < values.size()) {
+      documents(
+          places.stream().skip(done).map(KeyValue::getKey).toList(),
+          values.stream().skip(done).map(KeyValue::getValue).toList());
+    }
+  }
+
+  private void documents(List<ByteString> places, List<ByteString> values) {
     List<Map<String, Object>> documents = table.codec().decodeAll(places, values);
     for (int i = 0; i < documents.size(); i++) {
       page.add(row(places.get(i), documents.get(i)));
@@ -102,12 +132,12 @@ final class Scan implements Iterator<Row> {
   private void fetch(List<KeyValue> entries) {
     List<RangeResponse> rows =
         reader.keys(table, entries.stream().map(kv -> table.row(kv.getValue())).toList());
-    List<ByteString> places = new ArrayList<>();
-    List<ByteString> values = new ArrayList<>();
+    List<KeyValue> places = new ArrayList<>();
+    List<KeyValue> values = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       if (rows.get(i).getKvsCount() > 0) {
-        places.add(entries.get(i).getKey());
-        values.add(rows.get(i).getKvs(0).getValue());
+        places.add(entries.get(i));
+        values.add(rows.get(i).getKvs(0));
       }
     }
     rows(places, values);

@@ -2,6 +2,7 @@ package sh.crit.e2d.db.internal.txn;
 
 import com.google.protobuf.ByteString;
 import java.util.Map;
+import sh.crit.e2d.db.internal.codec.RowCodec;
 import sh.crit.e2d.db.internal.model.TableModel;
 
 /** A row as it was read. For one thread. */
@@ -9,9 +10,16 @@ public final class Row {
   private final TableModel model;
   private final ByteString place;
   private final Map<String, Object> document;
+  private final Object object;
   private ByteString key;
 
-  private Row(TableModel model, ByteString key, ByteString place, Map<String, Object> document) {
+  private Row(
+      TableModel model,
+      ByteString key,
+      ByteString place,
+      Map<String, Object> document,
+      Object object) {
+    this.object = object;
     this.model = model;
     this.key = key;
     this.place = place;
@@ -24,12 +32,22 @@ public final class Row {
    * @param place see {@link #place}
    */
   public static Row of(ByteString key, ByteString place, Map<String, Object> document) {
-    return new Row(null, key, place, document);
+    return new Row(null, key, place, document, null);
   }
 
   /** Creates a row whose key is computed from the document when it is needed, which is rare. */
   public static Row of(TableModel model, ByteString place, Map<String, Object> document) {
-    return new Row(model, null, place, document);
+    return new Row(model, null, place, document, null);
+  }
+
+  /** Creates a row of which only {@link #place} and {@link #object} are asked. */
+  public static Row made(ByteString place, Object object) {
+    return new Row(null, null, place, null, object);
+  }
+
+  /** Returns it as an object. */
+  public Object object(RowCodec codec) {
+    return object == null ? codec.object(document) : object;
   }
 
   /** Returns its key without the prefix of rows. */
