@@ -54,6 +54,9 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.3</version>
+        <configuration>
+          <systemPropertyVariables><netty>4.2</netty></systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>

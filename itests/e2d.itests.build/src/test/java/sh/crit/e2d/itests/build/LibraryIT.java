@@ -2,13 +2,18 @@ package sh.crit.e2d.itests.build;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.db.E2db;
@@ -22,33 +27,67 @@ class LibraryIT {
   private static final Path PROGRAMS =
       Script.root().resolve("itests/e2d.itests.build/src/test/consumer");
 
+  /** The class of tests of each program. */
+  private static final Map<String, String> TESTS =
+      Map.of("plain", "UsersTest", "netty-4.2", "UsersTest", "spring-boot", "ApplicationTest");
+
   @TempDir Path directory;
 
-  @Test
-  void programsOfOthersUseIt() throws Exception {
-    Path programs = directory.resolve("programs");
+  private Path programs;
+  private LocalRepository local;
+
+  @BeforeEach
+  void install() throws IOException {
+    programs = directory.resolve("programs");
     copy(PROGRAMS, programs);
-    try (LocalRepository local = new LocalRepository(directory.resolve("local"))) {
-      local.installPom("e2d", "");
-      local.installPom("e2d.bundles", "bundles");
-      local.install("e2d.db", E2db.class);
-      local.install("e2d.db.test", WithEtcd.class);
+    local = new LocalRepository(directory.resolve("local"));
+    local.installPom("e2d", "");
+    local.installPom("e2d.bundles", "bundles");
+    local.install("e2d.db", E2db.class);
+    local.install("e2d.db.test", WithEtcd.class);
+  }
 
-      MavenRun run =
-          MavenRun.verify(
-              programs,
-              local.directory(),
-              List.of(
-                  "-De2d.version=" + LocalRepository.VERSION,
-                  "-De2d.etcd.dir=" + System.getProperty("e2d.etcd.dir")));
+  @AfterEach
+  void close() throws IOException {
+    local.close();
+  }
 
-      assertEquals(0, run.code(), run.said());
-      long passed =
-          run.said()
-              .lines()
-              .filter(l -> l.contains("Tests run: 1, Failures: 0, Errors: 0,"))
-              .count();
-      assertTrue(passed >= 3, run.said());
+  @Test
+  void programsOfOthersUseItWithMaven() throws Exception {
+    BuildRun run =
+        BuildRun.maven(
+            programs,
+            local.directory(),
+            List.of(
+                "-De2d.version=" + LocalRepository.VERSION,
+                "-De2d.etcd.dir=" + System.getProperty("e2d.etcd.dir")));
+
+    assertAllPassed(run, "target/surefire-reports");
+  }
+
+  @Test
+  void programsOfOthersUseItWithGradle() throws Exception {
+    Optional<Path> gradle = BuildRun.findGradle();
+    assumeTrue(gradle.isPresent(), "there is no gradle on PATH; name one by -De2d.gradle=FILE");
+
+    BuildRun run =
+        BuildRun.gradle(
+            gradle.orElseThrow(),
+            programs,
+            local.directory(),
+            List.of("-Pe2dVersion=" + LocalRepository.VERSION));
+
+    assertAllPassed(run, "build/test-results/test");
+  }
+
+  private void assertAllPassed(BuildRun run, String reports) throws IOException {
+    assertEquals(0, run.code(), run.said());
+    for (var test : TESTS.entrySet()) {
+      Path report =
+          programs.resolve(
+              "%s/%s/TEST-com.example.%s.xml".formatted(test.getKey(), reports, test.getValue()));
+      String results = Files.readString(report);
+      assertTrue(results.contains(" tests=\"2\"") && results.contains(" skipped=\"0\""), results);
     }
   }
 
@@ -61,11 +100,17 @@ class LibraryIT {
   }
 
   @Test
-  void hasNothingOfOsgiServicesOrTheShell() throws Exception {
+  void hasNothingOfOsgiOrTheShell() throws Exception {
     try (JarFile jar = new JarFile(LocalRepository.jarOf(E2db.class).toFile())) {
       assertEquals(
           "sh.crit.e2d.db",
           jar.getManifest().getMainAttributes().getValue("Automatic-Module-Name"));
+      assertEquals(
+          List.of(),
+          jar.getManifest().getMainAttributes().keySet().stream()
+              .map(Object::toString)
+              .filter(name -> name.matches("Bundle-.*|.*-Package|.*-Capability"))
+              .toList());
       assertEquals(
           List.of(),
           jar.stream()

@@ -55,9 +55,9 @@ final class PluginAuthor implements AutoCloseable {
   }
 
   /** Builds a project offline. */
-  MavenRun verify(Path project) throws IOException, InterruptedException {
+  BuildRun verify(Path project) throws IOException, InterruptedException {
     Path settings = Files.writeString(directory.resolve("settings.xml"), "<settings/>");
-    return MavenRun.verify(
+    return BuildRun.maven(
         project,
         local.directory(),
         List.of(

@@ -48,7 +48,7 @@ class PluginsIT {
   private static final int LINES = 250;
 
   @TempDir static Path directory;
-  private static MavenRun outcome;
+  private static BuildRun outcome;
 
   @BeforeAll
   static void build() throws Exception {

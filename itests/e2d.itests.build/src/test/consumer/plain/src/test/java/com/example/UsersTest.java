@@ -1,6 +1,7 @@
 package com.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -23,5 +24,11 @@ class UsersTest {
       Users.User cid = users.add("cid@example.org", "Oslo");
       assertEquals(cid, watch.next(Duration.ofSeconds(30)).orElseThrow().list().get(0).row());
     }
+  }
+
+  @Test
+  void runsOnTheIntendedNetty() {
+    String jar = getClass().getResource("/io/netty/channel/Channel.class").toString();
+    assertTrue(jar.contains("netty-transport-" + System.getProperty("netty", "4.1")), jar);
   }
 }
