@@ -50,15 +50,12 @@ public final class BackupMaker {
   private final Points points;
   private final Backup backup;
   private final BackupReader reader;
-  private final NextTimeline timelines;
   private final Publisher publisher;
   private final InstantSource clock;
   private final IntSupplier random;
   private Optional<Comparison> lastComparison = Optional.empty();
 
   /**
-   * Creates it.
-   *
    * @param random random numbers, for IDs
    */
   public BackupMaker(
@@ -74,7 +71,6 @@ public final class BackupMaker {
     this.points = points;
     this.backup = new Backup(cipher, cores);
     this.reader = new BackupReader(cipher, settings.caKey());
-    this.timelines = new NextTimeline(member);
     this.publisher = new Publisher(reader, member, clock);
     this.clock = clock;
     this.random = random;
@@ -117,7 +113,7 @@ public final class BackupMaker {
         own.filter(e -> isAll(e, now, keyId)).map(e -> lineage(e, now));
     boolean wentBack =
         now.revision() < stored || unchanged.equals(Optional.of(Member.Lineage.OTHER));
-    Timeline timeline = timelines.of(before, now, wentBack, replacing, clock.instant());
+    Timeline timeline = NextTimeline.of(member, before, now, wentBack, replacing, clock.instant());
     boolean same = own.filter(e -> e.origin().timeline().equals(timeline)).isPresent();
     boolean fresh =
         !same

@@ -23,11 +23,7 @@ final class NextTimeline {
   /** How far the clocks of two machines may differ. */
   private static final Duration CLOCKS = Duration.ofMinutes(10);
 
-  private final Member member;
-
-  NextTimeline(Member member) {
-    this.member = member;
-  }
+  private NextTimeline() {}
 
   /**
    * Returns the timeline.
@@ -36,7 +32,8 @@ final class NextTimeline {
    * @param wentBack whether it continues from older data than was backed up
    * @param ordered whether the operator wants restores to use it
    */
-  Timeline of(Listing listing, Origin now, boolean wentBack, boolean ordered, Instant time)
+  static Timeline of(
+      Member member, Listing listing, Origin now, boolean wentBack, boolean ordered, Instant time)
       throws E2dException {
     Optional<Entry> newest = listing.newest();
     if (newest.isEmpty()) {
@@ -52,7 +49,7 @@ final class NextTimeline {
       boolean begins = wentBack || !held.get().isWritten();
       return begins ? held.get().next(held.get().follows()) : held.get();
     }
-    if (member.marker().filter(m -> wasRestoredFrom(listing, newest.get(), m)).isPresent()) {
+    if (member.marker().filter(m -> wasRestoredFrom(listing, newest.get(), now, m)).isPresent()) {
       return current.next(newest.get().origin().clusterId());
     }
     if (ordered || current.beside() || takesOver(listing, newest.get(), now, time)) {
@@ -80,12 +77,19 @@ final class NextTimeline {
   /**
    * Whether this cluster replaces the one of the newest backup. If the latter made backups after
    * the restore, it still exists, and this one is a copy. If each node has its own store, the
-   * restored backup may be missing here.
+   * restored backup may be missing here. Times and revisions justify one takeover only: a cluster
+   * that has taken the store back lives.
    */
-  private static boolean wasRestoredFrom(Listing listing, Entry newest, RestoreMarker marker) {
+  private static boolean wasRestoredFrom(
+      Listing listing, Entry newest, Origin now, RestoreMarker marker) {
     if (HexId.format(newest.origin().clusterId()).equals(marker.instead())
         || marker.base().equals(newest.id())) {
       return true;
+    }
+    if (listing.entries().stream()
+        .map(Entry::origin)
+        .anyMatch(o -> o.clusterId() == now.clusterId() && o.timeline().follows() != 0)) {
+      return false;
     }
     boolean reached = marker.reaches(listing, newest.origin().revision());
     return marker

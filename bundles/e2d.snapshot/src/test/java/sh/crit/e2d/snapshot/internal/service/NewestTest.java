@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -268,19 +270,21 @@ class NewestTest {
   }
 
   /** Neither changes, so both are at a revision that the restored backup has. */
-  @Test
-  void anIdleClusterAndItsCopyDoNotTakeTurns() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 15})
+  void anIdleClusterAndItsCopyDoNotTakeTurns(int minutes) throws Exception {
     Bench bench = new Bench(dir);
     BackupView last = bench.backup(bench.node(), 100);
     restoredFrom(bench, last.id() + "@100", ",\"time\":\"" + bench.timing.instant() + "\"");
     bench.backup(bench.node(), 100);
     String marker = bench.etcd.keys.remove("/_e2d/snapshot");
     bench.etcd.clusterId = 0xc1;
-    bench.timing.pass(Duration.ofMinutes(15));
+    bench.timing.pass(Duration.ofMinutes(minutes));
     BackupView alive = bench.backup(bench.node(), 100);
     bench.etcd.clusterId = 0xc2;
     bench.etcd.keys.put("/_e2d/snapshot", marker);
     BackupNode copy = bench.node();
+    bench.backup(copy, 100);
     bench.backup(copy, 100);
     assertEquals(alive.id(), newest(bench));
     assertTrue(warns(copy, "several clusters store backups here"), copy.warnings()::toString);
