@@ -102,13 +102,13 @@ public record BackupState(Kind kind, Optional<Offer> newest, String store, List<
       long time,
       boolean verified) {
     /**
-     * Within one cluster the position in the log decides, because revisions may repeat after a
-     * recovery.
+     * Within one cluster the term decides, because revisions may repeat after a recovery. Then the
+     * revision: recorded changes may reach beyond the last index that they are known to include.
      */
     private static final Comparator<Offer> BY_POSITION =
         Comparator.comparingLong(Offer::term)
-            .thenComparingLong(Offer::index)
-            .thenComparingLong(Offer::revision);
+            .thenComparingLong(Offer::revision)
+            .thenComparingLong(Offer::index);
 
     public Offer {
       Objects.requireNonNull(id, "id");

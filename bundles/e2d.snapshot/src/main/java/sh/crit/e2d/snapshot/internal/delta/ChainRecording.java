@@ -33,7 +33,7 @@ final class ChainRecording {
   private final List<Revision> pending = new ArrayList<>();
   private final Map<Long, Long> leases = new LinkedHashMap<>();
   private Member.Position position;
-  private Optional<Member.Position> candidate = Optional.empty();
+  private Optional<Member.Position> candidate;
   private boolean proven;
   private long number;
   private long reach;
@@ -69,12 +69,12 @@ final class ChainRecording {
   }
 
   /**
-   * Creates it.
-   *
    * @param chain in the store
    * @param overlap its last revision, which etcd must have as well; empty without a chunk
+   * @param now the member's position in the log, so that the first chunk has a new leader's term
    */
-  ChainRecording(Chain chain, Optional<Revision> overlap) {
+  ChainRecording(Chain chain, Optional<Revision> overlap, Optional<Member.Position> now) {
+    this.candidate = now;
     this.base = chain.base();
     this.overlap = overlap;
     this.position = chain.position();

@@ -184,7 +184,9 @@ public final class Recorder {
       if (chain.broken().isPresent()) {
         throw chain.broken().get();
       }
-      ChainRecording begun = new ChainRecording(chain, sources.chunks().last(store, chain));
+      ChainRecording begun =
+          new ChainRecording(
+              chain, sources.chunks().last(store, chain), sources.member().position());
       requireSameHistory(chain);
       feed = Optional.of(sources.changes().watch(sources.endpoint(), begun.from(), DEADLINE));
       session = Optional.of(begun);

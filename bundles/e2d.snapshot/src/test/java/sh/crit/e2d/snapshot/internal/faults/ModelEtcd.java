@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
@@ -42,19 +44,24 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   private final TreeMap<Long, State> model = new TreeMap<>();
   private int ports = 10_000;
 
+  /** What clients do after a reader of changes has stopped waiting for more. */
+  Runnable meanwhile = () -> {};
+
   /** What an etcd holds. */
   record State(long clusterId, long revision, Map<String, String> keys) {
     State {
       keys = new TreeMap<>(keys);
     }
 
-    State with(Revision next) {
+    /** The value of a key with a lease names the seconds that were granted. */
+    State with(Revision next, LongUnaryOperator granted) {
       Map<String, String> changed = new TreeMap<>(keys);
       for (Change change : next.changes()) {
         String key = new String(change.key().toArray(), java.nio.charset.StandardCharsets.UTF_8);
         if (change instanceof Put put) {
+          String value = new String(put.value().toArray(), java.nio.charset.StandardCharsets.UTF_8);
           changed.put(
-              key, new String(put.value().toArray(), java.nio.charset.StandardCharsets.UTF_8));
+              key, put.lease() == 0 ? value : value + " for " + granted.applyAsLong(put.lease()));
         } else {
           changed.remove(key);
         }
@@ -72,14 +79,27 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
 
   /** Sets a key, or deletes it where the value is null; one revision. */
   void set(String key, String value) {
+    set(key, value, 0);
+  }
+
+  void set(String key, String value, long lease) {
     Bytes name = Bytes.of(key);
     Change change =
-        value == null ? new Delete(name) : new Put(name, Bytes.of(value), 0, revision + 1, 1);
+        value == null ? new Delete(name) : new Put(name, Bytes.of(value), lease, revision + 1, 1);
     Revision next = new Revision(revision + 1, timing.instant(), List.of(change));
-    State after = model.get(revision).with(next);
+    State after = model.get(revision).with(next, ModelEtcd::seconds);
     history.add(next);
     revision = after.revision();
     model.put(revision, after);
+  }
+
+  private static long seconds(long lease) {
+    return 7 * lease;
+  }
+
+  /** The last time at which it was at that revision; empty if it has had no change after it. */
+  Optional<Instant> left(long wanted) {
+    return history.stream().filter(r -> r.number() == wanted + 1).map(Revision::observed).findAny();
   }
 
   /** What it held at that revision. */
@@ -247,7 +267,12 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
       @Override
       public Optional<Revision> next(Duration wait) {
         Optional<Revision> found = history.stream().filter(r -> r.number() >= wanted).findFirst();
-        found.ifPresentOrElse(r -> wanted = r.number() + 1, () -> timing.pass(wait));
+        if (found.isPresent()) {
+          wanted = found.get().number() + 1;
+        } else {
+          timing.pass(wait);
+          meanwhile.run();
+        }
         return found;
       }
 
@@ -260,15 +285,17 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
 
   @Override
   public OptionalLong grantedTtl(String endpoint, long lease, Duration deadline) {
-    return OptionalLong.empty();
+    return OptionalLong.of(seconds(lease));
   }
 
   @Override
   public Replay replay(String endpoint, Duration deadline) {
     return new Replay() {
+      private final Map<Long, Long> granted = new HashMap<>();
+
       @Override
       public void grant(long lease, long ttlSeconds) {
-        // Only a chunk whose lease was altered has one; it fails its proof.
+        granted.put(lease, ttlSeconds);
       }
 
       @Override
@@ -281,7 +308,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
                 ErrorCode.PRECONDITION_FAILED, "replay", endpoint, endpoint + ": no key " + key);
           }
         }
-        State after = state.with(next);
+        State after = state.with(next, granted::get);
         scratches.put(endpoint, after);
         return after.revision();
       }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
@@ -26,6 +27,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.service.Stores;
+import sh.crit.e2d.snapshot.internal.service.Timing;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -96,6 +98,10 @@ final class World {
   }
 
   BackupNode node(String url) {
+    return node(url, stores, () -> true, timing);
+  }
+
+  BackupNode node(String url, Stores through, BooleanSupplier leads, Timing time) {
     return new BackupNode(
         new BackupSettings(
             url,
@@ -107,10 +113,9 @@ final class World {
             Duration.ZERO,
             RetentionPolicy.DEFAULT,
             Duration.ZERO),
-        new BackupNode.Parts(
-            stores, etcd, etcd, etcd, etcd, Snapshots.CIPHER, () -> true, () -> "n1"),
+        new BackupNode.Parts(through, etcd, etcd, etcd, etcd, Snapshots.CIPHER, leads, () -> "n1"),
         2,
-        timing,
+        time,
         random);
   }
 
@@ -129,11 +134,15 @@ final class World {
 
   /** A recorder of changes, as it is after a start. */
   Recorder recorder() {
+    return recorder(() -> stores.open(URL));
+  }
+
+  Recorder recorder(Recorder.Opening opening) {
     ChunkStore chunks = new ChunkStore(Snapshots.CIPHER, Snapshots.KEY, form.encrypted());
     return new Recorder(
         TURN,
         new Recorder.Sources(
-            () -> stores.open(URL),
+            opening,
             new CatalogCache(),
             new Chains(chunks),
             chunks,
