@@ -76,6 +76,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "backups fail on {{ $labels.instance }}; see e2d snapshot status"
+      - alert: E2dBackupWarning
+        expr: e2d_backup_warnings{job="e2d"} > 0 unless e2d_backup_failing{job="e2d"} == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "something is wrong with the store of backups; see e2d status on {{ $labels.instance }}"
       - alert: E2dBackupTooOld
         expr: time() - max(e2d_backup_current_time_seconds{job="e2d"}) > 86400
         for: 15m

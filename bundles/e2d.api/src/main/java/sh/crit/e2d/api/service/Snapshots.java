@@ -106,6 +106,7 @@ public interface Snapshots {
    * @param provenTime when the newest verified backup was made, ISO-8601 in UTC; empty for none
    * @param currentTime the last time at which a verified backup was known to be complete. It is
    *     later than {@code provenTime} if nothing has changed since. Empty for never
+   * @param warnings how many warnings this node has about the store and its backups
    */
   record State(
       String url,
@@ -114,7 +115,20 @@ public interface Snapshots {
       String nextTime,
       String reach,
       String provenTime,
-      String currentTime) {}
+      String currentTime,
+      int warnings) {
+    /** A state without warnings. */
+    public State(
+        String url,
+        BackupView newest,
+        String problem,
+        String nextTime,
+        String reach,
+        String provenTime,
+        String currentTime) {
+      this(url, newest, problem, nextTime, reach, provenTime, currentTime, 0);
+    }
+  }
 
   /**
    * The result of a restore test.

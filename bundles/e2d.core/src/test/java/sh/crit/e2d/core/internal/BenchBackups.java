@@ -14,6 +14,7 @@ import sh.crit.e2d.core.internal.engine.Restorer;
 public final class BenchBackups implements Restorer {
   public final List<String> done = new ArrayList<>();
   public Optional<BackupState.Offer> newest = Optional.empty();
+  public Optional<String> withheld = Optional.empty();
   public Optional<E2dException> failure = Optional.empty();
 
   /** The error when the backup is verified. */
@@ -26,6 +27,16 @@ public final class BenchBackups implements Restorer {
   public Optional<BackupState.Offer> newest() throws E2dException {
     check();
     return newest;
+  }
+
+  @Override
+  public Optional<String> withheld() {
+    return withheld;
+  }
+
+  @Override
+  public void release(String backup) {
+    done.add("release " + backup);
   }
 
   @Override

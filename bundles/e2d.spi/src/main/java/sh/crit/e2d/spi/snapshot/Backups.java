@@ -27,6 +27,17 @@ public interface Backups {
   Optional<Offer> newest() throws E2dException;
 
   /**
+   * The ID of the backup that {@link #newest} last refused to offer without an operator's order,
+   * because it is not encrypted although backups have to be.
+   */
+  default Optional<String> withheld() {
+    return Optional.empty();
+  }
+
+  /** Lets {@link #newest} offer the backup that was {@link #withheld}, until this service ends. */
+  default void release(String id) {}
+
+  /**
    * Fetches, unpacks and verifies a whole backup. After that this node does not delete it for a
    * day, whatever its age, because other nodes may still be reading it.
    *

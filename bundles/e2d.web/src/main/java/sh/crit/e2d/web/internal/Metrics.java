@@ -220,6 +220,10 @@ final class Metrics {
         "e2d_backup_failing",
         "Whether the last attempt to make a backup has failed",
         flag(!state.problem().isEmpty()));
+    metrics.gauge(
+        "e2d_backup_warnings",
+        "Warnings about the store and its backups",
+        (double) state.warnings());
     seconds(state.nextTime())
         .ifPresent(
             time ->

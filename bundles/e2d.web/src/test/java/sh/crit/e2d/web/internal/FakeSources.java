@@ -153,7 +153,7 @@ final class FakeSources implements Sources, Appliance {
               drilled,
               "damaged");
       return new State(
-          "file:///b", newest, "", drilled, "", "2025-12-31T00:00:00Z", "2026-01-02T00:00:00Z");
+          "file:///b", newest, "", drilled, "", "2025-12-31T00:00:00Z", "2026-01-02T00:00:00Z", 2);
     }
 
     @Override

@@ -116,6 +116,7 @@ class WebServerTest {
             "e2d_certificate_problem{certificate=\"server\"} 0.0",
             "e2d_backup_configured 1.0",
             "e2d_backup_failing 0.0",
+            "e2d_backup_warnings 2.0",
             "e2d_backup_time_seconds 1.7672256E9",
             "e2d_backup_verified_time_seconds 1.7671392E9",
             "e2d_backup_current_time_seconds 1.767312E9",

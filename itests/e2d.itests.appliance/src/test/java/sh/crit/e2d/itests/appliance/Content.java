@@ -1,8 +1,15 @@
 package sh.crit.e2d.itests.appliance;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -26,6 +33,18 @@ final class Content {
     node.etcdctl("del", "key7").orFail();
     node.put("/_e2d/volatile", "cleared by a restore");
     node.put("/_e2dx", "another one's");
+  }
+
+  /** Like etcd does when its database has no space for another write. */
+  static void raiseAlarm(Node node) throws IOException, InterruptedException {
+    String order = "{\"action\": \"ACTIVATE\", \"alarm\": \"NOSPACE\"}";
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(node.clientUrl() + "/v3/maintenance/alarm"))
+            .POST(HttpRequest.BodyPublishers.ofString(order))
+            .build();
+    HttpResponse<String> answer =
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    assertTrue(answer.body().contains("NOSPACE"), answer.body());
   }
 
   private static void txn(Node node, String text) {

@@ -3,21 +3,13 @@ package sh.crit.e2d.itests.appliance;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A node that lost its disk restores a backup by another program from the place of its own backups.
- * One node is enough here; {@link RestoreIT} shows that three nodes agree on a backup.
+ * One node is enough here; {@link RestoreIT} shows that three nodes agree on one, a zip.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ForeignBackupIT {
@@ -67,7 +59,7 @@ class ForeignBackupIT {
     node.etcdctl("auth", "disable", ROOT).orFail();
 
     node.bin("e2d", "pause").orFail();
-    raiseAlarm();
+    Content.raiseAlarm(node);
     savedWhenFull = save("full.db");
   }
 
@@ -84,18 +76,6 @@ class ForeignBackupIT {
     return file;
   }
 
-  /** Like etcd does when its database has no space for another write. */
-  private void raiseAlarm() throws IOException, InterruptedException {
-    String order = "{\"action\": \"ACTIVATE\", \"alarm\": \"NOSPACE\"}";
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(node.clientUrl() + "/v3/maintenance/alarm"))
-            .POST(HttpRequest.BodyPublishers.ofString(order))
-            .build();
-    HttpResponse<String> answer =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-    assertTrue(answer.body().contains("NOSPACE"), answer.body());
-  }
-
   /** Starts with a new disk and a store that only has that backup. */
   private void restart(Path backup) throws IOException {
     node.close();
@@ -109,13 +89,6 @@ class ForeignBackupIT {
     node.awaitServing(1);
     assertEquals(content, Content.of(node));
     node.put("/_e2d/written", "afterwards");
-  }
-
-  @Test
-  void restoresASnapshotByEtcdctl() throws IOException {
-    restart(saved);
-
-    assertRestored();
   }
 
   /** Without the hash that etcd appends, which that program omits. */
@@ -136,22 +109,6 @@ class ForeignBackupIT {
     assertRestored();
   }
 
-  /** K3s deflates what etcd gives it into a zip of one file. */
-  @Test
-  void restoresASnapshotByK3s() throws IOException {
-    Path zip = dir.resolve("k3s.zip");
-    try (OutputStream file = Files.newOutputStream(zip);
-        ZipOutputStream out = new ZipOutputStream(file)) {
-      out.putNextEntry(new ZipEntry("etcd-snapshot-server-1-1764547200"));
-      Files.copy(saved, out);
-      out.closeEntry();
-    }
-
-    restart(zip);
-
-    assertRestored();
-  }
-
   /** The alarm is part of the data, and would prevent all writes in the restored cluster. */
   @Test
   void restoresAFullDatabase() throws Exception {
@@ -160,7 +117,7 @@ class ForeignBackupIT {
     assertRestored();
     assertEquals("", node.etcdctl("alarm", "list").orFail());
 
-    raiseAlarm();
+    Content.raiseAlarm(node);
     await("the alarm to end, since there is room")
         .atMost(Node.PATIENCE)
         .until(() -> node.etcdctl("alarm", "list").orFail().isEmpty());

@@ -8,13 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RestoreIT {
+  private static final String ROOT = "--user=root:secret";
+
   private Path dir;
   private Path store;
   private LostCluster cluster;
@@ -127,6 +134,63 @@ class RestoreIT {
 
     assertEquals(before, cluster.content());
     cluster.passed();
+  }
+
+  /** It is not encrypted as backups have to be here, so the nodes wait for an order. */
+  @Test
+  void restoresAZippedSnapshotOfAFullDatabaseWithUsers() throws Exception {
+    readyWithFiles(", encryption: true");
+    String before = cluster.fillAndBackUp();
+    Path saved = saveFullWithUsers();
+    cluster.loseAll();
+    LostCluster.empty(store);
+    try (OutputStream file = Files.newOutputStream(store.resolve("etcd.snapshot." + (cases - 1)));
+        ZipOutputStream out = new ZipOutputStream(file)) {
+      out.putNextEntry(new ZipEntry("etcd-snapshot-server-1-1764547200"));
+      Files.copy(saved, out);
+    }
+    List<Node> nodes = cluster.nodes().all();
+    for (Node node : nodes) {
+      node.environment(Map.of("E2D_ETCD_USER", "root", "E2D_ETCD_PASSWORD", "secret"));
+      node.run();
+    }
+    nodes.forEach(n -> n.awaitStatus("to ask for an order", s -> waits(s).contains("e2d restore")));
+
+    // Each order returns when its node serves.
+    nodes.stream()
+        .map(
+            n ->
+                CompletableFuture.runAsync(() -> restoreUnlessBegun(n), t -> new Thread(t).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    nodes.forEach(n -> n.awaitServing(3));
+    assertNotEquals(0, cluster.first().etcdctl("get", "key1").exit(), "strangers are refused");
+    cluster.first().etcdctl("put", "/_e2d/written", "without the alarm", ROOT).orFail();
+    cluster.first().etcdctl("auth", "disable", ROOT).orFail();
+    nodes.forEach(n -> assertEquals(before, Content.of(n)));
+    nodes.forEach(n -> n.environment(Map.of()));
+    cluster.passed();
+  }
+
+  private Path saveFullWithUsers() throws Exception {
+    cluster.nodes().all().forEach(n -> n.bin("e2d", "pause").orFail());
+    Node node = cluster.first();
+    Content.raiseAlarm(node);
+    node.etcdctl("user", "add", "root:secret").orFail();
+    node.etcdctl("user", "grant-role", "root", "root").orFail();
+    node.etcdctl("auth", "enable").orFail();
+    Path saved = dir.resolve("saved.db");
+    node.etcdctl("snapshot", "save", saved.toString(), ROOT).orFail();
+    return saved;
+  }
+
+  /** After healthCheckTimeout one order is enough, and a late one is not needed. */
+  private static void restoreUnlessBegun(Node node) {
+    Commands.Result plan = node.ask("restore", "newest");
+    if (plan.exit() == 0 && plan.out().contains("not encrypted")) {
+      node.bin("e2d", "restore", "newest", "--confirm", parsed(plan).get("planId").getAsString());
+    }
   }
 
   @Test

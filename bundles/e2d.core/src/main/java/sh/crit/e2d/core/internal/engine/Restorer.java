@@ -16,6 +16,14 @@ public interface Restorer {
   /** The newest usable backup. Empty when the store answers and has none. */
   Optional<BackupState.Offer> newest() throws E2dException;
 
+  /** The backup that {@link #newest} offers only after an order, since it is not encrypted. */
+  default Optional<String> withheld() {
+    return Optional.empty();
+  }
+
+  /** Lets {@link #newest} offer the backup that was {@link #withheld}. */
+  default void release(String backup) throws E2dException {}
+
   /** Whether backups can be read at all; not before the bundle for it has started. */
   default boolean isReady() {
     return true;

@@ -80,6 +80,14 @@ final class NodeControl {
     return lock.whileHeld(cluster.endpoints(), cluster.node(), what, life, work);
   }
 
+  /** Whether the data directory is known to be empty. */
+  boolean lacksData() {
+    return lastSeen()
+        .flatMap(s -> s.etcd().data().value())
+        .filter(DataDescriptor::isAbsent)
+        .isPresent();
+  }
+
   /** The node's last observation; empty before the first. */
   Optional<Observation> lastSeen() {
     return engine.snapshot().map(EngineState::seen);

@@ -64,7 +64,8 @@ final class PreOrderBackup {
     return order.kind().backedUp()
         && !order.withoutBackup()
         && preChangeBackup.configured()
-        && (order.kind() != Order.Kind.RECOVER || etcdRuns());
+        && (order.kind() != Order.Kind.RECOVER || etcdRuns())
+        && (order.kind() != Order.Kind.RESTORE || !control.lacksData());
   }
 
   private boolean etcdRuns() {

@@ -16,7 +16,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
 import sh.crit.e2d.core.internal.engine.Restorer;
 
-/** Restores a backup in place of the running cluster. */
+/** Restores a backup in place of the running cluster, or one that nodes without data refuse. */
 final class RestoreOrder {
   private static final int LOOKS = 7;
   private static final long PAUSE_MILLIS = 500;
@@ -35,11 +35,36 @@ final class RestoreOrder {
     if (!preChangeBackup.configured()) {
       throw NodeControl.refused("no backups are configured: snapshot.file is not set");
     }
+    if (control.lacksData() && restorer.withheld().filter(subject::equals).isPresent()) {
+      return release(subject);
+    }
     Cluster cluster = control.cluster();
     requireWhole(cluster);
     Restorer.Known backup = restorer.find(subject);
     return new PreparedOrder(
         cluster.basis() + " " + backup.id(), effects(cluster, backup), () -> offer(backup));
+  }
+
+  /**
+   * Only offers the backup: the rules for a lost cluster decide whether and when it is restored.
+   */
+  private PreparedOrder release(String backup) throws E2dException {
+    control.requireNoCluster(control.seen());
+    List<String> effects =
+        List.of(
+            "backup "
+                + backup
+                + " may be restored although it is not encrypted: whoever can write to the store"
+                + " may have chosen its content",
+            "the nodes restore it after this command on each of them, or after healthCheckTimeout;"
+                + " new backups are encrypted");
+    return new PreparedOrder(
+        backup,
+        effects,
+        () -> {
+          restorer.release(backup);
+          return effects;
+        });
   }
 
   /** The nodes that see newer backups than this node, one line each. */

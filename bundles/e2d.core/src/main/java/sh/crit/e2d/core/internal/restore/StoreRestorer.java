@@ -133,6 +133,16 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   }
 
   @Override
+  public Optional<String> withheld() {
+    return backups.get().flatMap(Backups::withheld);
+  }
+
+  @Override
+  public void release(String backup) throws E2dException {
+    backups().release(backup);
+  }
+
+  @Override
   public boolean isReady() {
     return backups.get().isPresent();
   }

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.core.internal.engine.EngineState;
@@ -62,7 +63,7 @@ final class OrderCompletion {
       case RESTORE ->
           Optional.of(
               new Ending(
-                  s -> s.seen().state().rewind().isPresent(),
+                  s -> s.seen().state().rewind().isPresent() || isEmpty(s),
                   s -> s.seen().state().rewind().isEmpty() && runs(s),
                   Duration.ofHours(1),
                   OrderCompletion::restored));
@@ -70,14 +71,7 @@ final class OrderCompletion {
           Optional.of(
               new Ending(
                   s -> true,
-                  s ->
-                      !s.seen().etcd().running()
-                          && s.seen()
-                              .etcd()
-                              .data()
-                              .value()
-                              .filter(DataDescriptor::isAbsent)
-                              .isPresent(),
+                  OrderCompletion::isEmpty,
                   Duration.ofMinutes(2),
                   (first, last) -> "this node has left"));
       case RESUME ->
@@ -93,7 +87,7 @@ final class OrderCompletion {
 
   /** The nodes may have given the restore up, and then the cluster is what it was. */
   private static String restored(EngineState first, EngineState last) throws E2dException {
-    long former = first.seen().state().rewind().orElseThrow().clusterId();
+    long former = first.seen().state().rewind().map(Rewind::clusterId).orElse(0L);
     if (last.seen().etcd().data().value().filter(d -> d.clusterId() == former).isPresent()) {
       throw new E2dException(
           ErrorCode.FAILED,
@@ -102,6 +96,12 @@ final class OrderCompletion {
           "the restore was given up, and the cluster goes on with its data; e2d explain tells why");
     }
     return "this node serves the restored cluster";
+  }
+
+  /** Whether the node has neither an etcd nor data. */
+  private static boolean isEmpty(EngineState state) {
+    return !state.seen().etcd().running()
+        && state.seen().etcd().data().value().filter(DataDescriptor::isAbsent).isPresent();
   }
 
   private static boolean runs(EngineState state) {

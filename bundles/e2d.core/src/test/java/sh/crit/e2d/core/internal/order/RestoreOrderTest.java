@@ -79,6 +79,22 @@ class RestoreOrderTest {
   }
 
   @Test
+  void aNodeWithoutDataTakesAPlainBackupByOrder() throws Exception {
+    Bench lost = new Bench();
+    lost.preChangeBackup.configured = true;
+    lost.backups.withheld = Optional.of("b7");
+    assertThrows(E2dException.class, () -> lost.plan(Kind.RESTORE, "b6"));
+    String plan = lost.plan(Kind.RESTORE, "b7").toString();
+    assertTrue(plan.contains("not encrypted") && plan.contains("no backup is made first"), plan);
+    assertFalse(lost.backups.done.contains("release b7"), "a plan changes nothing");
+
+    lost.order(Kind.RESTORE, "b7");
+
+    assertTrue(lost.backups.done.contains("release b7"));
+    assertEquals(Optional.empty(), lost.state.rewind());
+  }
+
+  @Test
   void ignoresNodesThatAreNotMembers() throws Exception {
     othersAreHeard();
     bench.heard("n9", 9, LATELY, false, DataDescriptor.absent(), Optional.of(Stance.LEFT));

@@ -124,6 +124,15 @@ class OrderCompletionTest {
   }
 
   @Test
+  void restoreOnANodeWithoutDataEndsWhenItServes() throws E2dException {
+    then(DataDescriptor.absent(), false, NodeStatus.WAITING, "waits");
+    then(data(2), true, NodeStatus.RUNNING, "runs");
+
+    assertEquals(
+        "this node serves the restored cluster", carriedOut(Order.Kind.RESTORE, true).get(1));
+  }
+
+  @Test
   void restoreThatWasGivenUpIsNotDone() {
     restores(1);
 

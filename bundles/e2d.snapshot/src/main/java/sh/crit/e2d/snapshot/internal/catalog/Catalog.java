@@ -38,8 +38,6 @@ public final class Catalog {
   private final Sidecar sidecar = new Sidecar();
 
   /**
-   * Creates it.
-   *
    * @param cache of this store; may be reused when the store is opened again
    */
   public Catalog(Store store, CatalogCache cache) {

@@ -48,8 +48,6 @@ final class GzipSink extends FinishingOutputStream {
   private boolean finished;
 
   /**
-   * Creates it.
-   *
    * @param deflaters creates one for each block; this stream closes them
    * @param cores how many threads may compress, up to {@link #MAX_THREADS}
    */

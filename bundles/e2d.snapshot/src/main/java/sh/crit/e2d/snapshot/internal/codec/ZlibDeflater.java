@@ -10,8 +10,6 @@ final class ZlibDeflater implements BlockDeflater {
   private byte[] output = new byte[DeflateBlock.BYTES + DeflateBlock.SLACK];
 
   /**
-   * Creates it.
-   *
    * @param level 0 to 9
    */
   ZlibDeflater(int level) {

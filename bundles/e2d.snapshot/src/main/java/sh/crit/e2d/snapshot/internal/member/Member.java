@@ -47,8 +47,6 @@ public final class Member {
   }
 
   /**
-   * Creates it.
-   *
    * @param endpoint its client URL
    * @param node the name of this node, empty while unknown
    */

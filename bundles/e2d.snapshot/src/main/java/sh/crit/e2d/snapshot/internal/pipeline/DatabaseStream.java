@@ -46,8 +46,6 @@ final class DatabaseStream {
       boolean keepsHash) {}
 
   /**
-   * Creates it.
-   *
    * @param digest a new SHA-256
    */
   DatabaseStream(Rules rules, MessageDigest digest, OutputStream to) {

@@ -150,7 +150,7 @@ public final class BackupNode {
   }
 
   public List<String> warnings() {
-    return status.warnings(offers.passedOver(), timing.instant());
+    return status.warnings(timing.instant());
   }
 
   public void start() {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -50,8 +49,9 @@ public final class BackupOffers implements Backups {
   private final Points points;
   private final BackupStatus status;
 
-  /** The reasons why backups are no longer offered, by ID. */
-  private final Map<String, String> unusable = new ConcurrentHashMap<>();
+  private final Map<String, String> unusable;
+  private volatile Optional<String> withheld = Optional.empty();
+  private volatile String released = "";
 
   BackupOffers(
       BackupSettings settings,
@@ -70,6 +70,7 @@ public final class BackupOffers implements Backups {
     this.fetcher = fetcher;
     this.points = points;
     this.status = status;
+    this.unusable = status.unusable();
   }
 
   private interface Work<T> {
@@ -134,7 +135,10 @@ public final class BackupOffers implements Backups {
    * choose the cluster's content with one.
    */
   private void requireEncrypted(Catalog catalog, Entry entry) throws E2dException {
-    if (settings.form().encrypted() && BackupReader.look(catalog.store(), entry).seal().isEmpty()) {
+    boolean needed = settings.form().encrypted() && !entry.id().equals(released);
+    boolean lacks = needed && BackupReader.look(catalog.store(), entry).seal().isEmpty();
+    withheld = lacks ? Optional.of(entry.id()) : Optional.empty();
+    if (lacks) {
       String url = catalog.store().url(entry.object());
       throw new E2dException(
           ErrorCode.BAD_CONFIGURATION,
@@ -142,14 +146,19 @@ public final class BackupOffers implements Backups {
           url,
           url
               + ": is not encrypted, but snapshot.encryption is enabled: anybody who can write"
-              + " there may have made it. If it is yours, set snapshot.encryption to false until it"
-              + " is restored");
+              + " there may have made it. If it is yours, run on each node: e2d restore "
+              + entry.id());
     }
   }
 
-  /** Returns the reasons why backups are no longer offered, one line each. */
-  List<String> passedOver() {
-    return List.copyOf(unusable.values());
+  @Override
+  public Optional<String> withheld() {
+    return withheld;
+  }
+
+  @Override
+  public void release(String id) {
+    released = id;
   }
 
   private static Offer offer(Point point) {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
@@ -31,6 +32,7 @@ final class BackupStatus {
   private List<String> broken = List.of();
   private final Map<Topic, String> problems = new EnumMap<>(Topic.class);
   private final Map<String, Instant> incidents = new LinkedHashMap<>();
+  private final Map<String, String> unusable = new ConcurrentHashMap<>();
   private String reach = "";
   private Optional<Instant> nextTime = Optional.empty();
 
@@ -41,7 +43,7 @@ final class BackupStatus {
   }
 
   /**
-   * Creates it.
+   * Records what is in the store.
    *
    * @param provenTime when the newest verified backup was made
    */
@@ -127,7 +129,14 @@ final class BackupStatus {
       why = Topic.CHANGES.begins + problem(Topic.CHANGES);
     }
     return new Snapshots.State(
-        url, newest, why, written(nextTime), reach, written(proven), written(upToDate()));
+        url,
+        newest,
+        why,
+        written(nextTime),
+        reach,
+        written(proven),
+        written(upToDate()),
+        warnings(now).size());
   }
 
   /** Returns the time of the newest backup, which another node may have made. */
@@ -139,12 +148,12 @@ final class BackupStatus {
     return time.map(Instant::toString).orElse("");
   }
 
-  /**
-   * Updates the problems with restores.
-   *
-   * @param passedOver the reasons why backups are no longer offered
-   */
-  synchronized List<String> warnings(List<String> passedOver, Instant now) {
+  /** Returns the reasons why backups are no longer offered, by ID, for callers to change. */
+  Map<String, String> unusable() {
+    return unusable;
+  }
+
+  synchronized List<String> warnings(Instant now) {
     List<String> warnings = new ArrayList<>();
     for (Topic topic : Topic.values()) {
       String problem = problem(topic);
@@ -158,7 +167,7 @@ final class BackupStatus {
     incidents.values().removeIf(time -> time.isBefore(now.minus(TOLD)));
     warnings.addAll(incidents.keySet());
     warnings.addAll(broken);
-    passedOver.forEach(why -> warnings.add("a backup cannot be restored: " + why));
+    unusable.values().forEach(why -> warnings.add("a backup cannot be restored: " + why));
     return warnings;
   }
 

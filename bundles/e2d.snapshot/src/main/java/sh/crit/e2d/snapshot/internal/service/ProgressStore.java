@@ -26,8 +26,6 @@ final class ProgressStore implements Store {
   private final Map<String, Long> sizes = new ConcurrentHashMap<>();
 
   /**
-   * Creates it.
-   *
    * @param sign receives how long the next progress may take, beyond the usual limit
    */
   ProgressStore(Store store, Consumer<Duration> sign) {

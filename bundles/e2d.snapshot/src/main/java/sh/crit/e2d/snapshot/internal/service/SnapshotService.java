@@ -243,24 +243,16 @@ public final class SnapshotService implements Snapshots {
   private BackupMaker.Made makeWithRoom(
       Catalog catalog, Listing before, Occasion occasion, Consumer<String> progress)
       throws E2dException {
-    try {
-      return tools.maker().make(catalog, before, occasion, progress);
-    } catch (E2dException e) {
-      if (!Failures.isStoreFull(e)) {
-        throw e;
-      }
-      progress.accept("the store is full; deletes old backups, and begins again");
-      if (tools.pruner().run(catalog, false).isEmpty()) {
-        makeRoom(catalog, e);
-      }
-      while (true) {
-        try {
-          return tools.maker().make(catalog, catalog.look(), occasion, progress);
-        } catch (E2dException again) {
-          if (!Failures.isStoreFull(again)) {
-            throw again;
-          }
-          makeRoom(catalog, again);
+    for (Listing listing = before; ; listing = catalog.look()) {
+      try {
+        return tools.maker().make(catalog, listing, occasion, progress);
+      } catch (E2dException e) {
+        if (!Failures.isStoreFull(e)) {
+          throw e;
+        }
+        progress.accept("the store is full; deletes old backups, and begins again");
+        if (tools.pruner().run(catalog, false).isEmpty()) {
+          makeRoom(catalog, e);
         }
       }
     }

@@ -29,8 +29,6 @@ final class UsedStores {
   private boolean remembered;
 
   /**
-   * Creates it.
-   *
    * @param file with one URL per line
    */
   UsedStores(Path file, String url) {

@@ -57,6 +57,25 @@ class FullStoreTest {
 
     assertEquals(ROOM, list(bench).size(), "only the oldest made room");
     assertTrue(node.warnings().toString().contains("the store is full"), node.warnings()::toString);
+    assertEquals(1, node.service().state().warnings(), "for the alert: no backup has failed");
+  }
+
+  @Test
+  void backupsGoOnByThemselvesWhenThereIsRoom() throws Exception {
+    Bench bench = full();
+    bench.faults.isFull = () -> true;
+    bench.etcd.revision = 50;
+    BackupNode node = bench.node();
+    node.start();
+    bench.timing.pass(Duration.ofMinutes(20));
+    assertTrue(node.service().state().problem().contains("enlarge the store"));
+    assertTrue(node.warnings().toString().contains("enlarge the store"), node.warnings()::toString);
+
+    bench.faults.isFull = () -> false;
+    bench.timing.pass(Duration.ofMinutes(6));
+
+    assertEquals(50, node.service().state().newest().revision());
+    assertEquals("", node.service().state().problem());
   }
 
   @Test

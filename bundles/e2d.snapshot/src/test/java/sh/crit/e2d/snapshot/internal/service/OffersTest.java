@@ -156,13 +156,16 @@ class OffersTest {
 
   /** Anybody who can write to the store could choose the cluster's content. */
   @Test
-  void aPlainBackupIsNotRestoredWhereBackupsAreEncrypted() throws Exception {
+  void aPlainBackupWaitsForAnOrderWhereBackupsAreEncrypted() throws Exception {
     Bench bench = new Bench(dir);
     BackupView plain = bench.backup(bench.node(), 7);
     bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
-    E2dException thrown = assertThrows(E2dException.class, () -> bench.node().offers().newest());
+    BackupOffers offers = bench.node().offers();
+    E2dException thrown = assertThrows(E2dException.class, offers::newest);
     assertTrue(thrown.getMessage().startsWith(plain.url() + ": is not encrypted"));
-    assertTrue(thrown.getMessage().contains("snapshot.encryption to false"), thrown.getMessage());
+    assertTrue(thrown.getMessage().endsWith("e2d restore " + plain.id()), thrown.getMessage());
+    offers.release(offers.withheld().orElseThrow());
+    assertEquals(plain.id(), offers.newest().orElseThrow().id());
 
     BackupView sealed = bench.backup(bench.node(), 7);
     assertEquals("sealed", sealed.encryption(), "made again, although nothing has changed");
