@@ -110,7 +110,7 @@ enum EverydayMachines {
     List<String> line = new ArrayList<>(List.of("unshare", "-m", "sh", "-c", MOUNTS));
     line.addAll(List.of(hosts.toString(), card, home.toString(), dir.toString()));
     line.addAll(List.of("env", "-u", "no_proxy", "-u", "NO_PROXY"));
-    line.add("E2D_JAVA_OPTS=-XX:TieredStopAtLevel=1 " + store.trust());
+    line.add("E2D_JAVA_OPTS=" + store.trust());
     RealS3.ENVIRONMENT.forEach((name, value) -> line.add(name + "=" + value));
     line.addAll(proxy(store));
     node.within(line);

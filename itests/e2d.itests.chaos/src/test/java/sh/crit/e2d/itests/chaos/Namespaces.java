@@ -47,8 +47,10 @@ final class Namespaces {
     line.addAll(List.of("-cp", System.getProperty("java.class.path")));
     line.addAll(List.of(main.getName(), System.getProperty("e2d.distribution.dir")));
     line.addAll(arguments);
-    Process process =
-        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+    // Most JVMs of these tests end before the second compiler pays.
+    builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+    Process process = builder.redirectOutput(output.toFile()).start();
     try {
       assertTrue(process.waitFor(DEADLINE_MINUTES, TimeUnit.MINUTES), () -> read(output));
       assertEquals(exit, process.exitValue(), () -> read(output));
