@@ -85,6 +85,20 @@ public final class TestPki {
     }
   }
 
+  /** Creates an authority below this one that may not sign for clients. */
+  public TestPki intermediateForServers(Path in) throws Exception {
+    KeyPair pair = pair(Form.PKCS8_EC);
+    JcaX509v3CertificateBuilder builder =
+        builder(new X500Name("CN=servers"), pair, Instant.now().plus(DAY));
+    builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+    builder.addExtension(
+        Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
+    Files.createDirectories(in);
+    write(in.resolve("ca.crt"), "CERTIFICATE", sign(builder).getEncoded());
+    write(in.resolve("ca.key"), "PRIVATE KEY", pair.getPrivate().getEncoded());
+    return new TestPki(in, in.resolve("ca.crt"), in.resolve("ca.key"));
+  }
+
   /** Writes NAME.crt and NAME.key, valid for both ends of a connection to 127.0.0.1. */
   public void issue(String name, Form form) throws Exception {
     issue(name, form, Instant.now().plus(DAY));

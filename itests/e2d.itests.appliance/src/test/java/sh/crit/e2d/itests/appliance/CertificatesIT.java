@@ -1,15 +1,22 @@
 package sh.crit.e2d.itests.appliance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,10 +41,12 @@ class CertificatesIT {
   void threeNodesRefuseClientsWithoutTheirCertificates() throws Exception {
     Path pki = init("pki");
     Path foreign = init("foreign");
+    Path copied = asPeopleCopyThem(pki);
     Ports ports = Ports.free(HOSTS);
     for (String host : HOSTS) {
       List<String> pairs = nodes.isEmpty() ? List.of("ca", "server", "peer") : List.of("ca");
-      nodes.add(new Node(dir.resolve(host), host, ports, settings(pki, pairs)));
+      Path own = nodes.isEmpty() ? copied : pki;
+      nodes.add(new Node(dir.resolve(host), host, ports, settings(own, pairs)));
     }
     nodes.forEach(Node::run);
     nodes.forEach(node -> node.awaitServing(HOSTS.size()));
@@ -58,6 +67,44 @@ class CertificatesIT {
         TrustingClient.with(ours.cert("late"), ours.key("late")).assertKeptOut(host, port);
       }
     }
+  }
+
+  /** With a byte-order mark, in UTF-16, as DER, in one line, and joined without a line end. */
+  private Path asPeopleCopyThem(Path pki) throws IOException {
+    Path to = Files.createDirectory(dir.resolve("copied"));
+    for (String key : List.of("ca.key", "server.key", "peer.key")) {
+      Files.copy(pki.resolve(key), to.resolve(key), StandardCopyOption.COPY_ATTRIBUTES);
+    }
+    String ca = Files.readString(pki.resolve("ca.crt"));
+    String server = Files.readString(pki.resolve("server.crt"));
+    String peer = Files.readString(pki.resolve("peer.crt")).replaceAll("-----[A-Z ]+-----", "");
+    Files.writeString(to.resolve("ca.crt"), "\uFEFF" + ca);
+    Files.writeString(to.resolve("server.crt"), server.strip() + ca);
+    Files.write(to.resolve("peer.crt"), Base64.getMimeDecoder().decode(peer));
+    Path serverKey = to.resolve("server.key");
+    Files.writeString(serverKey, Files.readString(serverKey), StandardCharsets.UTF_16);
+    Path peerKey = to.resolve("peer.key");
+    Files.writeString(peerKey, Files.readString(peerKey).replace('\n', ' '));
+    return to;
+  }
+
+  @Test
+  void anAuthorityForServersAloneIsToldBeforeTheStart() throws Exception {
+    TestPki root = new TestPki(dir.resolve("root"));
+    TestPki servers = root.intermediateForServers(dir.resolve("servers"));
+    servers.issue("server", TestPki.Form.PKCS8_EC);
+    Files.write(
+        servers.cert("server"), Files.readAllBytes(servers.caCert), StandardOpenOption.APPEND);
+    Files.setPosixFilePermissions(servers.key("server"), Set.of(PosixFilePermission.OWNER_READ));
+    String settings =
+        "caCert: %s%nserverCert: %s%nserverKey: %s"
+            .formatted(root.caCert, servers.cert("server"), servers.key("server"));
+    Node node = new Node(dir.resolve("node"), HOSTS.get(0), Ports.free(HOSTS), settings);
+    nodes.add(node);
+
+    assertRefused(node.bin("e2d", "config", "validate"), "may not sign for use as client");
+    assertRefused(node.bin("start"), "may not sign for use as client");
+    assertFalse(Files.exists(node.dataDir()));
   }
 
   @Test

@@ -37,7 +37,7 @@ class ForeignBackupIT {
   @BeforeAll
   void save(@TempDir Path temporary) throws Exception {
     dir = temporary;
-    store = Files.createDirectory(dir.resolve("store"));
+    store = dir.resolve("store");
     GoBackup.makeCa(dir);
     String settings =
         "caCert: %s%ncaKey: %s%ncertLife: 0%nsnapshot: {file: \"%s\", interval: 1h}%n"
@@ -48,6 +48,7 @@ class ForeignBackupIT {
     node = new Node(dir.resolve("node"), HOST, Ports.free(List.of(HOST)), settings);
     node.run();
     node.awaitServing(1);
+    await("the missing folder to be made").atMost(Node.PATIENCE).until(() -> Files.exists(store));
     Content.fill(node);
     content = Content.of(node);
     saved = save("saved.db");

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of three that loses the majority of its members, whose disks come back in the end. Each
- * test goes on where the one before ended.
+ * A cluster of three, taken over from etcds that were started by hand, that loses the majority of
+ * its members, whose disks come back in the end. Each test goes on where the one before ended.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -31,10 +31,10 @@ class LostMembersIT {
   private List<Node> nodes;
 
   @BeforeAll
-  void form(@TempDir Path dir) {
+  void form(@TempDir Path dir) throws IOException, InterruptedException {
     cluster = new ThreeNodes(dir);
     nodes = cluster.all();
-    cluster.form();
+    cluster.takeOver();
   }
 
   @AfterAll

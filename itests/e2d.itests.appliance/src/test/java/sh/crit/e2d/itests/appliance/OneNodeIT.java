@@ -37,12 +37,14 @@ class OneNodeIT {
   private static final String HOST = "127.0.0.1";
 
   private Path dir;
+  private Ports ports;
   private Node node;
 
   @BeforeAll
   void start(@TempDir Path temporary) {
     dir = temporary;
-    node = new Node(dir, HOST, Ports.free(List.of(HOST)), "name: solo");
+    ports = Ports.free(List.of(HOST, "127.0.0.2", "127.0.0.3"));
+    node = new Node(dir, HOST, ports, "name: solo");
     node.start();
     node.awaitServing(1);
   }
@@ -142,6 +144,7 @@ class OneNodeIT {
         "to report no problem", s -> !s.get("warnings").toString().contains("was removed"));
   }
 
+  /** It comes back with three peers and a forgotten size, of which all commands warn. */
   @Test
   @Order(6)
   void keepsItsDataAndLeavesNoProcess() {
@@ -156,7 +159,13 @@ class OneNodeIT {
     assertFalse(etcd.isAlive());
     assertEquals(3, node.bin("status").exit());
 
-    node.start();
+    String peers = "[127.0.0.1:P, 127.0.0.2:P, 127.0.0.3:P]".replace("P", "" + ports.gossip());
+    node.configure("name: solo\ndiscovery: {initialPeers: " + peers + "}");
+    for (Commands.Result said :
+        List.of(node.bin("e2d", "config", "validate"), node.start(), node.ask("status"))) {
+      assertTrue((said.out() + said.err()).contains("the others are spares"), said.toString());
+    }
+    node.configure("name: solo");
     JsonObject second = node.awaitServing(1);
     assertEquals("hello", node.get("greeting"));
     assertEquals(first.get("clusterId"), second.get("clusterId"));

@@ -1,12 +1,14 @@
 package sh.crit.e2d.itests.appliance;
 
 import static java.util.stream.Collectors.joining;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -63,6 +65,53 @@ final class ThreeNodes implements AutoCloseable {
     nodes.forEach(n -> n.awaitServing(3));
     clusterId = clusterId(nodes.get(0));
     nodes.get(0).put("kept", "through all changes");
+  }
+
+  /**
+   * As {@link #form}, but the etcds are started by hand, and taken over one by one as the manual
+   * says.
+   */
+  void takeOver() throws IOException, InterruptedException {
+    String founders = nodes.stream().map(n -> byHand(n) + "=" + n.peerUrl()).collect(joining(","));
+    List<Process> etcds = new ArrayList<>();
+    try {
+      for (Node node : nodes) {
+        etcds.add(startByHand(node, founders));
+      }
+      await("the cluster that exists")
+          .atMost(Node.PATIENCE)
+          .until(() -> nodes.get(0).etcdctl("put", "kept", "through all changes").exit() == 0);
+      for (int i = 0; i < nodes.size(); i++) {
+        etcds.get(i).destroy();
+        etcds.get(i).waitFor();
+        nodes.get(i).run();
+        JsonObject status = nodes.get(i).awaitServing(3);
+        assertEquals(byHand(nodes.get(i)), status.get("node").getAsString());
+      }
+    } finally {
+      etcds.forEach(Process::destroyForcibly);
+    }
+    clusterId = clusterId(nodes.get(0));
+    assertWhole();
+  }
+
+  private String byHand(Node node) {
+    return "by-hand-" + nodes.indexOf(node);
+  }
+
+  private Process startByHand(Node node, String founders) throws IOException {
+    return new ProcessBuilder(
+            Distribution.etcd("etcd"),
+            "--name=" + byHand(node),
+            "--data-dir=" + node.dataDir(),
+            "--initial-cluster=" + founders,
+            "--listen-peer-urls=" + node.peerUrl(),
+            "--initial-advertise-peer-urls=" + node.peerUrl(),
+            "--listen-client-urls=" + node.clientUrl(),
+            "--advertise-client-urls=" + node.clientUrl())
+        .redirectErrorStream(true)
+        .redirectOutput(node.config().resolveSibling("by-hand.log").toFile())
+        .start();
   }
 
   List<Node> all() {
