@@ -27,6 +27,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.files.DaemonThreads;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.notice.WarningSource;
@@ -56,7 +57,7 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
   private final CertificateKeeper keeper;
   private final ScheduledFuture<?> checks;
   private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(1, CertificatesComponent::thread);
+      new ScheduledThreadPoolExecutor(1, DaemonThreads.named("e2d-certificates"));
 
   /**
    * The configuration with the PID {@code sh.crit.e2d.certificates}. A value that is not set is
@@ -111,12 +112,6 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
   private boolean trusted(X509Certificate authority) {
     EtcdProcess process = etcd;
     return process != null && process.program().trusts(authority);
-  }
-
-  private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "e2d-certificates");
-    thread.setDaemon(true);
-    return thread;
   }
 
   private static Duration interval(Duration life) {

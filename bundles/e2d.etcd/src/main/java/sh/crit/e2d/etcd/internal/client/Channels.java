@@ -36,6 +36,7 @@ import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.client.MemberChannels;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.files.DaemonThreads;
 
 /**
  * The connections to members, one channel per client URL, shared and bounded.
@@ -64,7 +65,12 @@ public final class Channels implements AutoCloseable {
 
   private final ThreadPoolExecutor lookups =
       new ThreadPoolExecutor(
-          1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Channels::lookupThread);
+          1,
+          1,
+          10,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          DaemonThreads.named("e2d-etcd-lookup"));
   private final Map<String, ManagedChannel> byUrl = new LinkedHashMap<>(16, 0.75f, true);
   private final List<ManagedChannel> retired = new ArrayList<>();
 
@@ -94,12 +100,6 @@ public final class Channels implements AutoCloseable {
     this.user = user;
     this.listener = listener;
     lookups.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread lookupThread(Runnable task) {
-    Thread thread = new Thread(task, "e2d-etcd-lookup");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /**

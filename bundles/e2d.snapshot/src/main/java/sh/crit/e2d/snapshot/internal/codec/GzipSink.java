@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
+import sh.crit.e2d.files.DaemonThreads;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
 
 /**
@@ -57,14 +58,7 @@ final class GzipSink extends FinishingOutputStream {
     int threads = Math.max(1, Math.min(cores, MAX_THREADS));
     this.maxBlocks = BLOCKS_PER_THREAD * threads + 1;
     to.write(HEADER);
-    this.workers =
-        Executors.newFixedThreadPool(
-            threads,
-            work -> {
-              Thread thread = new Thread(work, "e2d-gzip");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.workers = Executors.newFixedThreadPool(threads, DaemonThreads.named("e2d-gzip"));
     this.current = take();
     current.begin(null);
   }

@@ -2,12 +2,14 @@ package sh.crit.e2d.snapshot.internal.osgi;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.files.DaemonThreads;
 import sh.crit.e2d.snapshot.internal.service.Timing;
 
 /**
@@ -19,19 +21,8 @@ final class ThreadTiming implements Timing, AutoCloseable {
   private static final int THREADS = 4;
   private static final long CLOSE_SECONDS = 10;
 
-  private final ScheduledThreadPoolExecutor threads;
-
-  ThreadTiming() {
-    threads =
-        new ScheduledThreadPoolExecutor(
-            THREADS,
-            task -> {
-              Thread thread = new Thread(task, "e2d-backup");
-              thread.setDaemon(true);
-              return thread;
-            });
-    threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-  }
+  private final ScheduledExecutorService threads =
+      Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("e2d-backup"));
 
   @Override
   public Instant instant() {
