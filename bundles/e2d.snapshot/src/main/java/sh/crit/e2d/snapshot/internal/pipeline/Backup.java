@@ -73,8 +73,8 @@ public final class Backup {
     BackupFormat form = order.form();
     CountedInput in = new CountedInput(source, "the snapshot for " + object);
     CountedOutput out = new CountedOutput(sink, object);
-    DigestOutputStream stored = new DigestOutputStream(out, new BackgroundDigest(cipher.sha256()));
-    stored.on(!form.bare());
+    BackgroundDigest hash = new BackgroundDigest(cipher.sha256());
+    OutputStream stored = form.bare() ? out : new DigestOutputStream(out, hash);
     try (FinishingOutputStream packed = Codecs.pack(form.packing(), object, stored, cores);
         FinishingOutputStream sealed = seal(order, packed)) {
       DatabaseStream database =
@@ -85,11 +85,10 @@ public final class Backup {
       sealed.finish();
       packed.finish();
       watch.moved(in.count(), out.count());
+      String sha256 = form.bare() ? database.passedOn() : Sha256.hex(hash.digest());
       return new Report(
           proven,
-          new Stored(
-              out.count(),
-              form.bare() ? database.passedOn() : Sha256.hex(stored.getMessageDigest().digest())),
+          new Stored(out.count(), sha256),
           form.packing().compression(),
           form.seal(),
           form.seal().map(SealFormat::version).orElse(0),

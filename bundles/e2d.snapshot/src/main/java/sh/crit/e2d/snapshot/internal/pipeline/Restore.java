@@ -61,14 +61,15 @@ public final class Restore {
    * mere check.
    *
    * @param stored the object; read to its end, never closed
-   * @param sink receives the database, with etcd's hash if there is one; flushed, never closed
+   * @param sink receives the database, with etcd's hash if there is one; written on several threads
+   *     in turn, flushed, never closed
    * @throws E2dException SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED, WRONG_KEY, CANCELLED,
    *     BAD_CONFIGURATION if a key is needed but missing, STORAGE_UNUSABLE when store or sink fail
    */
   public Report run(Order order, InputStream stored, OutputStream sink, ByteListener watch)
       throws E2dException {
-    try {
-      return Failures.translated(OPERATION, order.object(), () -> read(order, stored, sink, watch));
+    try (BackgroundOutput out = new BackgroundOutput(sink)) {
+      return Failures.translated(OPERATION, order.object(), () -> read(order, stored, out, watch));
     } catch (E2dException e) {
       throw e.code() == ErrorCode.SNAPSHOT_DAMAGED
           ? new E2dException(e.code(), OPERATION, e.subject(), e.getMessage() + REMEDY, e)

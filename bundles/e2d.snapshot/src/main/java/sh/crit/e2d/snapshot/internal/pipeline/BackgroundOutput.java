@@ -1,0 +1,100 @@
+package sh.crit.e2d.snapshot.internal.pipeline;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.files.DaemonThreads;
+
+/**
+ * Writes on another thread: one buffer is filled while the other one is written. A failure is
+ * thrown by a later call, at the latest by {@link #flush}.
+ */
+final class BackgroundOutput extends OutputStream {
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  /** Its threads end after a second without work, so that nobody has to end them. */
+  private static final Executor THREADS =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          DaemonThreads.named("e2d-backup-stream"));
+
+  private final OutputStream to;
+  private byte[] filling = new byte[BUFFER_BYTES];
+  private byte[] writing = new byte[BUFFER_BYTES];
+  private int filled;
+
+  /** Completes with the failure, or with null. */
+  private CompletableFuture<IOException> work = CompletableFuture.completedFuture(null);
+
+  BackgroundOutput(OutputStream to) {
+    this.to = to;
+  }
+
+  @Override
+  public void write(int value) throws IOException {
+    write(new byte[] {(byte) value}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    for (int done = 0; done < length; ) {
+      if (filled == filling.length) {
+        handOver();
+      }
+      int take = Math.min(length - done, filling.length - filled);
+      System.arraycopy(bytes, offset + done, filling, filled, take);
+      filled += take;
+      done += take;
+    }
+  }
+
+  private void handOver() throws IOException {
+    await();
+    byte[] full = filling;
+    int length = filled;
+    filling = writing;
+    writing = full;
+    filled = 0;
+    work = CompletableFuture.supplyAsync(() -> failureOfWriting(full, length), THREADS);
+  }
+
+  private IOException failureOfWriting(byte[] bytes, int length) {
+    try {
+      to.write(bytes, 0, length);
+      return null;
+    } catch (IOException e) {
+      return e;
+    }
+  }
+
+  private void await() throws IOException {
+    IOException failure = work.join();
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  @Override
+  public void flush() throws IOException {
+    await();
+    to.write(filling, 0, filled);
+    filled = 0;
+    to.flush();
+  }
+
+  /**
+   * Drops what was not flushed. The other stream stays open, and nothing is written to it later.
+   */
+  @Override
+  public void close() {
+    IOException unused = work.join();
+  }
+}
