@@ -16,6 +16,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.files.FileTree;
+import sh.crit.e2d.launcher.internal.cli.CommandLine;
+import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.spi.etcd.RestartPermit;
@@ -78,12 +80,13 @@ public final class ArchiveTraining {
   private void startAgain(ConfigurationChoice choice, NodeFiles files)
       throws IOException, E2dException, InterruptedException {
     Optional<RestartRecord> record = RestartRecord.parse(Files.readString(files.etcdRestart()));
+    Invocation unused = CommandLine.parse(List.of("run", "-c", choice.label()));
     new EtcdFirst(layout.home(), choice, System.getenv()).start();
     if (record.isPresent()) {
       MemberQuestion question =
           new MemberQuestion(
               record.get(), new RestartPermit.Other(0, record.get().permit().peerUrl(), NOBODY));
-      LOG.info("Asked for its members, etcd is {}", question.ask());
+      LOG.info("Asked for its members, etcd is {}", MemberQuestion.askAll(List.of(question)));
     }
     if (!new OrphanedEtcd(files).stop(FOR_ETCD)) {
       throw failed("etcd was not started first", null);

@@ -13,13 +13,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jline.utils.Signals;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -31,7 +30,6 @@ import sh.crit.e2d.files.NumberedFiles;
 import sh.crit.e2d.files.SearchPath;
 import sh.crit.e2d.files.StartConditions;
 import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.spi.etcd.RestartPermit.Answer;
 import sh.crit.e2d.spi.etcd.RestartRecord;
 
 /**
@@ -41,15 +39,19 @@ import sh.crit.e2d.spi.etcd.RestartRecord;
  * <p>This needs a {@link RestartRecord} of the last run: it was a healthy member then, and nobody
  * had ordered anything else. If something has changed since, or another member has doubts, the
  * appliance starts etcd after it has looked at everything.
+ *
+ * <p>Clients wait for every class that is loaded on this way, so nothing here logs before etcd
+ * serves.
  */
 public final class EtcdFirst {
-  private static final Logger LOG = LoggerFactory.getLogger(EtcdFirst.class);
-
   /** After that time a cluster may have replaced the member. */
   private static final Duration LONGEST_OUTAGE = Duration.ofMinutes(5);
 
   /** A node whose cluster has no quorum must be able to report that. */
   private static final Duration HEAD_START = Duration.ofSeconds(2);
+
+  /** All clients that have waited come back at once, and etcd needs the processors for them. */
+  private static final Duration FOR_CLIENTS = Duration.ofMillis(300);
 
   private static final Duration FOR_ETCD = Duration.ofSeconds(20);
 
@@ -102,7 +104,7 @@ public final class EtcdFirst {
   /** Logs what happened, when there is a log. */
   public void report() {
     if (!result.isEmpty()) {
-      LOG.info(result);
+      LoggerFactory.getLogger(EtcdFirst.class).info(result);
     }
   }
 
@@ -130,15 +132,30 @@ public final class EtcdFirst {
               ? Optional.of("its record is incomplete")
               : doubt(record.get(), files, configuration);
       if (doubt.isEmpty()) {
-        execute(record.get().commandLine(), files);
-        result = "etcd was started first, as it ran before";
-        head.await(() -> false);
+        run(record.get().commandLine(), files, head);
       } else {
         // A doubt must not be forgotten when the others are silent at the next start.
         Files.delete(files.etcdRestart());
         DurableFile.sync(files.home());
         result = "etcd is not started first: " + doubt.get();
       }
+    }
+  }
+
+  private void run(List<String> commandLine, NodeFiles files, EtcdHeadStart head)
+      throws IOException {
+    // Handlers of signals would do the same, but take as long to load as etcd takes to start.
+    Thread hook = new Thread(() -> stopBoth(files), "e2d-stop");
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      execute(commandLine, files);
+      result = "etcd was started first, as it ran before";
+      head.await(() -> false);
+      LockSupport.parkNanos(FOR_CLIENTS.toNanos());
+      Signals.register("TERM", () -> stopBoth(files));
+      Signals.register("INT", () -> stopBoth(files));
+    } finally {
+      Runtime.getRuntime().removeShutdownHook(hook);
     }
   }
 
@@ -162,14 +179,7 @@ public final class EtcdFirst {
     }
     List<MemberQuestion> questions =
         record.permit().others().stream().map(other -> new MemberQuestion(record, other)).toList();
-    List<CompletableFuture<Answer>> answers =
-        questions.stream()
-            .map(
-                question ->
-                    CompletableFuture.supplyAsync(
-                        question::ask, task -> new Thread(task, "e2d-ask").start()))
-            .toList();
-    return RestartPermit.allows(answers.stream().map(CompletableFuture::join).toList())
+    return RestartPermit.allows(MemberQuestion.askAll(questions))
         ? Optional.empty()
         : Optional.of(
             questions.stream()
@@ -209,8 +219,6 @@ public final class EtcdFirst {
         DetachedProcess.start(
             commandLine, files.home(), log.current(), SearchPath.parse(environment.get("PATH")));
     Optional<ProcessRecord> process = ProcessRecord.of(etcd.pid());
-    Signals.register("TERM", () -> stopBoth(files));
-    Signals.register("INT", () -> stopBoth(files));
     if (process.isPresent()) {
       process.get().write(files.etcdPid());
       // The appliance compares its settings with those of the last start, which was the same.
@@ -225,7 +233,7 @@ public final class EtcdFirst {
     try {
       boolean unused = new OrphanedEtcd(files).stop(FOR_ETCD);
     } catch (E2dException | InterruptedException e) {
-      LOG.error("etcd still runs", e);
+      LoggerFactory.getLogger(EtcdFirst.class).error("etcd still runs", e);
     }
     Runtime.getRuntime().halt(TERMINATED);
   }

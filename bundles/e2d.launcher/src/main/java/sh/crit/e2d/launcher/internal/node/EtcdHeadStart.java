@@ -3,6 +3,7 @@ package sh.crit.e2d.launcher.internal.node;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,8 +11,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
@@ -21,12 +20,10 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
  * and other tools for operators are less urgent, so they start afterwards.
  */
 final class EtcdHeadStart {
-  private static final Logger LOG = LoggerFactory.getLogger(EtcdHeadStart.class);
-
   /** The usual time until an etcd serves, for one that cannot be asked. */
   private static final Duration USUAL = Duration.ofSeconds(1);
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final byte[] HEALTH =
       "GET /health HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final String HEALTHY = "HTTP/1.0 200";
@@ -75,7 +72,6 @@ final class EtcdHeadStart {
     try {
       return Files.exists(files.etcdPid()) && NodeProcesses.recordedEtcd(files).isPresent();
     } catch (IOException e) {
-      LOG.debug("cannot read the record of etcd's process", e);
       return false;
     }
   }
@@ -85,7 +81,7 @@ final class EtcdHeadStart {
    */
   private boolean answers() {
     InetSocketAddress address = client.get();
-    try (Socket socket = new Socket()) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       InetAddress host = address.getAddress();
       boolean everywhere = host == null || host.isAnyLocalAddress();
       socket.setSoTimeout(ANSWER_MILLIS);
@@ -98,7 +94,6 @@ final class EtcdHeadStart {
       byte[] status = socket.getInputStream().readNBytes(HEALTHY.length());
       return HEALTHY.equals(new String(status, StandardCharsets.US_ASCII));
     } catch (IOException e) {
-      LOG.trace("etcd does not serve yet", e);
       return false;
     }
   }

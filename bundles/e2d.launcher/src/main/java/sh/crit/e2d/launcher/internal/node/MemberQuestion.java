@@ -1,20 +1,24 @@
 package sh.crit.e2d.launcher.internal.node;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLSocket;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.tls.ReloadingKeyManager;
@@ -25,14 +29,12 @@ import sh.crit.e2d.spi.etcd.RestartRecord;
 
 /** Asks another member's etcd at its peer port whether it lists the same members. */
 final class MemberQuestion {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberQuestion.class);
-
   private static final String ID = "\\{\"id\":";
 
   /** Right after a power failure most members are silent, and each start waits for that. */
   private static final int CONNECT_MILLIS = 250;
 
-  /** A connection that an etcd took while it was starting may stay without an answer. */
+  /** An etcd listens before it has read its data, and answers after that. */
   private static final int ANSWER_MILLIS = 400;
 
   private static final Duration READING = Duration.ofSeconds(3);
@@ -50,6 +52,25 @@ final class MemberQuestion {
   MemberQuestion(RestartRecord record, RestartPermit.Other other) {
     this.record = record;
     this.other = other;
+  }
+
+  /** Asks all at once. */
+  static List<Answer> askAll(List<MemberQuestion> questions) {
+    List<FutureTask<Answer>> asked = new ArrayList<>();
+    for (MemberQuestion question : questions) {
+      FutureTask<Answer> task = new FutureTask<>(question::ask);
+      new Thread(task, "e2d-ask").start();
+      asked.add(task);
+    }
+    List<Answer> answers = new ArrayList<>();
+    try {
+      for (FutureTask<Answer> task : asked) {
+        answers.add(task.get());
+      }
+    } catch (InterruptedException | ExecutionException e) {
+      throw new IllegalStateException("the other members cannot be asked: " + e, e);
+    }
+    return answers;
   }
 
   /**
@@ -93,13 +114,12 @@ final class MemberQuestion {
 
   /** Null if nobody listens there. */
   private static Socket connect(HostPort to) {
-    Socket socket = new Socket();
+    Socket socket = new Socket(Proxy.NO_PROXY);
     try {
       socket.connect(new InetSocketAddress(to.host(), to.port()), CONNECT_MILLIS);
       socket.setSoTimeout(ANSWER_MILLIS);
       return socket;
     } catch (IOException e) {
-      LOG.trace("nobody listens at {}", to, e);
       return null;
     }
   }
@@ -138,9 +158,16 @@ final class MemberQuestion {
         .findFirst();
   }
 
+  /** The headers and the one line of the body. etcd often leaves the connection open after it. */
   private static String text(Socket socket) throws IOException {
     socket.getOutputStream().write(MEMBERS);
-    return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+    StringBuilder text = new StringBuilder();
+    for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {
+      text.append(line).append("\r\n");
+    }
+    return text.append(in.readLine()).toString();
   }
 
   /** Compares with the text as etcd writes it, because a JSON parser would cost start time. */

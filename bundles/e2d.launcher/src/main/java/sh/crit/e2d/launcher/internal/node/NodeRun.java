@@ -68,6 +68,8 @@ public final class NodeRun {
         host.stop();
       }
       LOG.info("e2d {} runs on {}, {} ms after exec", version, files.dataDir(), millisSinceExec());
+      // Gives back the memory that only the start needed.
+      System.gc();
       host.awaitStop(0);
       stop.finish();
       LOG.info("e2d has stopped{}", etcdThatStays(files));

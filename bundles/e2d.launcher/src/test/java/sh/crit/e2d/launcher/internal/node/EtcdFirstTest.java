@@ -36,7 +36,7 @@ class EtcdFirstTest {
   private static final String LISTED =
       "HTTP/1.0 200 OK\r\nX-Etcd-Cluster-Id: 11\r\n\r\n"
           + "[{\"id\":34,\"peerURLs\":[\"http://127.0.0.1:2380\"],\"name\":\"a\"},"
-          + "{\"id\":51,\"peerURLs\":[\"http://127.0.0.1:1\"],\"name\":\"b\"}]";
+          + "{\"id\":51,\"peerURLs\":[\"http://127.0.0.1:1\"],\"name\":\"b\"}]\n";
 
   @TempDir Path directory;
   private NodeFiles files;
@@ -84,7 +84,7 @@ class EtcdFirstTest {
     return started;
   }
 
-  /** Another member that gives this answer; null for none. */
+  /** Another member that gives this answer and, like etcd, leaves the connection open. */
   private static ServerSocket member(String answer) throws IOException {
     ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     Thread thread =
@@ -93,6 +93,7 @@ class EtcdFirstTest {
               try (Socket client = server.accept()) {
                 client.getInputStream().readNBytes(4);
                 client.getOutputStream().write(answer.getBytes(US_ASCII));
+                client.getInputStream().readAllBytes();
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }
