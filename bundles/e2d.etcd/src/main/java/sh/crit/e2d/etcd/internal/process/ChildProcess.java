@@ -3,6 +3,7 @@ package sh.crit.e2d.etcd.internal.process;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.files.ProcessInfo;
 
@@ -13,14 +14,25 @@ import sh.crit.e2d.files.ProcessInfo;
 final class ChildProcess {
   private static final String NAME_FLAG = "--name=";
 
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
   private final ProcessHandle handle;
   private final Optional<Process> own;
   private final String memberName;
+
+  /** Whether this process is its parent, as after a start of etcd by the launcher. */
+  private final boolean child;
+
+  private final CountDownLatch reaped = new CountDownLatch(1);
 
   private ChildProcess(ProcessHandle handle, Optional<Process> own, String memberName) {
     this.handle = handle;
     this.own = own;
     this.memberName = memberName;
+    this.child = handle.parent().equals(Optional.of(ProcessHandle.current()));
+    if (child && own.isEmpty()) {
+      var unused = handle.onExit().thenRun(reaped::countDown);
+    }
   }
 
   /** Wraps a process that this appliance started. */
@@ -57,15 +69,20 @@ final class ChildProcess {
   }
 
   /**
-   * Waits for the end; returns whether the process has ended. The end of an own child wakes the
-   * waiting thread.
+   * Waits for the end; returns whether the process has ended. The end of a child of this process
+   * wakes the waiting thread; for any other it has to look.
    */
   boolean awaitEnd(Duration timeout) throws InterruptedException {
     if (own.isPresent()) {
       return own.get().waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
-    if (alive()) {
-      TimeUnit.NANOSECONDS.sleep(timeout.toNanos());
+    long begin = System.nanoTime();
+    for (long left = timeout.toNanos();
+        left > 0 && alive();
+        left = timeout.toNanos() - (System.nanoTime() - begin)) {
+      if (reaped.await(child ? left : Math.min(left, LOOK_NANOS), TimeUnit.NANOSECONDS)) {
+        return true;
+      }
     }
     return !alive();
   }

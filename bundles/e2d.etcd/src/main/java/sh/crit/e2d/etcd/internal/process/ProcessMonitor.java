@@ -19,11 +19,8 @@ import sh.crit.e2d.api.model.EtcdExit;
 final class ProcessMonitor {
   private static final Logger LOGGER = LoggerFactory.getLogger(ProcessMonitor.class);
 
-  /** How often the log is read. The end of an own child wakes the thread at once. */
+  /** How often the log is read. */
   private static final Duration TICK = Duration.ofSeconds(1);
-
-  /** How soon the end of another process is noticed. */
-  private static final Duration ADOPTED_TICK = Duration.ofMillis(200);
 
   /**
    * The logger has a short name, so that the level of etcd's log can be set separately from that of
@@ -100,7 +97,7 @@ final class ProcessMonitor {
       replaying = false;
     }
     try {
-      while (!process.awaitEnd(process.adopted() ? ADOPTED_TICK : TICK)) {
+      while (!process.awaitEnd(TICK)) {
         if (abandoned) {
           return;
         }
