@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
 
 /**
  * Sends this node's state to the group, and to addresses of nodes that may not be in the group yet.
@@ -37,6 +38,7 @@ final class Announcer {
   private volatile Optional<NodeInfo> self = Optional.empty();
   private volatile String problem = "";
   private long lastSequence = Long.MIN_VALUE;
+  private boolean repeating;
 
   /**
    * @param clock nanoseconds of the appliance's monotonic clock
@@ -49,17 +51,21 @@ final class Announcer {
   }
 
   /**
-   * @param interval at which the state is sent even if it has not changed
+   * @param interval at which the state is sent even if it has not changed; twice as long while the
+   *     node is a running member
    * @param afterwards runs after each of these
    */
   void start(Duration interval, Runnable afterwards) {
     worker.runEvery(
-        interval,
+        () -> isRunning() ? interval.multipliedBy(2) : interval,
         () -> {
           sendToAll();
           afterwards.run();
         });
-    worker.runEvery(UNJOINED_INTERVAL, this::sendToUnjoined);
+  }
+
+  private boolean isRunning() {
+    return self.filter(info -> info.status() == NodeStatus.RUNNING).isPresent();
   }
 
   void publish(NodeInfo info) {
@@ -126,12 +132,21 @@ final class Announcer {
     send(Optional.empty());
   }
 
+  private void repeatToUnjoined() {
+    repeating = false;
+    sendToUnjoined();
+  }
+
   /** Sends to a group and to the nodes in none; writes no message when there is nobody. */
   private void send(Optional<Group> joined) {
     Optional<Group> listening = membership.listening();
     List<InetSocketAddress> apart = listening.isPresent() ? unjoined() : List.of();
     if (joined.isEmpty() && apart.isEmpty()) {
       return;
+    }
+    if (!apart.isEmpty() && !repeating) {
+      repeating = true;
+      worker.runIn(UNJOINED_INTERVAL, this::repeatToUnjoined);
     }
     Optional<byte[]> message = message();
     if (message.isPresent()) {

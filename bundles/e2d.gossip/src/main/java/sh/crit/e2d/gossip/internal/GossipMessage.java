@@ -66,6 +66,15 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           .registerTypeAdapter(OFFER, reader(BackupState.Offer.class))
           .create();
 
+  /** Java looks them up anew at each call, which takes longer than to parse a message. */
+  private static final ClassValue<RecordComponent[]> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+          return type.getRecordComponents();
+        }
+      };
+
   private static JsonSerializer<Optional<?>> writer() {
     return (value, type, context) -> context.serialize(value.orElse(null));
   }
@@ -129,7 +138,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
         requireComplete(path, optional.get());
       }
     } else if (value instanceof Record) {
-      for (RecordComponent component : value.getClass().getRecordComponents()) {
+      for (RecordComponent component : COMPONENTS.get(value.getClass())) {
         requireComplete(path + "." + component.getName(), read(component, value));
       }
     }

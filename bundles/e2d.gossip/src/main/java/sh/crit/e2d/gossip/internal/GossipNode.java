@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 
 /**
- * The gossip of one node. It sends the published state at every change, every second, and when a
+ * The gossip of one node. It sends the published state at every change, at intervals, and when a
  * node joins, and keeps the states of its peers.
  *
  * <p>One thread sends, one joins, one resolves names. Messages arrive on threads of JGroups.

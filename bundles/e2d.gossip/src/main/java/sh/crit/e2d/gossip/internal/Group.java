@@ -43,10 +43,12 @@ final class Group implements AutoCloseable {
 
   private final JChannel channel;
   private final SeedDiscovery discovery;
+  private final Merger merger;
 
-  private Group(JChannel channel, SeedDiscovery discovery) {
+  private Group(JChannel channel, SeedDiscovery discovery, Merger merger) {
     this.channel = channel;
     this.discovery = discovery;
+    this.merger = merger;
   }
 
   /** All peers in view. */
@@ -101,11 +103,12 @@ final class Group implements AutoCloseable {
    */
   static Group prepare(Config config, Listener listener) throws Exception {
     SeedDiscovery discovery = new SeedDiscovery(config.seeds(), listener::listening);
-    JChannel channel = new JChannel(ProtocolStacks.of(config, discovery));
+    Merger merger = new Merger();
+    JChannel channel = new JChannel(ProtocolStacks.of(config, discovery, merger));
     channel.name(config.advertised().toString());
     channel.setDiscardOwnMessages(true);
     channel.setReceiver(new MessageReceiver(listener));
-    return new Group(channel, discovery);
+    return new Group(channel, discovery, merger);
   }
 
   /**
@@ -126,6 +129,12 @@ final class Group implements AutoCloseable {
   /** Asks the seeds at once, because they have changed. */
   void seedsChanged() {
     discovery.seedsChanged();
+    checkComplete();
+  }
+
+  /** Looks for other groups less often while all seeds are in this one. */
+  void checkComplete() {
+    merger.rest(discovery.isComplete());
   }
 
   /**

@@ -34,6 +34,7 @@ final class Membership {
   private static final Duration JOIN_DELAY = Duration.ofMillis(300);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration CHECK = Duration.ofSeconds(3);
   private static final Duration RESOLVE = Duration.ofSeconds(5);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_ADDRESSES = 256;
@@ -75,8 +76,8 @@ final class Membership {
   /** Begins to join shortly after this. */
   void start() {
     worker.runIn(JOIN_DELAY, this::ensureJoined);
-    worker.runEvery(RETRY, this::ensureJoined);
-    names.runEvery(RESOLVE, this::resolve);
+    worker.runEvery(() -> group().isPresent() ? CHECK : RETRY, this::ensureJoined);
+    names.runEvery(() -> RESOLVE, this::resolve);
   }
 
   void seeds(List<HostPort> addresses) {
@@ -172,7 +173,11 @@ final class Membership {
   }
 
   private void ensureJoined() {
-    if (closed || (group().isPresent() && !credentials.isWithdrawn())) {
+    if (closed) {
+      return;
+    }
+    if (group().isPresent() && !credentials.isWithdrawn()) {
+      group.ifPresent(Group::checkComplete);
       return;
     }
     group.ifPresent(Group::close);

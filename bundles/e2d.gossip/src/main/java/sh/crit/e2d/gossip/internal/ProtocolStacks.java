@@ -2,7 +2,6 @@ package sh.crit.e2d.gossip.internal;
 
 import java.util.List;
 import org.jgroups.protocols.FD_ALL3;
-import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
@@ -30,17 +29,17 @@ final class ProtocolStacks {
   /**
    * @throws Exception declared by setters of the protocols; those used here throw none
    */
-  static List<Protocol> of(Group.Config config, SeedDiscovery discovery) throws Exception {
+  static List<Protocol> of(Group.Config config, SeedDiscovery discovery, Merger merger)
+      throws Exception {
     return List.of(
         transport(config),
         discovery,
-        // Separate groups find each other within about three seconds.
-        new MERGE3().setMinInterval(500).setMaxInterval(1_000),
-        new FD_ALL3().setTimeout(8_000).setInterval(1_000),
+        merger,
+        new FD_ALL3().setTimeout(8_000).setInterval(2_000),
         new VERIFY_SUSPECT2().setTimeout(1_000),
-        new NAKACK2().useMcastXmit(false),
+        new NAKACK2().useMcastXmit(false).setXmitInterval(2_000),
         // Each message is confirmed at once: until then the sender keeps it, and many are large.
-        new UNICAST3().setAckThreshold(1),
+        new UNICAST3().setAckThreshold(1).setXmitInterval(1_000),
         new STABLE().setDesiredAverageGossip(30_000),
         membership());
   }
@@ -67,7 +66,9 @@ final class ProtocolStacks {
     tcp.logDetails(false);
     tcp.logAcceptError(false);
     tcp.setBundlerType("no-bundler");
-    tcp.getThreadPool().setMinThreads(0).setMaxThreads(24).setKeepAliveTime(5_000);
+    tcp.getThreadPool().setMinThreads(0).setMaxThreads(24).setKeepAliveTime(60_000);
+    // This clock only tells the age of connections.
+    tcp.setTimeServiceInterval(10_000);
     tcp.setDiagnosticsHandler(new DiagnosticsHandler(null, null, null).setEnabled(false));
     return tcp;
   }

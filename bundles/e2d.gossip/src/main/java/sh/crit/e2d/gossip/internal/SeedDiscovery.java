@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jgroups.Address;
@@ -33,9 +32,6 @@ import org.jgroups.util.Responses;
 final class SeedDiscovery extends Discovery {
   private static final short PROTOCOL_ID = 2080;
 
-  /** How soon groups find each other that have the same members and do not know it. */
-  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   static {
     ClassConfigurator.addProtocol(PROTOCOL_ID, SeedDiscovery.class);
   }
@@ -46,7 +42,6 @@ final class SeedDiscovery extends Discovery {
   private volatile Optional<ProbeSenders> messages = Optional.empty();
   private volatile boolean open;
   private final Set<Address> askedThisRound = ConcurrentHashMap.newKeySet();
-  private volatile long askedNanos;
 
   /**
    * @param seeds resolved addresses, this node's own may be among them
@@ -91,13 +86,11 @@ final class SeedDiscovery extends Discovery {
       open = true; // from now on the transport marks messages with the name of the group
       onListening.run();
     }
-    if (initial || !isComplete() || System.nanoTime() - askedNanos > REST_NANOS) {
-      askSeeds(initial);
-    }
+    askSeeds(initial);
   }
 
   /** Whether all seeds are in view, so that there is hardly another group to find. */
-  private boolean isComplete() {
+  boolean isComplete() {
     View now = view;
     return now != null
         && now.getMembers().stream()
@@ -107,7 +100,6 @@ final class SeedDiscovery extends Discovery {
   }
 
   private void askSeeds(boolean initial) {
-    askedNanos = System.nanoTime();
     askedThisRound.clear();
     for (InetSocketAddress seed : seeds.get()) {
       ask(new IpAddress(seed), initial);

@@ -3,6 +3,7 @@ package sh.crit.e2d.gossip.internal;
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,6 @@ final class Worker {
             },
             (task, stopped) -> LOG.debug("{} has stopped and does not run {}", name, task));
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    executor.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
   }
 
   void run(Runnable task) {
@@ -34,10 +34,14 @@ final class Worker {
     var unused = executor.schedule(guarded(task), delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  void runEvery(Duration interval, Runnable task) {
-    long millis = interval.toMillis();
-    var unused =
-        executor.scheduleWithFixedDelay(guarded(task), millis, millis, TimeUnit.MILLISECONDS);
+  /** Repeats a task, and asks for the length of each pause. */
+  void runEvery(Supplier<Duration> interval, Runnable task) {
+    runIn(
+        interval.get(),
+        () -> {
+          guarded(task).run();
+          runEvery(interval, task);
+        });
   }
 
   /** Ends after the current task, which is interrupted when the timeout has passed. */

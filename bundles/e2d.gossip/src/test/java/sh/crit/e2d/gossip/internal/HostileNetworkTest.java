@@ -176,7 +176,8 @@ class HostileNetworkTest {
             () -> List.of(new InetSocketAddress(first.host(), first.port())),
             mismatches);
     try (JChannel stranger =
-        new JChannel(ProtocolStacks.of(config, new SeedDiscovery(config.seeds(), () -> {})))) {
+        new JChannel(
+            ProtocolStacks.of(config, new SeedDiscovery(config.seeds(), () -> {}), new Merger()))) {
       stranger.connect("e2d-gossip-1");
       await().atMost(PATIENCE).until(() -> stranger.getView().size() == 2);
 

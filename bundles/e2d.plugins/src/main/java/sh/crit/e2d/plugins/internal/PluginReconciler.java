@@ -60,6 +60,11 @@ final class PluginReconciler {
     return plugins;
   }
 
+  /** Whether the last run found no file. */
+  synchronized boolean isEmpty() {
+    return files.isEmpty();
+  }
+
   /** Has the next run check all files again. Any thread. */
   void recheckAll() {
     recheck = true;

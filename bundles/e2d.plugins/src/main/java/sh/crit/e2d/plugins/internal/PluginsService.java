@@ -78,7 +78,7 @@ public final class PluginsService implements AutoCloseable {
   /**
    * Starts the service; returns after the first run, or when that takes too long.
    *
-   * @param interval between two runs
+   * @param interval between two runs; three times as long while there are no plugins
    */
   public void start(Duration interval) {
     Thread thread = new Thread(() -> follow(interval), "e2d-plugins");
@@ -104,7 +104,8 @@ public final class PluginsService implements AutoCloseable {
       do {
         run();
         firstRun.countDown();
-      } while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS));
+      } while (!closed.await(
+          interval.toMillis() * (reconciler.isEmpty() ? 3 : 1), TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

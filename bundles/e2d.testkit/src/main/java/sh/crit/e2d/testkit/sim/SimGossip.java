@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.spi.gossip.Gossip;
 
@@ -77,7 +78,8 @@ final class SimGossip implements Gossip {
       if (frozenFor() <= 0) {
         send();
       }
-      world.after(INTERVAL, this::again);
+      boolean running = self != null && self.status() == NodeStatus.RUNNING;
+      world.after(running ? 2 * INTERVAL : INTERVAL, this::again);
     }
   }
 

@@ -19,6 +19,7 @@ final class DataWatch {
   private static final Duration DISK_INTERVAL = Duration.ofSeconds(5);
   private static final Duration UNTIL_KNOWN = Duration.ofMillis(500);
   private static final Duration ETCD_INTERVAL = Duration.ofSeconds(3);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
   private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
 
   private final Scheduler scheduler;
@@ -61,14 +62,14 @@ final class DataWatch {
     return answeredNanos;
   }
 
-  void poll(boolean running, String name, List<Member> members) {
+  void poll(boolean running, boolean atGoal, String name, List<Member> members) {
     if (!running) {
       watch.poll(DISK_INTERVAL, () -> inspect(directory));
       return;
     }
     DataDescriptor before = watch.fact().value().orElse(DataDescriptor.absent());
-    watch.poll(
-        before.isIntact() ? ETCD_INTERVAL : UNTIL_KNOWN, () -> askEtcd(before, name, members));
+    Duration usual = atGoal ? IDLE_INTERVAL : ETCD_INTERVAL;
+    watch.poll(before.isIntact() ? usual : UNTIL_KNOWN, () -> askEtcd(before, name, members));
   }
 
   private DataDescriptor askEtcd(DataDescriptor before, String name, List<Member> members)

@@ -28,7 +28,7 @@ public final class Engine implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(500);
 
   /** While nothing is left to do or to wait for. What happens starts a round at once. */
-  private static final Duration REST_TICK = Duration.ofMillis(1_500);
+  private static final Duration REST_TICK = Duration.ofSeconds(3);
 
   private static final Duration START_RETRY = Duration.ofSeconds(5);
 
@@ -111,8 +111,9 @@ public final class Engine implements AutoCloseable {
       return;
     }
     round();
-    scheduler.after(
-        snapshot.filter(EngineState::isAtRest).isPresent() ? REST_TICK : TICK, this::tick);
+    boolean hasTime = config.healthCheckInterval().compareTo(REST_TICK) >= 0;
+    boolean rests = hasTime && snapshot.filter(EngineState::isAtRest).isPresent();
+    scheduler.after(rests ? REST_TICK : TICK, this::tick);
   }
 
   /** Many changes at once cause one round. */

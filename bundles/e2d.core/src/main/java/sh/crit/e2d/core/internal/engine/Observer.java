@@ -193,7 +193,7 @@ final class Observer {
    */
   void poll(EngineConfig config, String name, boolean atGoal, boolean busy, boolean majorityLost) {
     if (!busy) {
-      data.poll(process.running(), name, cluster.members());
+      data.poll(process.running(), atGoal, name, cluster.members());
     }
     cluster.poll(
         atGoal ? idleInterval(config) : BUSY_INTERVAL,

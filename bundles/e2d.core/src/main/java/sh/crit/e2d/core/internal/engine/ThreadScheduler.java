@@ -4,55 +4,31 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.files.DaemonThreads;
 
 /** Real time and real threads: one decision thread, and a few for blocking work. */
 public final class ThreadScheduler implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadScheduler.class);
 
-  /**
-   * These can run at once: reading the data, the cluster and discovery, a step, a backup, a check
-   * of the files, a restart that waits for etcd, and a defragmentation.
-   */
-  private static final int WORKERS = 8;
-
-  private static final long IDLE_SECONDS = 20;
-
   private final ScheduledExecutorService decisions;
   private final ExecutorService workers;
 
   public ThreadScheduler() {
-    ScheduledThreadPoolExecutor single = new ScheduledThreadPoolExecutor(1, named("e2d-engine"));
+    ScheduledThreadPoolExecutor single =
+        new ScheduledThreadPoolExecutor(1, DaemonThreads.named("e2d-engine"));
     single.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     decisions = single;
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            WORKERS,
-            WORKERS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            named("e2d-work"));
-    pool.allowCoreThreadTimeOut(true);
-    workers = pool;
-  }
-
-  private static ThreadFactory named(String name) {
-    return task -> {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
-    };
+    // Each caller waits for its answer before it calls again, which bounds the number of threads.
+    workers = Executors.newCachedThreadPool(DaemonThreads.named("e2d-work"));
   }
 
   @Override

@@ -1,0 +1,45 @@
+package sh.crit.e2d.gossip.internal;
+
+import org.jgroups.Event;
+import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.MERGE3;
+
+/**
+ * Merges groups that have formed apart. They find each other within about three seconds, or ten
+ * times as long if this one seems to have all nodes.
+ */
+final class Merger extends MERGE3 {
+  private static final long INTERVAL_MILLIS = 1_000;
+  private static final int SLOWER_AT_REST = 10;
+
+  private boolean resting;
+
+  Merger() {
+    // For the other nodes this is the protocol of JGroups.
+    setId(ClassConfigurator.getProtocolId(MERGE3.class));
+    rest(false);
+  }
+
+  /** Slows the search down, or resumes it at once. A new view resumes it too. */
+  synchronized void rest(boolean complete) {
+    boolean resumes = resting && !complete;
+    resting = complete;
+    long millis = INTERVAL_MILLIS * (complete ? SLOWER_AT_REST : 1);
+    min_interval = millis / 2;
+    setMaxInterval(millis);
+    if (resumes && isInfoSenderRunning()) {
+      stopInfoSender();
+      stopViewConsistencyChecker();
+      startInfoSender();
+      startViewConsistencyChecker();
+    }
+  }
+
+  @Override
+  public Object down(Event event) {
+    if (event.getType() == Event.VIEW_CHANGE) {
+      rest(false);
+    }
+    return super.down(event);
+  }
+}
