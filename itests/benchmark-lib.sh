@@ -83,6 +83,26 @@ launch_appliances() { # number of nodes
   done
 }
 
+# Waits until each appliance has started and has a healthy member.
+await_appliances() { # number of nodes
+  local n deadline=$(($(now) + 120000000000))
+  for n in $(seq "$1"); do
+    until grep -q ' ms after exec' "$work/appliance$n.log" && [ -f "$work/data$n/e2d/etcd.restart" ]; do
+      [ "$(now)" -lt "$deadline" ] || { echo "node $n is not healthy within 120 s" >&2; exit 1; }
+      sleep 0.1
+    done
+  done
+}
+
+heading() { printf '%-8s %14s %14s %10s %8s\n' nodes 'etcd ms' 'appliance ms' 'over ms' ratio; }
+
+# Prints the medians of the times in $work/bare.N and $work/appliance.N, and the times themselves.
+compare() { # number of nodes
+  awk -v s="$1" -v b="$(median <"$work/bare.$1")" -v a="$(median <"$work/appliance.$1")" \
+    'BEGIN {printf "%-8s %14.0f %14.0f %10.0f %8.2f\n", s, b, a, a - b, a / b}'
+  echo "  etcd: $(xargs <"$work/bare.$1"); appliance: $(xargs <"$work/appliance.$1")"
+}
+
 # Kills all launched processes, and the etcds that appliances started, with SIGKILL.
 kill_all() {
   local record pid
@@ -95,4 +115,9 @@ kill_all() {
     while kill -0 "$pid" 2>/dev/null; do sleep 0.01; done
   done
   pids=()
+}
+
+finish() {
+  kill_all
+  rm -rf "$work"
 }
