@@ -2,6 +2,7 @@ package sh.crit.e2d.db.internal.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.etcd.jetcd.api.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,9 +84,9 @@ public final class RowCodec {
     return model.struct().fromDocument(document);
   }
 
-  /** Converts bytes to an object in less time; empty if that needs {@link #decode}. */
-  public Optional<Object> directly(ByteString bytes) {
-    return direct.flatMap(reader -> reader.read(bytes.toByteArray()));
+  /** Converts rows to objects in less time, up to the first one that needs {@link #decode}. */
+  public List<Object> directly(List<KeyValue> rows) {
+    return direct.map(reader -> reader.read(rows)).orElse(List.of());
   }
 
   /** Whether nobody can change an object that was read. */

@@ -1,7 +1,7 @@
 package sh.crit.e2d.db.internal.model;
 
+import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
@@ -20,11 +20,21 @@ final class CompactJson {
   /** So many always fit into a long. */
   private static final int SAFE_DIGITS = 18;
 
-  private final byte[] bytes;
+  /** The row, and behind it a zero, which nothing passes. */
+  private byte[] bytes = {};
+
+  private int size;
   private int at;
 
-  CompactJson(byte[] bytes) {
-    this.bytes = bytes;
+  /** Begins with the next row. */
+  void begin(ByteString row) {
+    size = row.size();
+    if (bytes.length <= size) {
+      bytes = new byte[2 * size + 1];
+    }
+    row.copyTo(bytes, 0);
+    bytes[size] = 0;
+    at = 0;
   }
 
   static IllegalArgumentException unusual() {
@@ -32,7 +42,7 @@ final class CompactJson {
   }
 
   boolean isAtEnd() {
-    return at == bytes.length;
+    return at == size;
   }
 
   /** Passes a character if it is next. */
@@ -44,10 +54,13 @@ final class CompactJson {
 
   /** Passes bytes if they are next. */
   boolean take(byte[] wanted) {
-    int end = Math.min(bytes.length, at + wanted.length);
-    boolean next = Arrays.equals(bytes, at, end, wanted, 0, wanted.length);
-    at = next ? end : at;
-    return next;
+    for (int i = 0; i < wanted.length; i++) {
+      if (bytes[at + i] != wanted[i]) {
+        return false;
+      }
+    }
+    at += wanted.length;
+    return true;
   }
 
   void expect(char wanted) {
@@ -99,10 +112,15 @@ final class CompactJson {
   private String unescaped() {
     int from = at;
     int to = from;
+    int bits = 0;
     for (int b = bytes[to] & 0xff; b != '"' && b != '\\' && b >= ' '; b = bytes[to] & 0xff) {
+      bits |= b;
       to++;
     }
     at = to;
+    if (bits < 0x80) {
+      return new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
+    }
     String text = new String(bytes, from, to - from, StandardCharsets.UTF_8);
     // It stands for bytes that are not UTF-8.
     if (text.indexOf('\ufffd') >= 0) {
@@ -124,7 +142,7 @@ final class CompactJson {
     if (whole && (digits == 1 || (digits > 1 && digits <= SAFE_DIGITS && bytes[first] != '0'))) {
       return negative ? -value : value;
     }
-    while (!endsValue(bytes[at])) {
+    while (at < size && !endsValue(bytes[at])) {
       at++;
     }
     String text = new String(bytes, from, at - from, StandardCharsets.US_ASCII);

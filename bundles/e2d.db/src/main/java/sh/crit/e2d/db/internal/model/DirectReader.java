@@ -1,5 +1,7 @@
 package sh.crit.e2d.db.internal.model;
 
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,14 +32,27 @@ public final class DirectReader {
     this.row = struct(type, head);
   }
 
-  /** Returns the object; empty if the row has to be read as a document, or cannot be read. */
-  public Optional<Object> read(byte[] bytes) {
+  /** Returns the objects of the rows, up to the first one that has to be read as a document. */
+  public List<Object> read(List<KeyValue> rows) {
+    List<Object> objects = new ArrayList<>(rows.size());
+    CompactJson in = new CompactJson();
+    for (KeyValue stored : rows) {
+      Object made = read(in, stored.getValue());
+      if (made == null) {
+        break;
+      }
+      objects.add(made);
+    }
+    return objects;
+  }
+
+  private Object read(CompactJson in, ByteString bytes) {
     try {
-      CompactJson in = new CompactJson(bytes);
+      in.begin(bytes);
       Object made = row.read(in);
-      return in.isAtEnd() ? Optional.of(made) : Optional.empty();
+      return in.isAtEnd() ? made : null;
     } catch (RuntimeException e) {
-      return Optional.empty();
+      return null;
     }
   }
 
@@ -46,7 +61,10 @@ public final class DirectReader {
       return struct(struct, "");
     }
     if (!(type instanceof Holder holder)) {
-      return in -> type.fromDocument(in.scalar());
+      Scalar scalar = (Scalar) type;
+      return scalar.java() == String.class
+          ? CompactJson::text
+          : in -> scalar.fromDocument(in.scalar());
     }
     Part held = part(holder.held());
     if (holder instanceof Holder.OfCollection many) {

@@ -81,6 +81,22 @@ public final class Execution {
   }
 
   /**
+   * Returns the objects of {@link #rows}; mostly without streams, which take as long as parsing.
+   */
+  List<Object> objects() {
+    onlyObjects = true;
+    if (!plan.sort() && plan.exact() && spec.skip() == 0 && reader.pending(table).isEmpty()) {
+      Scan scan =
+          new Scan(table, reader, plan.accesses().get(0), spec.reverse(), spec.wanted(), true);
+      if (!scan.hasGaps()) {
+        return scan.objects(spec.wanted());
+      }
+      plan = planner.withoutIndexes(condition);
+    }
+    return rows().map(row -> row.object(table.codec())).toList();
+  }
+
+  /**
    * Returns the rows after a position, without skip and limit.
    *
    * @param after null for all

@@ -5,12 +5,12 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Optional;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Index;
@@ -68,6 +68,15 @@ final class Scan implements Iterator<Row> {
     return page.pop();
   }
 
+  /** Returns the objects of the next rows. */
+  List<Object> objects(long most) {
+    List<Object> objects = new ArrayList<>();
+    while (objects.size() < most && hasNext()) {
+      objects.add(page.pop().object(table.codec()));
+    }
+    return Collections.unmodifiableList(objects);
+  }
+
   private void take(List<KeyValue> found) {
     if (access.index().filter(index -> index.holds() == Index.Holds.KEY).isPresent()) {
       fetch(found);
@@ -83,13 +92,10 @@ final class Scan implements Iterator<Row> {
 
   /** Adds rows, with the keys of some entries as their places, and the values of others. */
   private void rows(List<KeyValue> places, List<KeyValue> values) {
-    int done = 0;
-    while (onlyObjects && done < values.size()) {
-      Optional<Object> made = table.codec().directly(values.get(done).getValue());
-      if (made.isEmpty()) {
-        break;
-      }
-      page.add(Row.made(places.get(done++).getKey(), made.get()));
+    List<Object> objects = onlyObjects ? table.codec().directly(values) : List.of();
+    int done = objects.size();
+    for (int i = 0; i < done; i++) {
+      page.add(Row.made(places.get(i).getKey(), objects.get(i)));
     }
     if (done < values.size()) {
       documents(

@@ -105,8 +105,9 @@ public final class TableQuery<T> implements Query<T> {
   }
 
   @Override
+  @SuppressWarnings("unchecked")
   public List<T> list() {
-    return scope.read(table, reader -> on(reader).forObjects().rows().map(this::object).toList());
+    return (List<T>) scope.read(table, reader -> on(reader).objects());
   }
 
   @Override

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.Table;
@@ -78,11 +80,20 @@ class DirectReadingTest {
     return codec.encode("", ByteString.EMPTY, codec.document(row));
   }
 
+  /** Reads it after another row, whose bytes may still be there. */
+  private Optional<Object> directly(ByteString row) {
+    List<KeyValue> rows =
+        Stream.of(bytes(row()), row)
+            .map(one -> KeyValue.newBuilder().setValue(one).build())
+            .toList();
+    return codec.directly(rows).stream().skip(1).findFirst();
+  }
+
   @Test
   void readsWhatItsModelWrites() {
     for (int i = 0; i < 2000; i++) {
       Row row = row();
-      assertEquals(Optional.of(row), codec.directly(bytes(row)));
+      assertEquals(Optional.of(row), directly(bytes(row)));
     }
   }
 
@@ -100,7 +111,7 @@ class DirectReadingTest {
               .concat(ByteString.copyFrom(new byte[] {(byte) other}, 0, random.nextInt(2)))
               .concat(whole.substring(at + random.nextInt(2)));
 
-      Optional<Object> direct = codec.directly(damaged);
+      Optional<Object> direct = directly(damaged);
 
       if (direct.isPresent() && !damaged.equals(whole)) {
         assertEquals(codec.object(codec.decode(damaged)), direct.get(), damaged::toStringUtf8);
@@ -111,6 +122,16 @@ class DirectReadingTest {
   }
 
   @Test
+  void acceptsNoPartOfARow() {
+    for (int i = 0; i < 20; i++) {
+      ByteString whole = bytes(row());
+      for (int size = 0; size < whole.size(); size++) {
+        assertEquals(Optional.empty(), directly(whole.substring(0, size)));
+      }
+    }
+  }
+
+  @Test
   void leavesRowsOfOtherModelsToDocuments() {
     for (String row :
         List.of(
@@ -118,7 +139,7 @@ class DirectReadingTest {
             "{\"_v\":21,\"id\":1}",
             "{\"_v\":2,\"id\":1,\"newer\":2}",
             "{\"_v\":2,\"text\":\"\",\"id\":1}")) {
-      assertEquals(Optional.empty(), codec.directly(ByteString.copyFromUtf8(row)), row);
+      assertEquals(Optional.empty(), directly(ByteString.copyFromUtf8(row)), row);
     }
   }
 }
