@@ -7,19 +7,16 @@ import java.util.function.Predicate;
 
 /** The values that {@code @Required(nonZero = true)} refuses, in their stored form. */
 final class Zeros {
-  private static final Predicate<Object> NUMBER =
-      v -> v instanceof Number n && n.doubleValue() == 0;
-  private static final Predicate<Object> DECIMAL = v -> new BigDecimal((String) v).signum() == 0;
   private static final Map<String, Predicate<Object>> BY_TYPE =
       Map.ofEntries(
-          Map.entry("int8", NUMBER),
-          Map.entry("int16", NUMBER),
-          Map.entry("int32", NUMBER),
-          Map.entry("int64", NUMBER),
-          Map.entry("float32", NUMBER),
-          Map.entry("float64", NUMBER),
-          Map.entry("integer", DECIMAL),
-          Map.entry("decimal", DECIMAL),
+          Map.entry("int8", Zeros::isNumber),
+          Map.entry("int16", Zeros::isNumber),
+          Map.entry("int32", Zeros::isNumber),
+          Map.entry("int64", Zeros::isNumber),
+          Map.entry("float32", Zeros::isNumber),
+          Map.entry("float64", Zeros::isNumber),
+          Map.entry("integer", Zeros::isDecimal),
+          Map.entry("decimal", Zeros::isDecimal),
           Map.entry("bool", Boolean.FALSE::equals),
           Map.entry("char", "\0"::equals),
           Map.entry("string", ""::equals),
@@ -27,6 +24,14 @@ final class Zeros {
           Map.entry("duration", "PT0S"::equals));
 
   private Zeros() {}
+
+  private static boolean isNumber(Object stored) {
+    return stored instanceof Number number && number.doubleValue() == 0;
+  }
+
+  private static boolean isDecimal(Object stored) {
+    return new BigDecimal((String) stored).signum() == 0;
+  }
 
   static boolean exist(ValueType type) {
     return type instanceof Holder || BY_TYPE.containsKey(type.describe());
