@@ -67,10 +67,10 @@ class InnerAnnotationsTest {
 
   record Article(@Id int id, Meta meta) {}
 
-  record Number(String number) {}
+  record Digits(String number) {}
 
   @Table("orders")
-  record PlainOrder(@Id int id, Optional<Number> card) {}
+  record PlainOrder(@Id int id, Optional<Digits> card) {}
 
   @Table("orders")
   record ShortOrder(@Id int id) {}
@@ -145,7 +145,7 @@ class InnerAnnotationsTest {
 
   @Test
   void aTableThatHasTheFieldStaysInUse() {
-    db.table(PlainOrder.class).insert(new PlainOrder(1, Optional.of(new Number("4"))));
+    db.table(PlainOrder.class).insert(new PlainOrder(1, Optional.of(new Digits("4"))));
 
     List<String> warnings =
         LoggedWarnings.of(
