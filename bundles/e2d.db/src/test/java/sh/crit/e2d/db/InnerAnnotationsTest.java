@@ -25,6 +25,11 @@ class InnerAnnotationsTest {
 
   record Party(@Id int id, List<Seat> seats) {}
 
+  record Place(int row, int number) {}
+
+  @Table("party")
+  record PlainParty(@Id int id, List<Place> seats) {}
+
   @Unique(fields = {"host", "port"})
   abstract static class Listening {
     String host = "a";
@@ -116,6 +121,12 @@ class InnerAnnotationsTest {
   @Test
   void aConstraintOnElementsIsRefused() {
     assertRefused(Party.class, "Party.seats: ", "remove it");
+  }
+
+  @Test
+  void aStoredTableWithAConstraintOnElementsStaysInUse() {
+    db.table(PlainParty.class).insert(new PlainParty(1, List.of(new Place(3, 4))));
+    assertEquals(List.of(new Party(1, List.of(new Seat(3, 4)))), db.table(Party.class).all());
   }
 
   @Test

@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.function.Function;
 import sh.crit.e2d.db.Encrypted;
 import sh.crit.e2d.db.Id;
+import sh.crit.e2d.db.Index;
 import sh.crit.e2d.db.Table;
+import sh.crit.e2d.db.Unique;
 
 /**
  * Refuses annotations that would count on the row's own type, but stand on an embedded type or a
@@ -39,6 +41,7 @@ public final class IgnoredAnnotations {
         check.encrypted(field.name(), field.type());
       }
       check.keys(field.name(), field.type());
+      check.indexes(field.name(), field.type(), false);
     }
   }
 
@@ -92,6 +95,29 @@ public final class IgnoredAnnotations {
       }
       keys(path + "." + field.name(), field.type());
     }
+  }
+
+  /**
+   * Finds indexes on the types of elements.
+   *
+   * @param inMany whether the value is in a collection or map
+   */
+  private void indexes(String path, ValueType of, boolean inMany) {
+    Optional<Struct> embedded = of.objects().filter(inner -> !ModelReader.isRow(inner));
+    if (embedded.isEmpty()) {
+      return;
+    }
+    boolean many = inMany || Holder.hasMany(of);
+    for (Class<?> at = embedded.get().java(); many && at != null; at = at.getSuperclass()) {
+      if (at.getDeclaredAnnotationsByType(Index.class).length > 0
+          || at.getDeclaredAnnotationsByType(Unique.class).length > 0) {
+        found(
+            path,
+            "is a collection or map, in which the index on %s has no effect; remove it"
+                .formatted(at.getSimpleName()));
+      }
+    }
+    embedded.get().fields().forEach(f -> indexes(path + "." + f.name(), f.type(), many));
   }
 
   private static String outermost(String path) {

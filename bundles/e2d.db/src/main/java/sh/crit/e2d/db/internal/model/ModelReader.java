@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.db.E2dbConfig.Converter;
@@ -181,7 +180,7 @@ public final class ModelReader {
     List<IndexModel> found = new ArrayList<>();
     found.addAll(ofType("", type));
     annotated("", struct, false, found);
-    inherited("", struct, false, found);
+    inherited("", struct, found);
     // One with more fields lacks rows, or has them in another order.
     expires()
         .map(FieldModel::name)
@@ -252,19 +251,10 @@ public final class ModelReader {
   /**
    * Adds the indexes that stand on superclasses and embedded types, unless the row has its own with
    * the same name.
-   *
-   * @param many whether the object is in a collection or map
    */
-  private void inherited(String place, Struct of, boolean many, List<IndexModel> found) {
+  private void inherited(String place, Struct of, List<IndexModel> found) {
     Class<?> first = place.isEmpty() ? type.getSuperclass() : of.java();
     for (Class<?> at = first; at != null; at = at.getSuperclass()) {
-      if (many && Stream.of(Index.class, Unique.class).anyMatch(annotates(at))) {
-        throw TypeReader.bad(
-            type,
-            place.substring(0, place.length() - 1),
-            "is a collection or map, in which the index on %s has no effect; remove it"
-                .formatted(at.getSimpleName()));
-      }
       for (IndexModel index : ofType(place, at)) {
         if (found.stream().noneMatch(own -> own.name().equals(index.name()))) {
           found.add(index);
@@ -272,20 +262,15 @@ public final class ModelReader {
       }
     }
     for (FieldModel field : of.fields()) {
-      boolean inMany = many || Holder.hasMany(field.type());
       field
           .type()
           .objects()
-          .filter(inner -> !isRow(inner))
-          .ifPresent(inner -> inherited(place + field.name() + ".", inner, inMany, found));
+          .filter(inner -> !isRow(inner) && !Holder.hasMany(field.type()))
+          .ifPresent(inner -> inherited(place + field.name() + ".", inner, found));
     }
   }
 
-  private static Predicate<Class<? extends Annotation>> annotates(Class<?> type) {
-    return annotation -> type.getDeclaredAnnotationsByType(annotation).length > 0;
-  }
-
-  private static boolean isRow(Struct embedded) {
+  static boolean isRow(Struct embedded) {
     return embedded.java().isAnnotationPresent(Table.class)
         || embedded.fields().stream()
             .anyMatch(field -> field.field().isAnnotationPresent(Id.class));
