@@ -282,9 +282,18 @@ final class Machine {
     @Override
     public boolean reads(String backup) {
       return sim.machines().stream()
-          .filter(Machine::applianceRuns)
-          .filter(m -> sim.network().connected(Network.Channel.GOSSIP, node(), m.node()))
+          .filter(this::answers)
           .anyMatch(m -> sim.store().reads(m.node(), backup));
+    }
+
+    @Override
+    public boolean isSilent() {
+      return !sim.machines().stream().allMatch(this::answers);
+    }
+
+    private boolean answers(Machine other) {
+      return other.applianceRuns()
+          && sim.network().connected(Network.Channel.GOSSIP, node(), other.node());
     }
 
     @Override

@@ -261,6 +261,11 @@ final class Operator {
     if (machine.diskContent().stance() != Stance.ACTIVE || isLeftInDoubt(machine)) {
       order(machine, Order.Kind.RESUME, "", () -> isLeftInDoubt(machine), SECOND, false);
     }
+    // That order says to run it on each node.
+    if (!machine.diskContent().startsEmpty()
+        && sim.machines().stream().anyMatch(m -> m.diskContent().startsEmpty())) {
+      order(machine, Order.Kind.BOOTSTRAP, "", this::allowEmpty, SECOND, false);
+    }
     // An earlier order may still be in progress.
     world.after(5 * SECOND, () -> resumeUntilDone(machine));
   }

@@ -46,6 +46,10 @@ final class SimDisk implements DataDirectory, StateStore {
       return state.founding().current().isPresent() && !committed();
     }
 
+    boolean startsEmpty() {
+      return state.startEmpty();
+    }
+
     Stance stance() {
       return state.stance();
     }

@@ -31,6 +31,9 @@ final class SimRestorer implements Restorer {
     /** Whether any reachable node can read a backup. */
     boolean reads(String backup);
 
+    /** Whether a node cannot be asked. */
+    boolean isSilent();
+
     /** Called before data is created from a backup. */
     void restores(Ballot ballot);
   }
@@ -65,7 +68,9 @@ final class SimRestorer implements Restorer {
     scheduler.blockFor(SLOWEST);
     if (!store.reads(host.node(), backup) && !elsewhere.reads(backup)) {
       requireAnswer();
-      throw failure(ErrorCode.NOT_FOUND, "no reachable node can read " + backup);
+      // As in PeerBackups: a silent node may have it.
+      ErrorCode code = elsewhere.isSilent() ? ErrorCode.UNREACHABLE : ErrorCode.NOT_FOUND;
+      throw failure(code, "no reachable node can read " + backup);
     }
   }
 
