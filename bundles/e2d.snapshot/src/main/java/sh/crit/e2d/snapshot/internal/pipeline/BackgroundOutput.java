@@ -1,12 +1,13 @@
 package sh.crit.e2d.snapshot.internal.pipeline;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.files.DaemonThreads;
 
 /**
@@ -16,15 +17,10 @@ import sh.crit.e2d.files.DaemonThreads;
 final class BackgroundOutput extends OutputStream {
   private static final int BUFFER_BYTES = 256 << 10;
 
-  /** Its threads end after a second without work, so that nobody has to end them. */
-  private static final Executor THREADS =
+  /** Its thread ends after a second without work, because nobody closes a digest. */
+  private final Executor thread =
       new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          1,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          DaemonThreads.named("e2d-backup-stream"));
+          0, 1, 1, SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("e2d-backup-stream"));
 
   private final OutputStream to;
   private byte[] filling = new byte[BUFFER_BYTES];
@@ -63,7 +59,7 @@ final class BackgroundOutput extends OutputStream {
     filling = writing;
     writing = full;
     filled = 0;
-    work = CompletableFuture.supplyAsync(() -> failureOfWriting(full, length), THREADS);
+    work = CompletableFuture.supplyAsync(() -> failureOfWriting(full, length), thread);
   }
 
   private IOException failureOfWriting(byte[] bytes, int length) {
