@@ -34,6 +34,9 @@ public final class ConfigReconciler {
   private volatile List<String> waiting = List.of();
   private volatile List<String> unkept = List.of();
 
+  /** An etcd that is stopped, or does not serve yet, already differs in nothing. */
+  private volatile boolean restarting;
+
   public ConfigReconciler(EngineParts parts, Engine engine, OrderService orders) {
     this.parts = parts;
     this.engine = engine;
@@ -44,11 +47,11 @@ public final class ConfigReconciler {
   public List<String> waiting() {
     // An order may have restarted etcd since the last look.
     EtcdProgram.Difference difference = parts.process().program().difference();
-    if (difference.wanted().isEmpty()) {
+    if (difference.wanted().isEmpty() && !restarting) {
       return List.of();
     }
     List<String> last = waiting;
-    return last.isEmpty()
+    return last.isEmpty() && !difference.wanted().isEmpty()
         ? List.of(pendingRestart(difference) + ": will be checked shortly")
         : last;
   }
@@ -112,6 +115,7 @@ public final class ConfigReconciler {
 
   private void act(String pendingRestart) {
     waiting = List.of(pendingRestart + ": in progress");
+    restarting = true;
     try {
       LOG.info("{}: {}", pendingRestart, String.join("; ", orders.applyConfiguration().effects()));
       waiting = List.of();
@@ -122,6 +126,8 @@ public final class ConfigReconciler {
         LOG.debug("{}", line);
       }
       waiting = List.of(line);
+    } finally {
+      restarting = false;
     }
   }
 }

@@ -6,6 +6,7 @@ import static sh.crit.e2d.core.internal.BenchEtcds.cluster;
 import static sh.crit.e2d.core.internal.BenchEtcds.voter;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -72,6 +73,24 @@ class ConfigReconcilerTest {
     bench.program.difference = Difference.NONE;
     assertEquals(List.of(), reconciler.waiting());
     assertEquals(List.of(), reconciler.notices());
+  }
+
+  @Test
+  void waitsUntilTheChangeIsOver() {
+    bench.preChangeBackup.configured = true;
+    bench.program.version = "3.6.4";
+    ConfigReconciler reconciler = bench.reconciler();
+    List<String> meanwhile = new ArrayList<>();
+    bench.preChangeBackup.meanwhile =
+        () -> {
+          bench.program.difference = Difference.NONE;
+          meanwhile.addAll(reconciler.waiting());
+        };
+
+    reconciler.look();
+
+    assertTrue(meanwhile.toString().contains(": in progress"), meanwhile.toString());
+    assertEquals(List.of(), reconciler.waiting());
   }
 
   @Test
