@@ -166,10 +166,12 @@ class HotSwapIT {
   }
 
   /** Checks the bundles that were updated. */
-  private void assertBackupsContinue(Path backup) throws IOException {
-    Instant now = Files.getLastModifiedTime(backup).toInstant();
+  private void assertBackupsContinue(Path backup) {
+    Instant now = Instant.now();
     await("the next backup")
         .atMost(Node.PATIENCE)
-        .until(() -> Files.getLastModifiedTime(backup).toInstant().isAfter(now));
+        .until(
+            () ->
+                Files.exists(backup) && Files.getLastModifiedTime(backup).toInstant().isAfter(now));
   }
 }
