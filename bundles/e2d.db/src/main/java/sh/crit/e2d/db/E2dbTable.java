@@ -98,7 +98,8 @@ public interface E2dbTable<T> {
    * use creates the table anew.
    *
    * @return whether there was one
-   * @throws E2dbException BAD_QUERY inside of a transaction
+   * @throws E2dbException BAD_QUERY inside of a transaction; SCHEMA_DIFFERS if the table has got
+   *     another model
    */
   boolean drop();
 

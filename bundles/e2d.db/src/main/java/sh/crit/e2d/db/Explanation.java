@@ -12,6 +12,8 @@ import java.util.List;
  * @param ranges how many ranges of keys are read
  * @param sorted whether the rows found are sorted in memory
  * @param everyRow whether the whole table is read
+ * @param sortedByEtcd whether etcd loads and sorts the rest of a range for each piece that it
+ *     sends, as it does when it is read backwards without knowing how far
  */
 public record Explanation(
     List<String> indexes,
@@ -19,11 +21,23 @@ public record Explanation(
     String examined,
     int ranges,
     boolean sorted,
-    boolean everyRow) {
+    boolean everyRow,
+    boolean sortedByEtcd) {
   /** Copies the lists. */
   public Explanation {
     indexes = List.copyOf(indexes);
     used = List.copyOf(used);
+  }
+
+  /** Describes a query for which etcd sorts nothing. */
+  public Explanation(
+      List<String> indexes,
+      List<String> used,
+      String examined,
+      int ranges,
+      boolean sorted,
+      boolean everyRow) {
+    this(indexes, used, examined, ranges, sorted, everyRow, false);
   }
 
   /** Returns the description as one line of text. */
@@ -37,6 +51,7 @@ public record Explanation(
         + from
         + (used.isEmpty() ? "" : " where " + String.join(" and ", used))
         + (examined.isEmpty() ? "" : ", examines each for " + examined)
-        + (sorted ? ", sorts in memory" : "");
+        + (sorted ? ", sorts in memory" : "")
+        + (sortedByEtcd ? ", has etcd sort all of it for each piece" : "");
   }
 }

@@ -104,6 +104,8 @@ class GoHabitsTest {
     notes.drop();
     db.table(OtherNote.class).insert(new OtherNote("other"));
     refused(Reason.SCHEMA_DIFFERS, notes::all);
+    refused(Reason.SCHEMA_DIFFERS, notes::drop);
+    assertEquals(1, db.table(OtherNote.class).count());
     refused(Reason.BAD_QUERY, () -> db.execute(tx -> notes.drop()));
   }
 

@@ -80,6 +80,29 @@ class InnerAnnotationsTest {
   @Table("orders")
   record ShortOrder(@Id int id) {}
 
+  @Encrypted
+  interface Confidential {}
+
+  interface Medical extends Confidential {}
+
+  record Finding(@Id int id, String text) implements Medical {}
+
+  @Unique(fields = "name")
+  interface Named {}
+
+  record Pet(@Id int id, String name) implements Named {}
+
+  record Tag(String name) implements Named {}
+
+  record Parcel(@Id int id, Optional<Tag> tag) {}
+
+  @Index(fields = "name")
+  enum Colour {
+    RED
+  }
+
+  record Car(@Id int id, Colour colour) {}
+
   private E2db db;
 
   @BeforeEach
@@ -127,6 +150,15 @@ class InnerAnnotationsTest {
   void aStoredTableWithAConstraintOnElementsStaysInUse() {
     db.table(PlainParty.class).insert(new PlainParty(1, List.of(new Place(3, 4))));
     assertEquals(List.of(new Party(1, List.of(new Seat(3, 4)))), db.table(Party.class).all());
+  }
+
+  @Test
+  void annotationsOnInterfacesAndEnumsAreRefused() {
+    assertRefused(
+        Finding.class, "Finding: its interface Confidential has @Encrypted", "on Finding");
+    assertRefused(Pet.class, "Pet: the index on the interface Named", "put it on Pet");
+    assertRefused(Parcel.class, "Parcel.tag: the index on the interface Named", "put it on Tag");
+    assertRefused(Car.class, "Car.colour: ", "put it on the field");
   }
 
   @Test

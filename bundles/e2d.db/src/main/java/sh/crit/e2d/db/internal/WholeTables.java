@@ -12,7 +12,7 @@ record WholeTables(TableMaintenance maintenance, Running running, int operationL
   }
 
   boolean drop(OpenTable table) {
-    boolean existed = maintenance.drop(table.model().name());
+    boolean existed = maintenance.drop(table);
     table.dropped(true);
     return existed;
   }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import sh.crit.e2d.db.Encrypted;
 import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.Index;
@@ -13,8 +14,9 @@ import sh.crit.e2d.db.Table;
 import sh.crit.e2d.db.Unique;
 
 /**
- * Refuses annotations that would count on the row's own type, but stand on an embedded type or a
- * superclass. Where etcd has the field already, they are only logged, so that its rows stay in use.
+ * Refuses annotations that would count on the row's own type, but stand on an embedded type, a
+ * superclass or an interface. Where etcd has the field already, they are only logged, so that its
+ * rows stay in use.
  */
 public final class IgnoredAnnotations {
   private final Class<?> type;
@@ -36,6 +38,7 @@ public final class IgnoredAnnotations {
   public static void check(TableModel model, Function<String, Optional<Set<String>>> stored) {
     IgnoredAnnotations check = new IgnoredAnnotations(model, stored);
     check.superclasses();
+    check.interfaces("", check.type);
     for (FieldModel field : model.struct().fields()) {
       if (!model.encrypted() && !field.encrypted()) {
         check.encrypted(field.name(), field.type());
@@ -46,17 +49,42 @@ public final class IgnoredAnnotations {
   }
 
   private void superclasses() {
-    String has =
-        "its superclass %s has @%s, which is not inherited; put it on " + model.typeName() + " too";
-    for (Class<?> at = type.getSuperclass(); at != null; at = at.getSuperclass()) {
+    String has = "its %s has @%s, which is not inherited; put it on " + model.typeName() + " too";
+    for (Class<?> at : lineage(type).skip(1).toList()) {
       if (at.isAnnotationPresent(Encrypted.class) && !model.encrypted()) {
-        found("", has.formatted(at.getSimpleName(), "Encrypted"));
+        found("", has.formatted(supertype(at), "Encrypted"));
       }
       if (at.isAnnotationPresent(Table.class)
           && Modifier.isAbstract(at.getModifiers())
           && !type.isAnnotationPresent(Table.class)) {
-        found("", has.formatted(at.getSimpleName(), "Table"));
+        found("", has.formatted(supertype(at), "Table"));
       }
+    }
+  }
+
+  private static String supertype(Class<?> type) {
+    return (type.isInterface() ? "interface " : "superclass ") + type.getSimpleName();
+  }
+
+  /** The type first, then all that it extends or implements. */
+  private static Stream<Class<?>> lineage(Class<?> type) {
+    Stream<Class<?>> parents =
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+    return Stream.concat(Stream.of(type), parents.flatMap(IgnoredAnnotations::lineage)).distinct();
+  }
+
+  private static boolean hasIndex(Class<?> type) {
+    return type.getDeclaredAnnotationsByType(Index.class).length > 0
+        || type.getDeclaredAnnotationsByType(Unique.class).length > 0;
+  }
+
+  /** Finds indexes on the interfaces of a type. */
+  private void interfaces(String path, Class<?> java) {
+    for (Class<?> at : lineage(java).filter(t -> t.isInterface() && hasIndex(t)).toList()) {
+      found(
+          path,
+          "the index on the interface %s has no effect; put it on %s"
+              .formatted(at.getSimpleName(), java.getSimpleName()));
     }
   }
 
@@ -66,7 +94,7 @@ public final class IgnoredAnnotations {
       return;
     }
     Class<?> java = of instanceof Struct struct ? struct.java() : ((Scalar) of).java();
-    for (Class<?> at = java; at != null; at = at.getSuperclass()) {
+    for (Class<?> at : lineage(java).toList()) {
       if (at.isAnnotationPresent(Encrypted.class)) {
         found(
             path,
@@ -98,19 +126,27 @@ public final class IgnoredAnnotations {
   }
 
   /**
-   * Finds indexes on the types of elements.
+   * Finds indexes on the types of elements and of single values, and on interfaces.
    *
    * @param inMany whether the value is in a collection or map
    */
   private void indexes(String path, ValueType of, boolean inMany) {
+    boolean many = inMany || Holder.hasMany(of);
+    if (of instanceof Holder holder) {
+      indexes(path, holder.held(), many);
+      return;
+    }
+    if (of instanceof Scalar scalar
+        && lineage(scalar.java()).anyMatch(IgnoredAnnotations::hasIndex)) {
+      found(path, "is a single value, so the index on its type has no effect; put it on the field");
+    }
     Optional<Struct> embedded = of.objects().filter(inner -> !ModelReader.isRow(inner));
     if (embedded.isEmpty()) {
       return;
     }
-    boolean many = inMany || Holder.hasMany(of);
+    interfaces(path, embedded.get().java());
     for (Class<?> at = embedded.get().java(); many && at != null; at = at.getSuperclass()) {
-      if (at.getDeclaredAnnotationsByType(Index.class).length > 0
-          || at.getDeclaredAnnotationsByType(Unique.class).length > 0) {
+      if (hasIndex(at)) {
         found(
             path,
             "is a collection or map, in which the index on %s has no effect; remove it"

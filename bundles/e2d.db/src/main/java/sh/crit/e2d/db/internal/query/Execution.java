@@ -65,13 +65,19 @@ public final class Execution {
     List<String> indexes =
         plan.accesses().stream().map(Access::name).filter(name -> !name.isEmpty()).toList();
     int ranges = plan.accesses().stream().mapToInt(access -> access.ranges().size()).sum();
+    boolean endsEarly = !plan.sort() && plan.exact() && spec.limit() >= 0;
+    boolean backwards =
+        spec.reverse()
+            && !plan.sort()
+            && !plan.accesses().get(0).ranges().stream().allMatch(KeyRange::isSingle);
     return new Explanation(
         indexes,
         plan.used().stream().map(Condition::toString).toList(),
         plan.left().toString(),
         ranges,
         plan.sort(),
-        plan.used().isEmpty() && indexes.isEmpty());
+        plan.used().isEmpty() && indexes.isEmpty() && !endsEarly,
+        backwards && !(endsEarly && ranges == 1));
   }
 
   /** Returns the rows, with skip and limit applied. */

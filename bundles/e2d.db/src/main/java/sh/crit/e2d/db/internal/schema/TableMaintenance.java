@@ -239,8 +239,18 @@ public final class TableMaintenance {
 
   /** Deletes a table; returns false if there is none. */
   public boolean drop(String table) {
+    return drop(table, () -> {});
+  }
+
+  /** The same, unless the table has got another model since it was opened. */
+  public boolean drop(OpenTable table) {
+    return drop(table.model().name(), () -> schemas.check(table.model(), table.codec()));
+  }
+
+  private boolean drop(String table, Runnable check) {
     Optional<Schemas.Stored> at = schemas.read(table);
     while (at.isPresent() && !at.get().description().dropped()) {
+      check.run();
       // From now on nobody writes to it, because every write compares the description.
       Optional<Schemas.Stored> marked =
           schemas.write(at.get().description().asDropped(), at.get().revision());
