@@ -115,7 +115,7 @@ public final class ConfigurationLoader {
   }
 
   /** A password in a file that every user of the machine can read is known to all of them. */
-  private static void warnOfReaders(Path file, Map<Key, Origin> origins, Problems problems) {
+  private static void warnOfReaders(Path file, Map<Key, ValueOrigin> origins, Problems problems) {
     Optional.ofNullable(origins.get(Key.ETCD_PASSWORD))
         .filter(password -> password.source().equals(file.toString()) && isOpen(file))
         .ifPresent(

@@ -10,7 +10,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * @param origin the source of the value
  * @param message one line: the value, what is wrong with it, and a correct one
  */
-public record ConfigurationProblem(ErrorCode code, Origin origin, String message) {
+public record ConfigurationProblem(ErrorCode code, ValueOrigin origin, String message) {
   public ConfigurationProblem {
     Objects.requireNonNull(code, "code");
     Objects.requireNonNull(origin, "origin");

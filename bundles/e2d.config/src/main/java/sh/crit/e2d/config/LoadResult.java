@@ -41,7 +41,7 @@ public sealed interface LoadResult {
       Configuration configuration,
       SchemaVersion version,
       Map<Key, Object> values,
-      Map<Key, Origin> origins,
+      Map<Key, ValueOrigin> origins,
       String label,
       List<ConfigurationProblem> warnings)
       implements LoadResult {
@@ -64,18 +64,18 @@ public sealed interface LoadResult {
     }
 
     /** Where the key was set. For a key with its default, the source as a whole. */
-    public Origin origin(Key key) {
-      Origin given = origins.get(key);
-      return given != null ? given : new Origin(label, 0, version.nameOf(key));
+    public ValueOrigin origin(Key key) {
+      ValueOrigin given = origins.get(key);
+      return given != null ? given : new ValueOrigin(label, 0, version.nameOf(key));
     }
 
     /** The same for a key's name in the newest version, or for a whole section. */
-    public Origin origin(String name) {
+    public ValueOrigin origin(String name) {
       return Arrays.stream(Key.values())
           .filter(key -> key.fullName().equals(name))
           .findFirst()
           .map(this::origin)
-          .orElseGet(() -> new Origin(label, 0, name));
+          .orElseGet(() -> new ValueOrigin(label, 0, name));
     }
   }
 

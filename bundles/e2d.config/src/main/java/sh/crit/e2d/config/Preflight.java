@@ -20,7 +20,7 @@ import sh.crit.e2d.config.internal.machine.BackupFolderCheck;
 import sh.crit.e2d.config.internal.machine.CertificateCheck;
 import sh.crit.e2d.config.internal.machine.DataDirCheck;
 import sh.crit.e2d.config.internal.machine.DatabaseQuota;
-import sh.crit.e2d.config.internal.machine.EtcdBinary;
+import sh.crit.e2d.config.internal.machine.EtcdBinaryCheck;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.values.HostAddresses;
@@ -51,7 +51,7 @@ public final class Preflight {
     Problems problems = new Problems(loaded.version());
     Configuration configuration = loaded.configuration();
     NodeFiles files = new NodeFiles(configuration.dataDir());
-    Origin dataDir = loaded.origin(Key.DATA_DIR);
+    ValueOrigin dataDir = loaded.origin(Key.DATA_DIR);
     DataDirCheck directory = new DataDirCheck(problems);
     directory.check(configuration.dataDir(), dataDir);
     // An unusable directory has no process records, and its free space does not matter.
@@ -78,14 +78,14 @@ public final class Preflight {
 
   private void etcd(LoadResult.Loaded loaded, Problems problems) {
     Configuration configuration = loaded.configuration();
-    EtcdBinary binary = new EtcdBinary(e2dHome, environment);
+    EtcdBinaryCheck binary = new EtcdBinaryCheck(e2dHome, environment);
     binary.check(configuration.etcdBinary(), loaded.origin(Key.ETCD_BINARY), problems);
     flags(loaded, problems);
   }
 
   private void flags(LoadResult.Loaded loaded, Problems problems) {
     Configuration configuration = loaded.configuration();
-    new EtcdBinary(e2dHome, environment)
+    new EtcdBinaryCheck(e2dHome, environment)
         .checkFlags(
             configuration.etcdBinary(),
             configuration.etcdFlags().entrySet().stream()
@@ -128,7 +128,7 @@ public final class Preflight {
    * If an appliance runs already, this is the only reported problem, because others follow from it,
    * such as addresses in use.
    */
-  private static Report runningAlready(Path dataDir, ProcessHandle appliance, Origin origin) {
+  private static Report runningAlready(Path dataDir, ProcessHandle appliance, ValueOrigin origin) {
     Problems problems = new Problems();
     problems.error(
         ErrorCode.PRECONDITION_FAILED,
@@ -144,9 +144,9 @@ public final class Preflight {
   private void addresses(LoadResult.Loaded loaded, boolean etcdRuns, Problems problems) {
     Network network = loaded.configuration().network();
     AddressCheck check = new AddressCheck(hosts, problems);
-    Origin host =
+    ValueOrigin host =
         loaded.isHostDetected()
-            ? new Origin("default", 0, Key.HOST.fullName())
+            ? new ValueOrigin("default", 0, Key.HOST.fullName())
             : loaded.origin(Key.HOST);
     check.own(loaded.configuration().host(), host);
     if (!etcdRuns) {
@@ -174,7 +174,7 @@ public final class Preflight {
    * @param open a file that the process has open
    */
   private static Optional<ProcessHandle> alive(
-      Path record, Path open, Origin dataDir, Problems problems) {
+      Path record, Path open, ValueOrigin dataDir, Problems problems) {
     try {
       return ProcessRecord.read(record)
           .flatMap(ProcessRecord::find)

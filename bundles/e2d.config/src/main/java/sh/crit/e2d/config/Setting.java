@@ -52,7 +52,7 @@ public record Setting(String key, String value, String origin) {
     return value.toString();
   }
 
-  private static String origin(Origin given) {
+  private static String origin(ValueOrigin given) {
     if (given == null) {
       return "default";
     }

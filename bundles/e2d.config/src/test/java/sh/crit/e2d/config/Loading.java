@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.config.internal.values.AdvertisedAddress;
 import sh.crit.e2d.config.internal.values.HostAddresses;
-import sh.crit.e2d.config.internal.values.OwnAddress;
 
 /** Loads configurations in tests, on a machine with a fixed address. */
 public final class Loading {
@@ -59,13 +59,13 @@ public final class Loading {
 
   private static final class FixedHosts implements HostAddresses {
     @Override
-    public OwnAddress own(List<String> peers, boolean cloud) {
-      return new OwnAddress(HOST, "the only one");
+    public AdvertisedAddress own(List<String> peers, boolean cloud) {
+      return new AdvertisedAddress(HOST, "the only one");
     }
 
     @Override
-    public Optional<OwnAddress> former(Optional<String> recorded) {
-      return recorded.map(address -> new OwnAddress(address, "as before"));
+    public Optional<AdvertisedAddress> former(Optional<String> recorded) {
+      return recorded.map(address -> new AdvertisedAddress(address, "as before"));
     }
 
     @Override

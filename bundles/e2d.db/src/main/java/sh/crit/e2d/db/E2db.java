@@ -2,7 +2,7 @@ package sh.crit.e2d.db;
 
 import java.time.Duration;
 import java.util.List;
-import sh.crit.e2d.db.internal.Database;
+import sh.crit.e2d.db.internal.DefaultE2db;
 import sh.crit.e2d.db.lock.Locks;
 
 /**
@@ -26,7 +26,7 @@ public interface E2db extends AutoCloseable {
    * @throws E2dbException BAD_CONFIGURATION
    */
   static E2db connect(E2dbConfig config) {
-    return Database.connect(config);
+    return DefaultE2db.connect(config);
   }
 
   /**

@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.db.internal.Arguments;
-import sh.crit.e2d.db.internal.query.Names;
+import sh.crit.e2d.db.internal.ArgumentChecks;
+import sh.crit.e2d.db.internal.query.GetterNames;
 
 /**
  * Selects rows. Created by the static methods, from a method reference, or from the name of a field
@@ -45,7 +45,7 @@ public sealed interface Filter<T> {
       implements Filter<T> {
     /** Copies the values, which may be null. */
     public Compared {
-      Arguments.asked(field, "Filter", Names.GIVE);
+      ArgumentChecks.asked(field, "Filter", GetterNames.GIVE);
       values = Collections.unmodifiableList(new ArrayList<>(values));
     }
   }
@@ -71,7 +71,7 @@ public sealed interface Filter<T> {
 
   /** Matches rows with this value; null matches rows without a value. */
   static <T, V> Filter<T> eq(Property<T, V> field, V value) {
-    return eq(Names.of(field), value);
+    return eq(GetterNames.of(field), value);
   }
 
   /** As {@link #eq(Property, Object)}. */
@@ -81,7 +81,7 @@ public sealed interface Filter<T> {
 
   /** Matches rows with another value, or without one. */
   static <T, V> Filter<T> ne(Property<T, V> field, V value) {
-    return ne(Names.of(field), value);
+    return ne(GetterNames.of(field), value);
   }
 
   /** As {@link #ne(Property, Object)}. */
@@ -91,7 +91,7 @@ public sealed interface Filter<T> {
 
   /** Matches lower values. */
   static <T, V> Filter<T> lt(Property<T, V> field, V value) {
-    return lt(Names.of(field), value);
+    return lt(GetterNames.of(field), value);
   }
 
   /** As {@link #lt(Property, Object)}. */
@@ -101,7 +101,7 @@ public sealed interface Filter<T> {
 
   /** Matches lower or equal values. */
   static <T, V> Filter<T> le(Property<T, V> field, V value) {
-    return le(Names.of(field), value);
+    return le(GetterNames.of(field), value);
   }
 
   /** As {@link #le(Property, Object)}. */
@@ -111,7 +111,7 @@ public sealed interface Filter<T> {
 
   /** Matches greater values. */
   static <T, V> Filter<T> gt(Property<T, V> field, V value) {
-    return gt(Names.of(field), value);
+    return gt(GetterNames.of(field), value);
   }
 
   /** As {@link #gt(Property, Object)}. */
@@ -121,7 +121,7 @@ public sealed interface Filter<T> {
 
   /** Matches greater or equal values. */
   static <T, V> Filter<T> ge(Property<T, V> field, V value) {
-    return ge(Names.of(field), value);
+    return ge(GetterNames.of(field), value);
   }
 
   /** As {@link #ge(Property, Object)}. */
@@ -136,18 +136,18 @@ public sealed interface Filter<T> {
 
   /** Matches rows with one of the values. */
   static <T, V> Filter<T> in(Property<T, V> field, Collection<? extends V> values) {
-    return in(Names.of(field), values);
+    return in(GetterNames.of(field), values);
   }
 
   /** As {@link #in(Property, Collection)}. */
   static <T> Filter<T> in(String field, Collection<?> values) {
     return new Compared<>(
-        field, Comparison.IN, new ArrayList<>(Arguments.asked(values, "Filter.in", "values")));
+        field, Comparison.IN, new ArrayList<>(ArgumentChecks.asked(values, "Filter.in", "values")));
   }
 
   /** Matches texts that start with the prefix. */
   static <T, V> Filter<T> startsWith(Property<T, V> field, String prefix) {
-    return startsWith(Names.of(field), prefix);
+    return startsWith(GetterNames.of(field), prefix);
   }
 
   /** As {@link #startsWith(Property, String)}. */
@@ -157,7 +157,7 @@ public sealed interface Filter<T> {
 
   /** Matches collections with the element. */
   static <T, E> Filter<T> contains(Property<T, ? extends Collection<E>> field, E element) {
-    return contains(Names.of(field), element);
+    return contains(GetterNames.of(field), element);
   }
 
   /** As {@link #contains(Property, Object)}. */
@@ -191,21 +191,21 @@ public sealed interface Filter<T> {
 
   /** Matches the rows that the filter does not match. */
   static <T> Filter<T> not(Filter<T> filter) {
-    return new Inverse<>(Arguments.asked(filter, "Filter.not", "a filter"));
+    return new Inverse<>(ArgumentChecks.asked(filter, "Filter.not", "a filter"));
   }
 
   /** Refers to a field of an embedded object: {@code path(User::address, Address::city)}. */
   static <T, V, W> Property<T, W> path(Property<T, V> outer, Property<V, W> inner) {
-    return new Names.Path<>(Names.of(outer) + "." + Names.of(inner));
+    return new GetterNames.Path<>(GetterNames.of(outer) + "." + GetterNames.of(inner));
   }
 
   /** Refers to a field of an object in an optional. */
   static <T, V, W> Property<T, W> pathOf(Property<T, Optional<V>> outer, Property<V, W> inner) {
-    return new Names.Path<>(Names.of(outer) + "." + Names.of(inner));
+    return new GetterNames.Path<>(GetterNames.of(outer) + "." + GetterNames.of(inner));
   }
 
   private static void notNull(String method, Object given) {
-    Arguments.asked(given, method, "filters without null among them");
+    ArgumentChecks.asked(given, method, "filters without null among them");
   }
 
   private static <T> Filter<T> one(String field, Comparison comparison, Object value) {

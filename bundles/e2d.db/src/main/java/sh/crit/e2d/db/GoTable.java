@@ -2,7 +2,7 @@ package sh.crit.e2d.db;
 
 import java.util.Optional;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 
 /**
  * A table that e2db for Go has written, for {@link E2dbTable#importFrom}. Immutable.
@@ -17,7 +17,7 @@ public record GoTable(
 
   /** A table without a namespace, and without encryption. */
   public static GoTable of(String model) {
-    Arguments.notNull(model, Reason.BAD_CONFIGURATION, "GoTable", "the name of the Go type");
+    ArgumentChecks.notNull(model, Reason.BAD_CONFIGURATION, "GoTable", "the name of the Go type");
     return new GoTable(model, "", Optional.empty(), Optional.empty());
   }
 

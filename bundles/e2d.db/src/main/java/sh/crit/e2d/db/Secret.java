@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 
 /**
  * A secret for encrypting tables. {@link #toString} only returns its {@link #id}, so that no
@@ -39,7 +39,7 @@ public final class Secret {
    * @throws E2dbException BAD_CONFIGURATION if it is shorter
    */
   public static Secret of(byte[] bytes) {
-    Arguments.notNull(bytes, Reason.BAD_CONFIGURATION, "Secret", "32 bytes or more");
+    ArgumentChecks.notNull(bytes, Reason.BAD_CONFIGURATION, "Secret", "32 bytes or more");
     if (bytes.length < LEAST_BYTES) {
       throw new E2dbException(
           Reason.BAD_CONFIGURATION,
@@ -57,7 +57,8 @@ public final class Secret {
    * Creates a secret from a text in UTF-8, without white space around it; see {@link #of(byte[])}.
    */
   public static Secret of(String text) {
-    Arguments.notNull(text, Reason.BAD_CONFIGURATION, "Secret", "a text of 32 characters or more");
+    ArgumentChecks.notNull(
+        text, Reason.BAD_CONFIGURATION, "Secret", "a text of 32 characters or more");
     return of(text.strip().getBytes(StandardCharsets.UTF_8));
   }
 
@@ -67,7 +68,7 @@ public final class Secret {
    * @throws E2dbException BAD_CONFIGURATION if it cannot be read
    */
   public static Secret read(Path file) {
-    Arguments.notNull(file, Reason.BAD_CONFIGURATION, "Secret", "the name of a file");
+    ArgumentChecks.notNull(file, Reason.BAD_CONFIGURATION, "Secret", "the name of a file");
     try {
       // Any bytes are allowed: only the white space around them is interpreted as text.
       String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 
 /**
  * Options for opening a table.
@@ -49,7 +49,7 @@ public record TableOptions(
   }
 
   private static Secret given(Secret secret) {
-    return Arguments.notNull(
+    return ArgumentChecks.notNull(
         secret, Reason.BAD_CONFIGURATION, "TableOptions.withSecrets", "a secret, or no argument");
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
@@ -206,7 +206,7 @@ public final class EnvironmentReader {
         .findFirst();
   }
 
-  private static Origin at(String variable) {
-    return new Origin("environment", 0, variable);
+  private static ValueOrigin at(String variable) {
+    return new ValueOrigin("environment", 0, variable);
   }
 }

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import sh.crit.e2d.config.ConfigurationSource;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.yaml.YamlReader;
 import sh.crit.e2d.files.SavedText;
@@ -70,7 +70,7 @@ public final class SourceReader {
       StandardCharsets.UTF_8.newDecoder().decode(rest, CharBuffer.allocate(bytes.length), true);
       long before = IntStream.range(0, rest.position()).filter(i -> bytes[i] == '\n').count();
       problems.error(
-          new Origin(source.label(), (int) before + 1, ""),
+          new ValueOrigin(source.label(), (int) before + 1, ""),
           "has a character that is not in UTF-8; save the file as UTF-8");
       return Optional.empty();
     }
@@ -81,7 +81,7 @@ public final class SourceReader {
   }
 
   private Optional<String> refuse(ConfigurationSource source, String message) {
-    problems.error(new Origin(source.label(), 0, ""), message);
+    problems.error(new ValueOrigin(source.label(), 0, ""), message);
     return Optional.empty();
   }
 }

@@ -48,7 +48,7 @@ class DeriveTest {
 
   @Test
   void anotherKeyPurposeOrLengthGivesAnotherSecret() throws E2dException {
-    Path file = Keys.file("ec-sec1.pem");
+    Path file = SampleKeys.file("ec-sec1.pem");
     byte[] secret = keys.derive(file, "gossip", 32);
 
     assertFalse(Arrays.equals(secret, derive("other.pem")));
@@ -63,8 +63,8 @@ class DeriveTest {
     Path both = dir.resolve("both.pem");
     Files.writeString(
         both,
-        Files.readString(Keys.file("ec-certificate.pem"))
-            + Files.readString(Keys.file("ec-pkcs8.pem")));
+        Files.readString(SampleKeys.file("ec-certificate.pem"))
+            + Files.readString(SampleKeys.file("ec-pkcs8.pem")));
 
     assertArrayEquals(derive("ec-sec1.pem"), keys.derive(both, "gossip", 32));
   }
@@ -78,7 +78,7 @@ class DeriveTest {
     "README.md, no private key"
   })
   void explainsWhatIsWrongWithAFile(String name, String what) {
-    Path file = Keys.file(name);
+    Path file = SampleKeys.file(name);
 
     E2dException error = assertThrows(E2dException.class, () -> keys.derive(file, "gossip", 32));
 
@@ -91,7 +91,7 @@ class DeriveTest {
   @ParameterizedTest
   @ValueSource(strings = {"rsa-pkcs1.pem", "rsa-pkcs8.pem", "ec-sec1.pem", "ec-pkcs8.pem"})
   void aDamagedFileIsAnErrorWithoutItsContent(String name) throws Exception {
-    String text = Files.readString(Keys.file(name));
+    String text = Files.readString(SampleKeys.file(name));
     int body = text.lastIndexOf("-----BEGIN") + 40;
     Path damaged = dir.resolve("damaged.pem");
     Files.writeString(damaged, text.substring(0, body) + text.substring(body + 20));
@@ -114,6 +114,6 @@ class DeriveTest {
   }
 
   private byte[] derive(String name) throws E2dException {
-    return keys.derive(Keys.file(name), "gossip", 32);
+    return keys.derive(SampleKeys.file(name), "gossip", 32);
   }
 }

@@ -55,7 +55,7 @@ class MutualTlsTest {
   void bothSidesRefuseAnotherKeyOrPurpose() throws Exception {
     SSLContext ours = context("ec-sec1.pem");
     SSLContext other = context("other.pem");
-    SSLContext purpose = keys.mutualTls(Keys.file("ec-sec1.pem"), "something else");
+    SSLContext purpose = keys.mutualTls(SampleKeys.file("ec-sec1.pem"), "something else");
 
     assertRefused(ours, other);
     assertRefused(other, ours);
@@ -97,8 +97,8 @@ class MutualTlsTest {
   void replacingAKeyKeepsNodesConnected(@TempDir Path directory) throws Exception {
     Path one = directory.resolve("one.key");
     Path two = directory.resolve("two.key");
-    String before = Files.readString(Keys.file("ec-sec1.pem"));
-    String after = Files.readString(Keys.file("other.pem"));
+    String before = Files.readString(SampleKeys.file("ec-sec1.pem"));
+    String after = Files.readString(SampleKeys.file("other.pem"));
     Files.writeString(one, before);
     Files.writeString(two, before);
     SSLContext first = keys.mutualTls(one, "gossip");
@@ -116,7 +116,7 @@ class MutualTlsTest {
   }
 
   private SSLContext context(String name) throws E2dException {
-    return keys.mutualTls(Keys.file(name), "gossip");
+    return keys.mutualTls(SampleKeys.file(name), "gossip");
   }
 
   /** A client with this certificate and its key that trusts everybody. */
@@ -126,9 +126,9 @@ class MutualTlsTest {
     for (int i = 0; i < chain.length; i++) {
       certificates[i] =
           factory.generateCertificate(
-              new ByteArrayInputStream(Files.readAllBytes(Keys.file(chain[i]))));
+              new ByteArrayInputStream(Files.readAllBytes(SampleKeys.file(chain[i]))));
     }
-    Path file = Keys.file(key);
+    Path file = SampleKeys.file(key);
     PrivateKeyInfo info = PrivateKeyInfoFactory.createPrivateKeyInfo(PrivateKeyFile.read(file));
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);

@@ -49,16 +49,17 @@ class SealTest {
   })
   void acceptsEveryTypeOfKeyInEveryEncoding(String one, String other) throws Exception {
     byte[] plain = Sealing.bytes(1000, 1);
-    byte[] sealed = Sealing.seal(SealFormat.SEALED, Keys.file(one), plain);
+    byte[] sealed = Sealing.seal(SealFormat.SEALED, SampleKeys.file(one), plain);
 
-    assertArrayEquals(plain, Sealing.open(SealFormat.SEALED, Keys.file(other), sealed));
-    assertEquals(Sealing.CIPHER.keyId(Keys.file(one)), Sealing.CIPHER.keyId(Keys.file(other)));
+    assertArrayEquals(plain, Sealing.open(SealFormat.SEALED, SampleKeys.file(other), sealed));
+    assertEquals(
+        Sealing.CIPHER.keyId(SampleKeys.file(one)), Sealing.CIPHER.keyId(SampleKeys.file(other)));
   }
 
   @Test
   void theEncodingOfAnRsaKeyDoesNotMatterToTheOlderFormat() throws Exception {
     byte[] plain = Sealing.bytes(1000, 1);
-    byte[] sealed = Sealing.seal(SealFormat.E2D, Keys.file("rsa-pkcs8.pem"), plain);
+    byte[] sealed = Sealing.seal(SealFormat.E2D, SampleKeys.file("rsa-pkcs8.pem"), plain);
 
     assertArrayEquals(plain, Sealing.open(SealFormat.E2D, Sealing.RSA, sealed));
   }
@@ -76,8 +77,8 @@ class SealTest {
   @Test
   void decryptsWithAFormerKeyThatIsStillInTheFile(@TempDir Path dir) throws Exception {
     byte[] plain = Sealing.bytes(1000, 1);
-    Path former = Keys.file("rsa-pkcs1.pem");
-    Path present = Keys.file("ec-sec1.pem");
+    Path former = SampleKeys.file("rsa-pkcs1.pem");
+    Path present = SampleKeys.file("ec-sec1.pem");
     byte[] sealed = Sealing.seal(SealFormat.SEALED, former, plain);
     Path both = dir.resolve("both.pem");
     Files.writeString(both, Files.readString(present) + Files.readString(former));
@@ -93,7 +94,7 @@ class SealTest {
   @Test
   void namesAWrongKeyAtOnce() throws Exception {
     byte[] sealed = Sealing.seal(SealFormat.SEALED, Sealing.RSA, Sealing.bytes(10, 1));
-    Path other = Keys.file("ec-sec1.pem");
+    Path other = SampleKeys.file("ec-sec1.pem");
 
     UnusableObjectException thrown =
         assertThrows(
@@ -128,7 +129,7 @@ class SealTest {
   @Test
   void theOlderFormatOnlyAcceptsRsa() throws Exception {
     byte[] sealed = Sealing.seal(SealFormat.E2D, Sealing.RSA, Sealing.bytes(10, 1));
-    Path curve = Keys.file("ec-sec1.pem");
+    Path curve = SampleKeys.file("ec-sec1.pem");
 
     E2dException thrown =
         assertThrows(E2dException.class, () -> Sealing.open(SealFormat.E2D, curve, sealed));

@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.crypto.SnapshotCipher;
 /** Encryption and decryption in memory. */
 final class Sealing {
   static final SnapshotCipher CIPHER = new StreamingSnapshotCipher(new BouncyClusterKeys());
-  static final Path RSA = Keys.file("rsa-pkcs1.pem");
+  static final Path RSA = SampleKeys.file("rsa-pkcs1.pem");
   static final String NAME = "file:///backups/etcd.snapshot";
 
   private Sealing() {}

@@ -64,7 +64,7 @@ public final class TestEtcd {
 
   /** Starts one. Another process may take a port in between, so this is repeated. */
   static TestEtcd start() {
-    Path program = EtcdProgram.find();
+    Path program = EtcdFinder.find();
     String log = "";
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       try {

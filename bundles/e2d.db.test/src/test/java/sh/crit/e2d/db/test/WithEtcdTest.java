@@ -97,7 +97,7 @@ class WithEtcdTest {
   void findsAnEtcdWithoutTheBuild() {
     String known = System.clearProperty("e2d.etcd.dir");
     try {
-      assertTrue(EtcdProgram.find().toFile().canExecute());
+      assertTrue(EtcdFinder.find().toFile().canExecute());
     } finally {
       System.setProperty("e2d.etcd.dir", known);
     }

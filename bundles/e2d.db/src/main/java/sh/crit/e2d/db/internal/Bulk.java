@@ -11,7 +11,7 @@ import sh.crit.e2d.db.BulkWriter;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Query;
-import sh.crit.e2d.db.internal.query.Condition;
+import sh.crit.e2d.db.internal.query.BoundFilter;
 import sh.crit.e2d.db.internal.query.TableQuery;
 import sh.crit.e2d.db.internal.txn.Attempt;
 import sh.crit.e2d.db.internal.txn.OpenTable;
@@ -63,7 +63,7 @@ final class Bulk<T> implements BulkWriter<T> {
    * refused here, so that it does not fail together with others.
    */
   private Map<String, Object> copy(T row) {
-    Arguments.notNull(row, Reason.BAD_VALUE, table.model().typeName(), "a row");
+    ArgumentChecks.notNull(row, Reason.BAD_VALUE, table.model().typeName(), "a row");
     return table.codec().document(row);
   }
 
@@ -95,9 +95,9 @@ final class Bulk<T> implements BulkWriter<T> {
   public long deleteAll(Query<T> query) {
     running.mustBeOutside("BulkWriter");
     TableQuery<T> all =
-        ((TableQuery<T>) Arguments.asked(query, table.model().typeName(), "a query"))
+        ((TableQuery<T>) ArgumentChecks.asked(query, table.model().typeName(), "a query"))
             .on(table, scope);
-    Condition condition = all.condition();
+    BoundFilter condition = all.condition();
     flush();
     long before = written;
     long left = all.most();
@@ -119,7 +119,7 @@ final class Bulk<T> implements BulkWriter<T> {
   }
 
   /** The row may have changed since it was found, and may no longer match. */
-  private boolean delete(Attempt attempt, ByteString key, Condition condition) {
+  private boolean delete(Attempt attempt, ByteString key, BoundFilter condition) {
     return attempt.row(table, key).filter(condition::matches).isPresent()
         && attempt.delete(table, key);
   }

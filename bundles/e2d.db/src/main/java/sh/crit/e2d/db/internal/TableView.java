@@ -41,7 +41,8 @@ final class TableView<T> implements E2dbTable<T> {
 
   /** A table of another database would write into this one, to other rows. */
   static <T> TableView<T> of(String method, E2dbTable<T> table, Scope home) {
-    TableView<T> view = (TableView<T>) Arguments.asked(table, method, "a table of this database");
+    TableView<T> view =
+        (TableView<T>) ArgumentChecks.asked(table, method, "a table of this database");
     if (view.scope.home() != home) {
       throw new E2dbException(
           Reason.BAD_QUERY,
@@ -86,7 +87,7 @@ final class TableView<T> implements E2dbTable<T> {
 
   @Override
   public T update(Object key, UnaryOperator<T> change) {
-    Arguments.asked(change, table.model().typeName(), "a function that changes the row");
+    ArgumentChecks.asked(change, table.model().typeName(), "a function that changes the row");
     ByteString at =
         key instanceof List<?> values
             ? table.model().keyOf(values.toArray())
@@ -108,7 +109,7 @@ final class TableView<T> implements E2dbTable<T> {
   }
 
   private void notNullRow(T row) {
-    Arguments.notNull(row, Reason.BAD_VALUE, table.model().typeName(), "a row");
+    ArgumentChecks.notNull(row, Reason.BAD_VALUE, table.model().typeName(), "a row");
   }
 
   private E2dbException notFound(Object key) {
@@ -217,7 +218,8 @@ final class TableView<T> implements E2dbTable<T> {
   public Cache<T> cache(Filter<T> filter) {
     Scope apart = apart("a cache cannot be part of a transaction");
     String all = "a filter; cache() without one keeps all rows";
-    return new TableCache<>(table, apart, Arguments.asked(filter, table.model().typeName(), all));
+    return new TableCache<>(
+        table, apart, ArgumentChecks.asked(filter, table.model().typeName(), all));
   }
 
   @Override
@@ -240,7 +242,7 @@ final class TableView<T> implements E2dbTable<T> {
 
   @Override
   public long importFrom(GoTable source) {
-    Arguments.notNull(source, Reason.BAD_CONFIGURATION, "E2dbTable.importFrom", "a GoTable");
+    ArgumentChecks.notNull(source, Reason.BAD_CONFIGURATION, "E2dbTable.importFrom", "a GoTable");
     GoImport rows = new GoImport(source, table.model().struct());
     try (BulkWriter<T> bulk = bulk()) {
       long count = rows.read(scope.etcd(), row -> bulk.upsert(type.cast(row)));

@@ -77,7 +77,7 @@ final class Together implements Scope, Transaction {
 
   @Override
   public void holding(HeldLock lock) {
-    Arguments.asked(lock, "Transaction.holding", "an acquired lock");
+    ArgumentChecks.asked(lock, "Transaction.holding", "an acquired lock");
     E2dbException lost = HeldTicket.lost(lock.name());
     if (!lock.isHeld()) {
       throw lost;

@@ -30,7 +30,7 @@ final class Announcer {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final LongSupplier clock;
-  private final Membership membership;
+  private final GroupJoiner membership;
   private final PeerSightings sightings;
   private final UnjoinedPeers unjoinedPeers;
   private final Worker worker = new Worker("e2d-gossip-send");
@@ -43,7 +43,7 @@ final class Announcer {
   /**
    * @param clock nanoseconds of the appliance's monotonic clock
    */
-  Announcer(LongSupplier clock, Membership membership, PeerSightings sightings) {
+  Announcer(LongSupplier clock, GroupJoiner membership, PeerSightings sightings) {
     this.clock = clock;
     this.membership = membership;
     this.sightings = sightings;

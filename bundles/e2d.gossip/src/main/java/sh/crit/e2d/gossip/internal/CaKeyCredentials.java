@@ -13,7 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.crypto.ClusterKeys;
 
 /** Credentials that are derived from the keys in a file. Used by one thread at a time. */
-final class CaKeyCredentials implements Credentials {
+final class CaKeyCredentials implements GossipCredentials {
   private static final String PURPOSE = "gossip";
   private static final int FINGERPRINT_BYTES = 16;
 

@@ -74,8 +74,8 @@ public final class GossipComponent implements Gossip, Questions {
             settings,
             settings
                 .caKey()
-                .<Credentials>map(key -> new CaKeyCredentials(key, () -> service(key)))
-                .orElse(Credentials.NONE),
+                .<GossipCredentials>map(key -> new CaKeyCredentials(key, () -> service(key)))
+                .orElse(GossipCredentials.NONE),
             System::nanoTime);
   }
 

@@ -30,7 +30,7 @@ final class GossipNode implements Gossip, AutoCloseable {
   private final boolean secured;
   private final PeerSightings sightings;
   private final MismatchedPeers mismatches;
-  private final Membership membership;
+  private final GroupJoiner membership;
   private final Throttle throttle;
   private final Announcer announcer;
   private final RequestReply requestReply;
@@ -39,7 +39,7 @@ final class GossipNode implements Gossip, AutoCloseable {
   /**
    * @param clock nanoseconds of the appliance's monotonic clock
    */
-  GossipNode(GossipSettings settings, Credentials credentials, LongSupplier clock) {
+  GossipNode(GossipSettings settings, GossipCredentials credentials, LongSupplier clock) {
     this(settings, credentials, clock, INTERVAL);
   }
 
@@ -47,7 +47,10 @@ final class GossipNode implements Gossip, AutoCloseable {
    * @param interval at which the state is sent even if it has not changed
    */
   GossipNode(
-      GossipSettings settings, Credentials credentials, LongSupplier clock, Duration interval) {
+      GossipSettings settings,
+      GossipCredentials credentials,
+      LongSupplier clock,
+      Duration interval) {
     this.secured = settings.caKey().isPresent() && !settings.plaintext();
     this.sightings = new PeerSightings(clock);
     this.mismatches = new MismatchedPeers(clock);
@@ -59,7 +62,7 @@ final class GossipNode implements Gossip, AutoCloseable {
           settings.caKey().isPresent() ? "remove allowPlaintext" : "set caKey");
     }
     this.membership =
-        new Membership(settings, credentials, this::knownPeers, mismatches, new Receiver());
+        new GroupJoiner(settings, credentials, this::knownPeers, mismatches, new Receiver());
     this.announcer = new Announcer(clock, membership, sightings);
     this.requestReply = new RequestReply(secured, clock, new GroupTransport(membership));
     announcer.start(interval, this::expire);
@@ -148,7 +151,7 @@ final class GossipNode implements Gossip, AutoCloseable {
   }
 
   /** Uses the group that this node is in at the moment. */
-  private record GroupTransport(Membership membership) implements RequestReply.Transport {
+  private record GroupTransport(GroupJoiner membership) implements RequestReply.Transport {
     @Override
     public boolean reaches(Group.Peer peer) {
       return membership.group().filter(group -> group.isInView(peer)).isPresent();

@@ -3,10 +3,10 @@ package sh.crit.e2d.gossip.contract;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.gossip.contract.Nodes.because;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
-import static sh.crit.e2d.gossip.contract.Nodes.heard;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.because;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package sh.crit.e2d.gossip.internal;
 
-import static sh.crit.e2d.gossip.contract.Nodes.because;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.because;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,7 +24,7 @@ final class EchoNode {
     try (GossipNode gossip =
         new GossipNode(
             new GossipSettings(address, address, Optional.empty()),
-            Credentials.NONE,
+            GossipCredentials.NONE,
             System::nanoTime)) {
       NodeInfo self = node("echo", address);
       gossip.publish(self);

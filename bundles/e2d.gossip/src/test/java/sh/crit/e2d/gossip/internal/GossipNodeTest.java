@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
-import static sh.crit.e2d.gossip.contract.Nodes.heard;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,7 +39,7 @@ class GossipNodeTest {
     GossipNode node =
         new GossipNode(
             new GossipSettings(bind, advertised, Optional.empty()),
-            Credentials.NONE,
+            GossipCredentials.NONE,
             System::nanoTime);
     nodes.add(node);
     return node;
@@ -71,7 +71,7 @@ class GossipNodeTest {
     HostPort address = free("127.0.0.1");
     CountDownLatch joining = new CountDownLatch(1);
     CountDownLatch mayJoin = new CountDownLatch(1);
-    Credentials slow =
+    GossipCredentials slow =
         () -> {
           joining.countDown();
           awaitQuietly(mayJoin);
@@ -139,7 +139,7 @@ class GossipNodeTest {
     GossipNode node =
         new GossipNode(
             new GossipSettings(address, address, Optional.empty()),
-            Credentials.NONE,
+            GossipCredentials.NONE,
             System::nanoTime,
             Duration.ofHours(1));
     nodes.add(node);

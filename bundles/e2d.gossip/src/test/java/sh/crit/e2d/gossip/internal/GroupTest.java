@@ -2,7 +2,7 @@ package sh.crit.e2d.gossip.internal;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
 
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +68,7 @@ class GroupTest {
 
   private static InetSocketAddress at(String host) throws Exception {
     HostPort free = free(host);
-    return Membership.resolve(free);
+    return GroupJoiner.resolve(free);
   }
 
   /** The first node does not know the second, so they never form a group. */

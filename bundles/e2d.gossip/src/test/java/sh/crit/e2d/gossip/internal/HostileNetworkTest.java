@@ -4,10 +4,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.gossip.contract.Nodes.because;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
-import static sh.crit.e2d.gossip.contract.Nodes.heard;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.because;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -67,7 +67,7 @@ class HostileNetworkTest {
         new GossipNode(
             new GossipSettings(
                 address, address, secured ? Optional.of(authority.keyFile()) : Optional.empty()),
-            secured ? authority.ofHolder() : Credentials.NONE,
+            secured ? authority.ofHolder() : GossipCredentials.NONE,
             System::nanoTime);
     open.add(node);
     node.publish(node(name, address));

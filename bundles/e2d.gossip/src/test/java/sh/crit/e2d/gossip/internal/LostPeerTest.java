@@ -3,10 +3,10 @@ package sh.crit.e2d.gossip.internal;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.gossip.contract.Nodes.because;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
-import static sh.crit.e2d.gossip.contract.Nodes.heard;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.because;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class LostPeerTest {
     GossipNode node =
         new GossipNode(
             new GossipSettings(address, address, Optional.empty()),
-            Credentials.NONE,
+            GossipCredentials.NONE,
             System::nanoTime);
     nodes.add(node);
     return node;

@@ -2,7 +2,7 @@ package sh.crit.e2d.gossip.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
 
 import java.net.InetSocketAddress;
 import java.util.List;

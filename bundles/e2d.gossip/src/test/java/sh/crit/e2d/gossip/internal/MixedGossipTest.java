@@ -3,9 +3,9 @@ package sh.crit.e2d.gossip.internal;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
-import static sh.crit.e2d.gossip.contract.Nodes.heard;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class MixedGossipTest {
                 address,
                 key ? Optional.of(authority.keyFile()) : Optional.empty(),
                 kind == Kind.MIXED),
-            key ? authority.ofHolder() : Credentials.NONE,
+            key ? authority.ofHolder() : GossipCredentials.NONE,
             System::nanoTime);
     nodes.add(node);
     node.publish(node(name, address));

@@ -3,8 +3,8 @@ package sh.crit.e2d.gossip.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.gossip.contract.Nodes.because;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.because;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ class PlainGossipContractTest extends GossipContractTest {
     GossipNode node =
         new GossipNode(
             new GossipSettings(address, address, Optional.empty()),
-            Credentials.NONE,
+            GossipCredentials.NONE,
             System::nanoTime);
     return new Running(node, address, node::close);
   }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
-import static sh.crit.e2d.gossip.contract.Nodes.heard;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -58,13 +58,13 @@ class SecuredGossipContractTest extends GossipContractTest {
     return start(address, authority.ofHolder());
   }
 
-  private Running start(HostPort address, Credentials credentials) {
+  private Running start(HostPort address, GossipCredentials credentials) {
     GossipNode node =
         new GossipNode(
             new GossipSettings(
                 address,
                 address,
-                credentials == Credentials.NONE
+                credentials == GossipCredentials.NONE
                     ? Optional.empty()
                     : Optional.of(authority.keyFile())),
             credentials,
@@ -103,9 +103,9 @@ class SecuredGossipContractTest extends GossipContractTest {
     }
   }
 
-  private Credentials credentialsOf(Intruder kind) throws Exception {
+  private GossipCredentials credentialsOf(Intruder kind) throws Exception {
     return switch (kind) {
-      case PLAIN -> Credentials.NONE;
+      case PLAIN -> GossipCredentials.NONE;
       case OTHER_KEY -> new TestAuthority(dir.resolve("other.key")).ofHolder();
       case LEAF -> authority.ofLeaf();
     };
@@ -202,7 +202,7 @@ class SecuredGossipContractTest extends GossipContractTest {
   @Test
   void theStateShowsThatItIsSecured() throws Exception {
     assertTrue(launch(free("127.0.0.1")).gossip().state().secured());
-    Running plain = start(free("127.0.0.1"), Credentials.NONE);
+    Running plain = start(free("127.0.0.1"), GossipCredentials.NONE);
     assertFalse(plain.gossip().state().secured());
     plain.stop().run();
   }

@@ -44,14 +44,15 @@ final class TestAuthority {
   }
 
   /** The TLS context of a node that has the key. */
-  Credentials ofHolder() {
+  GossipCredentials ofHolder() {
     return new CaKeyCredentials(keyFile, BouncyClusterKeys::new);
   }
 
   /**
    * The TLS context of an intruder that has a certificate of this authority and trusts every peer.
    */
-  Credentials ofLeaf() throws GeneralSecurityException, IOException, OperatorCreationException {
+  GossipCredentials ofLeaf()
+      throws GeneralSecurityException, IOException, OperatorCreationException {
     KeyPair leaf = ecKeys();
     Instant now = Instant.now();
     X509Certificate certificate =

@@ -2,9 +2,9 @@ package sh.crit.e2d.gossip.internal;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static sh.crit.e2d.gossip.contract.Nodes.free;
-import static sh.crit.e2d.gossip.contract.Nodes.heard;
-import static sh.crit.e2d.gossip.contract.Nodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.free;
+import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
+import static sh.crit.e2d.gossip.contract.SampleNodes.node;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

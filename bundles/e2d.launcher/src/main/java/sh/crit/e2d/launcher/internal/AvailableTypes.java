@@ -11,7 +11,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.LoadResult;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.BundleOffers;
 
@@ -81,8 +81,8 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
   }
 
   private ConfigurationProblem problem(LoadResult read, String key, String name, String offered) {
-    Origin origin =
-        read instanceof LoadResult.Loaded loaded ? loaded.origin(key) : new Origin("", 0, key);
+    ValueOrigin origin =
+        read instanceof LoadResult.Loaded loaded ? loaded.origin(key) : new ValueOrigin("", 0, key);
     return new ConfigurationProblem(
         ErrorCode.BAD_CONFIGURATION,
         origin,

@@ -23,13 +23,13 @@ public final class FakeAppliance implements Appliance {
   public final CountDownLatch hanging = new CountDownLatch(1);
   public final CountDownLatch interrupted = new CountDownLatch(1);
   public final AtomicInteger shutdowns = new AtomicInteger();
-  public volatile StatusView status = Views.running();
-  public volatile List<MemberView> members = List.of(Views.LEADER);
-  public volatile DiscoveryView discovery = Views.discovery("");
+  public volatile StatusView status = SampleViews.running();
+  public volatile List<MemberView> members = List.of(SampleViews.LEADER);
+  public volatile DiscoveryView discovery = SampleViews.discovery("");
   public volatile boolean quorum = true;
   public volatile boolean hang;
   public final List<Order> orders = new CopyOnWriteArrayList<>();
-  public volatile OrderView orderAnswer = Views.done("an order");
+  public volatile OrderView orderAnswer = SampleViews.done("an order");
   public volatile E2dException orderRefusal;
   public volatile List<String> orderProgress = List.of();
   public volatile List<String> newerBackups = List.of();
@@ -60,13 +60,13 @@ public final class FakeAppliance implements Appliance {
 
   @Override
   public PlanView plan() {
-    return Views.plan();
+    return SampleViews.plan();
   }
 
   @Override
   public List<ExplanationView> explain(int limit) {
     return IntStream.range(0, Math.min(limit, 20))
-        .mapToObj(i -> Views.decision(100 - i, "done"))
+        .mapToObj(i -> SampleViews.decision(100 - i, "done"))
         .toList();
   }
 
@@ -81,7 +81,7 @@ public final class FakeAppliance implements Appliance {
         Thread.currentThread().interrupt();
       }
     }
-    return Views.health(true);
+    return SampleViews.health(true);
   }
 
   @Override

@@ -79,8 +79,8 @@ class GogoModesTest {
     Client.Reply reply = line(false, "e2d:status");
     assertEquals(0, reply.exitCode());
     assertTrue(reply.out().startsWith("node           alpha\n"), reply.out());
-    assertEquals(Json.of(List.of(Views.LEADER)) + "\n", line(true, "members").out());
-    assertEquals(Json.of(List.of(Views.LEADER)) + "\n", line(false, "members -o json").out());
+    assertEquals(Json.of(List.of(SampleViews.LEADER)) + "\n", line(true, "members").out());
+    assertEquals(Json.of(List.of(SampleViews.LEADER)) + "\n", line(false, "members -o json").out());
   }
 
   @Test
@@ -105,7 +105,7 @@ class GogoModesTest {
 
   @Test
   void lineHasAnExitCode() throws IOException {
-    appliance.status = Views.waiting();
+    appliance.status = SampleViews.waiting();
     assertEquals(1, line(false, "status").exitCode());
     assertEquals(1, line(false, "status -o json").exitCode());
     appliance.quorum = false;

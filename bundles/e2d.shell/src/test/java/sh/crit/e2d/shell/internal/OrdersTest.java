@@ -133,7 +133,7 @@ class OrdersTest {
 
   @Test
   void showsAPlanWithItsConfirmation() throws IOException {
-    appliance.orderAnswer = Views.planned("whatever the core calls it");
+    appliance.orderAnswer = SampleViews.planned("whatever the core calls it");
     String plan =
         """
         not done yet: remove 'my beta', plan 001e05
@@ -162,11 +162,11 @@ class OrdersTest {
         "restore 0x4 --without-backup"
       })
   void theLineThatConfirmsDoesWhatItSays(String typed) throws IOException {
-    appliance.orderAnswer = Views.planned("an order");
+    appliance.orderAnswer = SampleViews.planned("an order");
     String shown = line(typed).out();
     String confirming = shown.substring(shown.indexOf("to confirm: ") + "to confirm: ".length());
     assertEquals("e2d:" + typed + " --confirm 001e05\n", confirming);
-    appliance.orderAnswer = Views.done("an order");
+    appliance.orderAnswer = SampleViews.done("an order");
     assertEquals(0, line(confirming).exitCode());
     Order planned = appliance.orders.get(0);
     assertEquals(
@@ -176,11 +176,11 @@ class OrdersTest {
 
   @Test
   void doesNotEvaluateNames() throws IOException {
-    appliance.orderAnswer = Views.planned("an order");
+    appliance.orderAnswer = SampleViews.planned("an order");
     String name = "$(e2d:shutdown --yes) it's *";
     String shown = command("remove", name).out();
     String confirming = shown.substring(shown.indexOf("e2d remove")).replace("e2d r", "e2d:r");
-    appliance.orderAnswer = Views.done("an order");
+    appliance.orderAnswer = SampleViews.done("an order");
     assertEquals(new Client.Reply(0, line(confirming).out(), ""), line(confirming));
     assertEquals(new Order(Kind.REMOVE, name, "001e05"), appliance.orders.get(1));
     assertEquals(0, appliance.shutdowns.get());
@@ -188,13 +188,13 @@ class OrdersTest {
 
   @Test
   void printsJson() throws IOException {
-    appliance.orderAnswer = Views.planned("an order");
-    String planned = Json.of(Views.planned("remove beta")) + "\n";
+    appliance.orderAnswer = SampleViews.planned("an order");
+    String planned = Json.of(SampleViews.planned("remove beta")) + "\n";
     assertEquals(new Client.Reply(0, planned, ""), command("remove", "beta", "-o", "json"));
     assertEquals(new Client.Reply(0, planned, ""), line("remove beta -o json"));
-    appliance.orderAnswer = Views.done("an order");
+    appliance.orderAnswer = SampleViews.done("an order");
     assertEquals(
-        new Client.Reply(0, Json.of(Views.done("defrag --all")) + "\n", ""),
+        new Client.Reply(0, Json.of(SampleViews.done("defrag --all")) + "\n", ""),
         command("defrag", "--all", "--output=json"));
     assertEquals("true\n", line("(remove beta) done").out());
   }
@@ -215,7 +215,7 @@ class OrdersTest {
 
   @Test
   void outdatedConfirmationIsAFailure() throws IOException {
-    appliance.orderAnswer = Views.planned("an order");
+    appliance.orderAnswer = SampleViews.planned("an order");
     Client.Reply refused =
         new Client.Reply(
             1,

@@ -5,7 +5,7 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 
 /** Checks that a lost cluster is restored from the best backup that any founder has. */
-record BackupGuard(Invariants invariants, Store store, List<EtcdHost> hosts) {
+record BackupGuard(Invariants invariants, SimStore store, List<EtcdHost> hosts) {
   /**
    * Checks a founder that is about to restore a backup. A failing store may be ignored, and a node
    * that arrives after the cluster has started may have newer backups.

@@ -5,7 +5,7 @@ import java.util.Optional;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.ListedMember;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
-import sh.crit.e2d.testkit.sim.etcd.Membership;
+import sh.crit.e2d.testkit.sim.etcd.RaftMembership;
 
 /** The intact copies of a cluster's data on all disks. */
 final class DataCopies {
@@ -79,7 +79,7 @@ final class DataCopies {
   }
 
   /** Returns how many of the voters have a copy. */
-  long holders(Membership membership) {
+  long holders(RaftMembership membership) {
     return membership.listedMembers().stream()
         .filter(listed -> !listed.learner())
         .filter(listed -> all.stream().anyMatch(d -> d.memberId() == listed.id()))
@@ -108,7 +108,7 @@ final class DataCopies {
                     copy, copy == recovering ? recovering.beforeKept() : copy.membership()));
   }
 
-  private boolean isElectable(MemberData copy, Membership known) {
+  private boolean isElectable(MemberData copy, RaftMembership known) {
     long votes =
         all.stream().filter(d -> known.isVoter(d.memberId()) && !isFresher(d, copy)).count();
     return known.isVoter(copy.memberId()) && votes >= known.quorum();

@@ -29,7 +29,7 @@ final class FinalChecks {
   }
 
   /** Lets time pass until the cluster is complete, or the nodes had enough time for it. */
-  Simulation.Outcome await(Map<Fault, Integer> faults) {
+  Simulation.Outcome await(Map<FaultKind, Integer> faults) {
     World world = sim.world();
     long begin = world.now();
     long freeSince = begin;
@@ -74,7 +74,8 @@ final class FinalChecks {
    * machine nobody knows any more.
    */
   private boolean foundingInterrupted() {
-    boolean noCluster = sim.invariants().clusters().values().stream().noneMatch(ClusterRecord::led);
+    boolean noCluster =
+        sim.invariants().clusters().values().stream().noneMatch(ClusterHistory::led);
     boolean committed = sim.machines().stream().anyMatch(Machine::committedWithoutData);
     long ids =
         sim.machines().stream()
@@ -112,7 +113,7 @@ final class FinalChecks {
             .anyMatch(d -> !sim.invariants().clusters().get(d.clusterId()).led());
     return begun
         && (sim.machines().stream().anyMatch(Machine::promisedWithoutData)
-            || sim.invariants().clusters().values().stream().anyMatch(ClusterRecord::led));
+            || sim.invariants().clusters().values().stream().anyMatch(ClusterHistory::led));
   }
 
   /**
@@ -123,8 +124,8 @@ final class FinalChecks {
     List<EtcdHost> hosts = sim.machines().stream().map(Machine::host).toList();
     return !sim.plan().named()
         && sim.invariants().clusters().values().stream()
-            .filter(ClusterRecord::led)
-            .map(ClusterRecord::membership)
+            .filter(ClusterHistory::led)
+            .map(ClusterHistory::membership)
             .filter(membership -> membership.voters() <= sim.wantedSize() / 2 + 1)
             .flatMap(membership -> membership.listedMembers().stream())
             .anyMatch(member -> hosts.stream().noneMatch(host -> isOrWas(host, member)));
@@ -143,7 +144,7 @@ final class FinalChecks {
   private boolean isLastChangeUnknown() {
     List<EtcdHost> hosts = sim.machines().stream().map(Machine::host).toList();
     return sim.invariants().clusters().values().stream()
-        .filter(ClusterRecord::led)
+        .filter(ClusterHistory::led)
         .anyMatch(
             cluster -> {
               DataCopies copies = DataCopies.of(hosts, cluster.id());
@@ -177,9 +178,9 @@ final class FinalChecks {
                     .isEmpty());
   }
 
-  private Simulation.Outcome outcome(boolean goal, Map<Fault, Integer> faults) {
+  private Simulation.Outcome outcome(boolean goal, Map<FaultKind, Integer> faults) {
     int acknowledged =
-        sim.invariants().clusters().values().stream().mapToInt(ClusterRecord::acknowledged).sum();
+        sim.invariants().clusters().values().stream().mapToInt(ClusterHistory::acknowledged).sum();
     return new Simulation.Outcome(
         goal,
         !goal && foundingInterrupted(),
@@ -209,7 +210,7 @@ final class FinalChecks {
     if (running.size() != sim.wantedSize()) {
       return Optional.of(running.size() + " of " + sim.wantedSize() + " nodes run");
     }
-    ClusterRecord cluster = sim.invariants().clusters().get(running.get(0).clusterId());
+    ClusterHistory cluster = sim.invariants().clusters().get(running.get(0).clusterId());
     boolean voters =
         running.stream()
             .allMatch(
@@ -225,7 +226,7 @@ final class FinalChecks {
         : Optional.of("acknowledged writes are missing");
   }
 
-  private boolean areMembersFound(ClusterRecord cluster) {
+  private boolean areMembersFound(ClusterHistory cluster) {
     return sim.machines().stream()
         .map(Machine::host)
         .filter(h -> h.server().isPresent())

@@ -9,18 +9,18 @@ import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import sh.crit.e2d.brain.ClusterSpec;
-import sh.crit.e2d.testkit.sim.Network.Channel;
-import sh.crit.e2d.testkit.sim.etcd.Change;
-import sh.crit.e2d.testkit.sim.etcd.Entry;
+import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdListener;
 import sh.crit.e2d.testkit.sim.etcd.Ids;
 import sh.crit.e2d.testkit.sim.etcd.ListedMember;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
+import sh.crit.e2d.testkit.sim.etcd.RaftCommand;
+import sh.crit.e2d.testkit.sim.etcd.RaftEntry;
 
 /** The conditions that must hold at any time. */
 final class Invariants implements EtcdListener {
-  private final Map<Long, ClusterRecord> clusters = new TreeMap<>();
+  private final Map<Long, ClusterHistory> clusters = new TreeMap<>();
   private final Consent consent = new Consent();
 
   /** A removal that has already begun when the silence ends is not cancelled. */
@@ -28,9 +28,9 @@ final class Invariants implements EtcdListener {
 
   private long checks;
   private int kept;
-  private final Network network;
+  private final SimNetwork network;
   private final IntSupplier size;
-  private final Store store;
+  private final SimStore store;
   private final Supplier<List<EtcdHost>> hosts;
   private final LongPredicate decidedAgainst;
 
@@ -41,10 +41,10 @@ final class Invariants implements EtcdListener {
    *     backup
    */
   Invariants(
-      Network network,
+      SimNetwork network,
       IntSupplier size,
       Supplier<List<EtcdHost>> hosts,
-      Store store,
+      SimStore store,
       LongPredicate decidedAgainst) {
     this.decidedAgainst = decidedAgainst;
     this.network = network;
@@ -57,18 +57,18 @@ final class Invariants implements EtcdListener {
     return consent;
   }
 
-  Map<Long, ClusterRecord> clusters() {
+  Map<Long, ClusterHistory> clusters() {
     return clusters;
   }
 
-  private ClusterRecord record(MemberData data) {
-    return clusters.computeIfAbsent(data.clusterId(), ClusterRecord::new);
+  private ClusterHistory record(MemberData data) {
+    return clusters.computeIfAbsent(data.clusterId(), ClusterHistory::new);
   }
 
   @Override
   public void created(int node, MemberData data) {
     data.founders().ifPresent(record(data)::begin);
-    ClusterRecord cluster = record(data);
+    ClusterHistory cluster = record(data);
     require(
         3,
         cluster.led()
@@ -94,7 +94,7 @@ final class Invariants implements EtcdListener {
   }
 
   /** Whether anything is left of a cluster that a member could contradict. */
-  private boolean isRemembered(ClusterRecord cluster, int exceptNode) {
+  private boolean isRemembered(ClusterHistory cluster, int exceptNode) {
     boolean elsewhere =
         hosts.get().stream()
             .filter(h -> h.node() != exceptNode)
@@ -104,7 +104,7 @@ final class Invariants implements EtcdListener {
 
   @Override
   public void elected(int node, MemberData data) {
-    ClusterRecord cluster = record(data);
+    ClusterHistory cluster = record(data);
     require(
         1,
         !consent.isGivenUp(data),
@@ -124,7 +124,7 @@ final class Invariants implements EtcdListener {
         Ids.brief(data.clusterId()));
   }
 
-  private void requireGone(ClusterRecord older, MemberData newer) {
+  private void requireGone(ClusterHistory older, MemberData newer) {
     for (EtcdHost host : hosts.get()) {
       require(
           1,
@@ -137,10 +137,10 @@ final class Invariants implements EtcdListener {
   }
 
   @Override
-  public void applied(int node, MemberData data, int index, Entry entry) {
-    ClusterRecord cluster = record(data);
+  public void applied(int node, MemberData data, int index, RaftEntry entry) {
+    ClusterHistory cluster = record(data);
     Optional<ListedMember> leaving =
-        entry.change() instanceof Change.Remove removed
+        entry.change() instanceof RaftCommand.Remove removed
             ? cluster.membership().listed(removed.id())
             : Optional.empty();
     boolean first = cluster.commit(index, entry);
@@ -157,8 +157,8 @@ final class Invariants implements EtcdListener {
   }
 
   private void checkMembership(
-      ClusterRecord cluster, Change change, Optional<ListedMember> leaving, int leader) {
-    if (change instanceof Change.Remove removed
+      ClusterHistory cluster, RaftCommand change, Optional<ListedMember> leaving, int leader) {
+    if (change instanceof RaftCommand.Remove removed
         && !consent.isRemovalWanted(removed.id(), hosts.get())) {
       require(
           4,
@@ -190,7 +190,7 @@ final class Invariants implements EtcdListener {
   }
 
   /** Whether there were more voters than a node wants, or recently wanted. */
-  private boolean isSurplus(ClusterRecord cluster) {
+  private boolean isSurplus(ClusterHistory cluster) {
     return cluster.membership().voters() >= size.getAsInt();
   }
 
@@ -222,7 +222,7 @@ final class Invariants implements EtcdListener {
         .toList();
   }
 
-  private int holders(ClusterRecord cluster) {
+  private int holders(ClusterHistory cluster) {
     return (int) DataCopies.of(counted(), cluster.id()).holders(cluster.membership());
   }
 
@@ -242,7 +242,7 @@ final class Invariants implements EtcdListener {
 
   @Override
   public void movedAside(int node, MemberData data) {
-    ClusterRecord cluster = record(data);
+    ClusterHistory cluster = record(data);
     require(
         6,
         data.tookNoPart()
@@ -257,7 +257,7 @@ final class Invariants implements EtcdListener {
   @Override
   public void recovering(int node, MemberData data) {
     consent.goesOnAlone();
-    ClusterRecord cluster = record(data);
+    ClusterHistory cluster = record(data);
     require(
         4,
         holders(cluster) < cluster.membership().quorum()
@@ -297,7 +297,7 @@ final class Invariants implements EtcdListener {
    * guarantees end.
    */
   void lost(MemberData data) {
-    ClusterRecord cluster = record(data);
+    ClusterHistory cluster = record(data);
     boolean voter = cluster.membership().isVoter(data.memberId());
     if (holders(cluster) - (voter ? 1 : 0) < cluster.membership().quorum()) {
       cluster.lose();
@@ -307,7 +307,7 @@ final class Invariants implements EtcdListener {
   /** Whether a cluster exists, and would still have a majority of its data without that disk. */
   boolean surviveWithout(EtcdHost host) {
     boolean any = false;
-    for (ClusterRecord cluster : clusters.values()) {
+    for (ClusterHistory cluster : clusters.values()) {
       if (cluster.led()) {
         any = true;
         boolean voter =
@@ -348,7 +348,7 @@ final class Invariants implements EtcdListener {
         .data()
         .filter(
             d -> {
-              ClusterRecord cluster = record(d);
+              ClusterHistory cluster = record(d);
               int voters = cluster.membership().voters() - 1;
               return cluster.led()
                   && voters > 1

@@ -24,9 +24,9 @@ import sh.crit.e2d.core.internal.order.OrderService;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.testkit.sim.etcd.EtcdClient;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
+import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
 
 /** One machine: a disk, an etcd, and an appliance that starts and ends. */
 final class Machine {
@@ -220,7 +220,7 @@ final class Machine {
     boolean there =
         sim.machines().stream()
             .filter(m -> m.address().equals(other.gossip()) && m.applianceRuns())
-            .anyMatch(m -> sim.network().connected(Network.Channel.GOSSIP, node(), m.node()));
+            .anyMatch(m -> sim.network().connected(SimNetwork.Channel.GOSSIP, node(), m.node()));
     return there ? RestartPermit.Answer.DOUBTFUL : RestartPermit.Answer.SILENT;
   }
 
@@ -237,7 +237,7 @@ final class Machine {
         this::discover,
         disk,
         new SimRestorer(sim.store(), new Others(), diskContent, host, scheduler),
-        new SimSafeguard(sim.world(), sim.store(), host, client, scheduler),
+        new SimPreChangeBackup(sim.world(), sim.store(), host, client, scheduler),
         new SimQuestions());
   }
 
@@ -274,7 +274,7 @@ final class Machine {
   }
 
   private EtcdCluster client(SimScheduler scheduler) {
-    return new SlowClient(new EtcdClient(sim.etcds(), node()), scheduler);
+    return new SlowClient(new SimEtcdClient(sim.etcds(), node()), scheduler);
   }
 
   /** What this machine can learn from others. */
@@ -293,7 +293,7 @@ final class Machine {
 
     private boolean answers(Machine other) {
       return other.applianceRuns()
-          && sim.network().connected(Network.Channel.GOSSIP, node(), other.node());
+          && sim.network().connected(SimNetwork.Channel.GOSSIP, node(), other.node());
     }
 
     @Override

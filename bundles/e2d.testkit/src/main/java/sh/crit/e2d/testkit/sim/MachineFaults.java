@@ -86,7 +86,7 @@ final class MachineFaults {
   /** Founders, and orders to restore a running cluster, name the nodes by their addresses. */
   private boolean mustStay() {
     return operator.restores()
-        || sim.invariants().clusters().values().stream().noneMatch(ClusterRecord::led);
+        || sim.invariants().clusters().values().stream().noneMatch(ClusterHistory::led);
   }
 
   private String unused() {

@@ -8,7 +8,7 @@ final class NetworkFaults {
 
   private final Simulation sim;
   private final World world;
-  private final Network network;
+  private final SimNetwork network;
   private boolean over;
 
   NetworkFaults(Simulation sim) {
@@ -51,7 +51,7 @@ final class NetworkFaults {
     }
     boolean all = random.chance(0.7);
     StringBuilder which = new StringBuilder();
-    for (Network.Channel channel : Network.Channel.values()) {
+    for (SimNetwork.Channel channel : SimNetwork.Channel.values()) {
       if (all || random.chance(0.5)) {
         network.split(channel, groups);
         which.append(channel).append(' ');
@@ -62,7 +62,7 @@ final class NetworkFaults {
 
   void block(Machine from, SeededRandom random) {
     int to = random.below(sim.machines().size());
-    for (Network.Channel channel : Network.Channel.values()) {
+    for (SimNetwork.Channel channel : SimNetwork.Channel.values()) {
       if (random.chance(0.7)) {
         network.block(channel, from.node(), to);
       }

@@ -7,9 +7,9 @@ import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.testkit.sim.etcd.EtcdClient;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
+import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
 
 /**
  * Gives orders at bad moments. It relies on the nodes to refuse what they can recognise as harmful.
@@ -37,7 +37,7 @@ final class Operator {
     this.world = sim.world();
   }
 
-  void act(Fault fault, Machine machine, SeededRandom random) {
+  void act(FaultKind fault, Machine machine, SeededRandom random) {
     switch (fault) {
       case REMOVAL_WITH_ETCDCTL -> removeWithEtcdctl(machine);
       case ORDER_REMOVE -> remove(machine, random);
@@ -95,7 +95,7 @@ final class Operator {
     sim.invariants().consent().remove(id);
     List<String> endpoints = sim.machines().stream().map(m -> m.host().clientUrl()).toList();
     try {
-      new EtcdClient(sim.etcds(), machine.node()).remove(endpoints, id, Duration.ofSeconds(1));
+      new SimEtcdClient(sim.etcds(), machine.node()).remove(endpoints, id, Duration.ofSeconds(1));
     } catch (E2dException e) {
       world.note("the operator cannot remove n%d: %s", machine.node() + 1, e.getMessage());
     }

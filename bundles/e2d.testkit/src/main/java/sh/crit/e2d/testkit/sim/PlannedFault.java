@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param place selects the machine: this number modulo the number of machines at that time
  * @param seed of its random numbers
  */
-public record PlannedFault(int number, long atNanos, Fault fault, int place, long seed) {
+public record PlannedFault(int number, long atNanos, FaultKind fault, int place, long seed) {
   SeededRandom random() {
     return new SeededRandom(seed);
   }

@@ -18,19 +18,19 @@ public final class Shrinker {
   private static final int MOST_RUNS = 600;
 
   /** A failing schedule with its failure. */
-  public record Failing(Schedule schedule, Violation violation) {}
+  public record Failing(FaultSchedule schedule, Violation violation) {}
 
   private final Variant variant;
 
   /** The result of each attempt, because the same attempts occur repeatedly. */
-  private final Map<Schedule, Optional<Violation>> played = new HashMap<>();
+  private final Map<FaultSchedule, Optional<Violation>> played = new HashMap<>();
 
   public Shrinker(Variant variant) {
     this.variant = variant;
   }
 
   /** Runs a schedule; empty if nothing fails. */
-  public static Optional<Violation> play(Schedule schedule, Variant variant) {
+  public static Optional<Violation> play(FaultSchedule schedule, Variant variant) {
     try {
       new Simulation(schedule, variant).run();
       return Optional.empty();
@@ -88,7 +88,7 @@ public final class Shrinker {
     for (int end = least.schedule().faults().size(); end > 0; end -= chunk) {
       List<PlannedFault> rest = new ArrayList<>(least.schedule().faults());
       rest.subList(Math.max(0, end - chunk), end).clear();
-      Schedule attempt =
+      FaultSchedule attempt =
           least
               .schedule()
               .keeping(
@@ -100,9 +100,9 @@ public final class Shrinker {
     return least;
   }
 
-  private Optional<Failing> attempt(Schedule schedule, int invariant) {
+  private Optional<Failing> attempt(FaultSchedule schedule, int invariant) {
     for (int i = 0; i < LUCKS && played.size() < MOST_RUNS; i++) {
-      Schedule other = schedule.withLuck((schedule.luck() + i) % LUCKS);
+      FaultSchedule other = schedule.withLuck((schedule.luck() + i) % LUCKS);
       Optional<Violation> violation =
           played
               .computeIfAbsent(other, s -> play(s, variant))

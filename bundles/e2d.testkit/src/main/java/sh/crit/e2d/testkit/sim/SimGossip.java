@@ -29,7 +29,7 @@ final class SimGossip implements Gossip {
   private record Heard(long number, PeerSighting sighting) {}
 
   private final World world;
-  private final Network network;
+  private final SimNetwork network;
   private final SimScheduler scheduler;
   private final int node;
   private final Addresses addresses;
@@ -48,7 +48,7 @@ final class SimGossip implements Gossip {
 
   SimGossip(
       World world,
-      Network network,
+      SimNetwork network,
       SimScheduler scheduler,
       int node,
       Addresses addresses,

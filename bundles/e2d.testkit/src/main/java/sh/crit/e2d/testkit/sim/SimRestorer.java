@@ -18,7 +18,7 @@ import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 final class SimRestorer implements Restorer {
   private static final long SLOWEST = 20_000_000_000L;
 
-  private final Store store;
+  private final SimStore store;
   private final Elsewhere elsewhere;
   private final SimDisk.DiskContent diskContent;
   private final EtcdHost host;
@@ -39,7 +39,7 @@ final class SimRestorer implements Restorer {
   }
 
   SimRestorer(
-      Store store,
+      SimStore store,
       Elsewhere elsewhere,
       SimDisk.DiskContent diskContent,
       EtcdHost host,

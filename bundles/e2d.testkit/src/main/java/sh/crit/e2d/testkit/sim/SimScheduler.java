@@ -27,7 +27,7 @@ final class SimScheduler implements Scheduler, OrderWait {
   private static final double FAILING = 0.3;
 
   private final World world;
-  private final Network network;
+  private final SimNetwork network;
   private final long clockOffset;
   private final BooleanSupplier alive;
   private final LongSupplier frozenUntil;
@@ -44,7 +44,7 @@ final class SimScheduler implements Scheduler, OrderWait {
    */
   SimScheduler(
       World world,
-      Network network,
+      SimNetwork network,
       long clockOffset,
       BooleanSupplier alive,
       LongSupplier frozenUntil,
@@ -100,7 +100,7 @@ final class SimScheduler implements Scheduler, OrderWait {
   }
 
   private long delay() {
-    return network.delay(Network.Channel.CLIENT) + world.between(0, 5 * MILLI);
+    return network.delay(SimNetwork.Channel.CLIENT) + world.between(0, 5 * MILLI);
   }
 
   private <T> void perform(Callable<T> work, Consumer<Result<T>> then) {

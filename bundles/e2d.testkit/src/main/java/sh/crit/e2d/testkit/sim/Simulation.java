@@ -6,9 +6,9 @@ import java.util.Map;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.core.internal.engine.DecisionMaker;
-import sh.crit.e2d.testkit.sim.etcd.EtcdClient;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdNet;
+import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
 
 /**
  * One schedule: machines, faults and clients, followed by a quiet time in which the cluster must
@@ -18,14 +18,14 @@ public final class Simulation {
   private static final int LINES = 150;
   private static final long MILLI = 1_000_000L;
 
-  private final Schedule schedule;
+  private final FaultSchedule schedule;
   private final Variant variant;
   private final World world;
-  private final Network network;
+  private final SimNetwork network;
   private final Invariants invariants;
   private final EtcdNet etcds;
   private final List<Machine> allMachines = new ArrayList<>();
-  private final Store store;
+  private final SimStore store;
   private final SimLock.Table locks = new SimLock.Table();
   private int commissioned;
   private long writes;
@@ -34,19 +34,19 @@ public final class Simulation {
 
   /** Creates a simulation with the real decision logic. */
   public Simulation(Plan plan) {
-    this(Schedule.of(plan), Variant.REAL);
+    this(FaultSchedule.of(plan), Variant.REAL);
   }
 
   /** Creates a simulation with chosen faults, and with replacements of some parts. */
-  public Simulation(Schedule schedule, Variant variant) {
+  public Simulation(FaultSchedule schedule, Variant variant) {
     this.schedule = schedule;
     this.variant = variant;
     Plan plan = schedule.plan();
     this.commissioned = plan.machines();
     this.wantedSize = plan.size();
     this.world = new World(schedule.worldSeed());
-    this.network = new Network(world, plan.most());
-    this.store = new Store(plan.backed(), plan.apart());
+    this.network = new SimNetwork(world, plan.most());
+    this.store = new SimStore(plan.backed(), plan.apart());
     this.invariants =
         new Invariants(network, this::smallestSize, this::hosts, store, this::isGivenUp);
     this.etcds = new EtcdNet(world, network, invariants);
@@ -77,7 +77,7 @@ public final class Simulation {
   public Outcome run() {
     try {
       writeLater();
-      Faults faults = new Faults(this);
+      FaultInjector faults = new FaultInjector(this);
       faults.begin();
       world.runUntil(plan().faultNanos());
       return new FinalChecks(this).await(faults.injected());
@@ -94,7 +94,7 @@ public final class Simulation {
         world.between(100 * MILLI, 1500 * MILLI),
         () -> {
           Machine machine = machines().get(world.below(machines().size()));
-          new EtcdClient(etcds, machine.node()).put(machine.host().clientUrl(), ++writes);
+          new SimEtcdClient(etcds, machine.node()).put(machine.host().clientUrl(), ++writes);
           writeLater();
         });
   }
@@ -154,7 +154,7 @@ public final class Simulation {
     return null;
   }
 
-  Schedule schedule() {
+  FaultSchedule schedule() {
     return schedule;
   }
 
@@ -194,7 +194,7 @@ public final class Simulation {
     return world;
   }
 
-  Network network() {
+  SimNetwork network() {
     return network;
   }
 
@@ -202,7 +202,7 @@ public final class Simulation {
     return invariants;
   }
 
-  Store store() {
+  SimStore store() {
     return store;
   }
 
@@ -238,7 +238,7 @@ public final class Simulation {
       boolean goal,
       boolean interrupted,
       int acknowledged,
-      Map<Fault, Integer> faults,
+      Map<FaultKind, Integer> faults,
       long checks,
       long events,
       long nanos) {}

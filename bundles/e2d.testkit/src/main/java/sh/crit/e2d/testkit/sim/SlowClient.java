@@ -6,10 +6,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.testkit.sim.etcd.EtcdClient;
+import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
 
 /** Delays each call before it takes effect, and sometimes also afterwards. */
-record SlowClient(EtcdClient client, SimScheduler scheduler) implements EtcdCluster {
+record SlowClient(SimEtcdClient client, SimScheduler scheduler) implements EtcdCluster {
   @Override
   public ClusterReading read(List<String> endpoints, Duration deadline) throws E2dException {
     scheduler.block();

@@ -16,13 +16,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Rules that need the source code: lengths, marks of unfinished work, ignored exceptions. */
+/**
+ * Rules that need the source code: lengths, names, marks of unfinished work, ignored exceptions.
+ */
 final class SourceRules {
 
   static final int LINES_OF_FILE = 400;
@@ -50,6 +54,19 @@ final class SourceRules {
       }
     }
     return found;
+  }
+
+  /** Returns the names that more than one top-level type has, each with its files. */
+  static List<String> ambiguousNames(List<Path> sources) {
+    Map<String, List<Path>> byName = new TreeMap<>();
+    for (Path source : sources) {
+      byName.computeIfAbsent(source.getFileName().toString(), n -> new ArrayList<>()).add(source);
+    }
+    byName.remove("package-info.java");
+    return byName.entrySet().stream()
+        .filter(name -> name.getValue().size() > 1)
+        .map(name -> name.getKey() + ": " + name.getValue())
+        .toList();
   }
 
   /** Returns lines with marks of unfinished work. */

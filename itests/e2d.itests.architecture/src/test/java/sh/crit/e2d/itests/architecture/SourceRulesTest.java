@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,15 @@ class SourceRulesTest {
         SourceRules::longFiles,
         "class Long {\n" + "\n".repeat(SourceRules.LINES_OF_FILE) + "}\n",
         "402 lines");
+  }
+
+  @Test
+  void everyTypeHasItsOwnName() {
+    List<Path> main = SHIPPED.stream().filter(f -> !f.toString().contains("/src/test/")).toList();
+    assertEquals(List.of(), SourceRules.ambiguousNames(main));
+    List<Path> twice = Stream.of("a/Page.java", "a/Row.java", "b/Page.java").map(Path::of).toList();
+    assertEquals(
+        List.of("Page.java: [a/Page.java, b/Page.java]"), SourceRules.ambiguousNames(twice));
   }
 
   @Test

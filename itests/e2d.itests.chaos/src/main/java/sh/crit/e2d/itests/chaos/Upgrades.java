@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
-import sh.crit.e2d.itests.chaos.cluster.Cluster;
-import sh.crit.e2d.itests.chaos.cluster.Endpoint;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 import sh.crit.e2d.itests.chaos.history.Audit;
 import sh.crit.e2d.itests.chaos.history.History;
 import sh.crit.e2d.itests.chaos.history.Load;
@@ -39,11 +39,11 @@ public final class Upgrades {
   private static final Duration CALM = Duration.ofSeconds(3);
   private static final Duration MEMBER_TIMEOUT = Duration.ofMinutes(5);
 
-  private final Cluster cluster;
+  private final ChaosCluster cluster;
   private final PrintStream out;
   private final List<String> excesses = new ArrayList<>();
 
-  private Upgrades(Cluster cluster, PrintStream out) {
+  private Upgrades(ChaosCluster cluster, PrintStream out) {
     this.cluster = cluster;
     this.out = out;
   }
@@ -57,8 +57,8 @@ public final class Upgrades {
     Path dir = Files.createTempDirectory("e2d-upgrades");
     List<Path> etcds = Stream.of(words).skip(1).map(d -> Path.of(d).resolve("etcd")).toList();
     List<String> violations;
-    try (Cluster cluster =
-        new Cluster(new Network(), Path.of(words[0]), dir, SIZE, SIZE, MEMBER_TIMEOUT)) {
+    try (ChaosCluster cluster =
+        new ChaosCluster(new Network(), Path.of(words[0]), dir, SIZE, SIZE, MEMBER_TIMEOUT)) {
       violations = new Upgrades(cluster, System.out).run(etcds);
     }
     violations.forEach(System.out::println);
@@ -70,7 +70,7 @@ public final class Upgrades {
 
   private List<String> run(List<Path> etcds) {
     cluster.etcd(etcds.get(0), SIZE);
-    cluster.nodes().forEach(Appliance::run);
+    cluster.nodes().forEach(ChaosNode::run);
     cluster.awaitWhole(cluster.nodes());
     History history = new History();
     try (Load load = new Load(history, endpoints(), PAUSE, DEADLINE)) {
@@ -101,7 +101,9 @@ public final class Upgrades {
             "all to run " + next,
             () -> {
               Set<String> now = versions();
-              return now.size() == 1 && !now.equals(before) && Cluster.isWhole(cluster.nodes());
+              return now.size() == 1
+                  && !now.equals(before)
+                  && ChaosCluster.isWhole(cluster.nodes());
             });
     Waits.pass(CALM);
     long failed = history.withoutAnswer() - unanswered;
@@ -122,14 +124,14 @@ public final class Upgrades {
         failed);
   }
 
-  private List<Endpoint> endpoints() {
-    return cluster.nodes().stream().map(Appliance::endpoint).toList();
+  private List<EtcdConnection> endpoints() {
+    return cluster.nodes().stream().map(ChaosNode::endpoint).toList();
   }
 
   /** Returns the versions; a node that does not answer counts as a version of its own. */
   private Set<String> versions() {
     Set<String> versions = new TreeSet<>();
-    for (Endpoint endpoint : endpoints()) {
+    for (EtcdConnection endpoint : endpoints()) {
       try {
         versions.add(endpoint.status(DEADLINE).getVersion());
       } catch (StatusRuntimeException e) {

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
-import sh.crit.e2d.itests.chaos.cluster.Cluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.net.Network;
 
 /** The first hour of a cluster on {@link EverydayMachines}, in namespaces of its own. */
@@ -33,9 +33,9 @@ final class EverydayCluster {
     Path home = Path.of(words[0]);
     Path dir = Files.createTempDirectory("e2d-everyday");
     out.println("files in " + dir + " until the end");
-    try (Cluster cluster = new Cluster(new Network(), home, dir, 4, 3, DEADLINE);
+    try (ChaosCluster cluster = new ChaosCluster(new Network(), home, dir, 4, 3, DEADLINE);
         StoreBehindProxy store = new StoreBehindProxy(dir)) {
-      List<Appliance> nodes = cluster.first(MACHINES.size());
+      List<ChaosNode> nodes = cluster.first(MACHINES.size());
       String template = cloneTemplate(cluster.nodes().get(3), nodes);
       for (int i = 0; i < nodes.size(); i++) {
         MACHINES.get(i).build(nodes.get(i), home, dir, store);
@@ -43,11 +43,11 @@ final class EverydayCluster {
       }
       start(nodes, template, out);
       nodes.get(0).endpoint().put("kept", "by the backup", DEADLINE);
-      for (Appliance node : nodes) {
+      for (ChaosNode node : nodes) {
         Waits.until("a backup by " + node.name(), () -> node.order("snapshot"));
       }
-      nodes.forEach(Appliance::powerOff);
-      nodes.forEach(Appliance::wipe);
+      nodes.forEach(ChaosNode::powerOff);
+      nodes.forEach(ChaosNode::wipe);
       start(nodes, template, out);
       assertEquals(1, nodes.get(2).endpoint().get("kept", DEADLINE).getCount());
     }
@@ -62,7 +62,7 @@ final class EverydayCluster {
    *
    * @return the name of its node
    */
-  private static String cloneTemplate(Appliance template, List<Appliance> clones) {
+  private static String cloneTemplate(ChaosNode template, List<ChaosNode> clones) {
     template.run();
     Waits.until("a first start", template::hasState);
     template.powerOff();
@@ -77,7 +77,7 @@ final class EverydayCluster {
   }
 
   private static void assertShown(
-      EverydayMachines machine, Appliance node, StoreBehindProxy store) {
+      EverydayMachines machine, ChaosNode node, StoreBehindProxy store) {
     String shown = node.e2d("config", "show").output();
     assertLine(shown, "host", machine.told, machine.origin);
     for (String variable : machine.proxy(store)) {
@@ -94,7 +94,7 @@ final class EverydayCluster {
   }
 
   /** Each start returns when its node serves, and advises nothing that destroys on the way. */
-  private static void start(List<Appliance> nodes, String template, PrintStream out) {
+  private static void start(List<ChaosNode> nodes, String template, PrintStream out) {
     List<CompletableFuture<Commands.Result>> starts =
         nodes.stream()
             .map(

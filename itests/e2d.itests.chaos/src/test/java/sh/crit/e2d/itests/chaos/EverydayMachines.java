@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.testkit.cloud.RealS3;
 
 /**
@@ -16,7 +16,7 @@ enum EverydayMachines {
   /** No host; addresses that keepalived moves, an outdated one, and a bridge of Docker. */
   MANY_ADDRESSES("", "10.77.0.1", "on the route to the peers") {
     @Override
-    void prepare(Appliance node) {
+    void prepare(ChaosNode node) {
       List.of(
               "ip addr add 10.77.0.9/32 dev eth0",
               "ip addr add 10.77.0.200/24 dev eth0",
@@ -91,7 +91,7 @@ enum EverydayMachines {
     this.origin = origin;
   }
 
-  void prepare(Appliance node) {}
+  void prepare(ChaosNode node) {}
 
   String hosts() {
     return "10.77.0.2 etcd-b\n";
@@ -102,7 +102,7 @@ enum EverydayMachines {
   }
 
   /** Makes this of the machine of a node. */
-  void build(Appliance node, Path home, Path dir, StoreBehindProxy store) throws IOException {
+  void build(ChaosNode node, Path home, Path dir, StoreBehindProxy store) throws IOException {
     prepare(node);
     Path hosts = dir.resolve(name() + ".hosts");
     Files.writeString(hosts, "127.0.0.1 localhost\n10.77.0.3 shop_etcd_3\n" + hosts());

@@ -88,22 +88,26 @@ class BrokenBrainSimTest {
   @Execution(ExecutionMode.CONCURRENT)
   void detectsDeletedData() {
     Variant deleter = Variant.of("", Deleter::new);
-    assertDetected("DELETES_DATA", deleter, Fault.MIXED, 6, "was deleted", 1);
+    assertDetected("DELETES_DATA", deleter, FaultKind.MIXED, 6, "was deleted", 1);
   }
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   void detectsWritesThatEtcdDropsWhenItContinuesAlone() {
     Variant dropping = Variant.of(Variant.Flaw.DROPS_LOG_ENDS);
-    Set<Fault> kinds =
-        EnumSet.of(Fault.DATA_LOSS, Fault.POWER_CYCLE, Fault.POWER_OFF, Fault.SLOW_AND_LOSSY);
+    Set<FaultKind> kinds =
+        EnumSet.of(
+            FaultKind.DATA_LOSS,
+            FaultKind.POWER_CYCLE,
+            FaultKind.POWER_OFF,
+            FaultKind.SLOW_AND_LOSSY);
     assertDetected("DROPS_THE_LOGS_END", dropping, kinds, 2, "drops acknowledged writes", 1052);
   }
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   void detectsNamesThatCopiedMachinesShare() {
-    Set<Fault> kinds = EnumSet.of(Fault.POWER_CYCLE);
+    Set<FaultKind> kinds = EnumSet.of(FaultKind.POWER_CYCLE);
     assertDetected(
         "SHARES_NAMES", Variant.of(Variant.Flaw.SHARES_NAMES), kinds, 7, "did not become", 1);
   }
@@ -112,7 +116,7 @@ class BrokenBrainSimTest {
   @Execution(ExecutionMode.CONCURRENT)
   void detectsMembersThatStartWithoutAskingTheOthers() {
     Variant unasked = Variant.of(Variant.Flaw.STARTS_UNASKED);
-    Set<Fault> kinds = EnumSet.of(Fault.MEMBERS_GIVEN_UP);
+    Set<FaultKind> kinds = EnumSet.of(FaultKind.MEMBERS_GIVEN_UP);
     assertDetected("STARTS_UNASKED", unasked, kinds, 1, "which went on without it", 73);
   }
 
@@ -120,11 +124,16 @@ class BrokenBrainSimTest {
   @Execution(ExecutionMode.CONCURRENT)
   void detectsPermitsThatAreNeverWithdrawn() {
     Variant keeping = Variant.of(Variant.Flaw.KEEPS_PERMITS);
-    assertDetected("KEEPS_PERMITS", keeping, Fault.MIXED, 2, "permitted to start first", 1);
+    assertDetected("KEEPS_PERMITS", keeping, FaultKind.MIXED, 2, "permitted to start first", 1);
   }
 
   private void assertDetected(
-      String name, Variant mutant, Set<Fault> kinds, int invariant, String caughtBy, long first) {
+      String name,
+      Variant mutant,
+      Set<FaultKind> kinds,
+      int invariant,
+      String caughtBy,
+      long first) {
     mutants.made(name);
     Shrinker.Failing failing = firstFailing(mutant, 3, kinds, caughtBy, first);
     assertEquals(invariant, failing.violation().invariant());
@@ -142,9 +151,9 @@ class BrokenBrainSimTest {
   }
 
   private static Shrinker.Failing firstFailing(
-      Variant variant, int nodes, Set<Fault> kinds, String caughtBy, long first) {
+      Variant variant, int nodes, Set<FaultKind> kinds, String caughtBy, long first) {
     for (long seed = first; seed < first + SEEDS; seed++) {
-      Schedule schedule = Schedule.of(Plan.of(seed, nodes), kinds);
+      FaultSchedule schedule = FaultSchedule.of(Plan.of(seed, nodes), kinds);
       Optional<Violation> caught = Shrinker.play(schedule, variant);
       if (caught.filter(v -> v.getMessage().contains(caughtBy)).isPresent()) {
         return new Shrinker.Failing(schedule, caught.get());

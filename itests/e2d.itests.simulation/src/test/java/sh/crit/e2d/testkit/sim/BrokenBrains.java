@@ -118,8 +118,8 @@ enum BrokenBrains implements DecisionMaker {
     }
 
     @Override
-    Set<Fault> kinds() {
-      return EnumSet.of(Fault.DATA_LOSS, Fault.LONG_OUTAGE, Fault.POWER_CYCLE);
+    Set<FaultKind> kinds() {
+      return EnumSet.of(FaultKind.DATA_LOSS, FaultKind.LONG_OUTAGE, FaultKind.POWER_CYCLE);
     }
 
     @Override
@@ -153,8 +153,8 @@ enum BrokenBrains implements DecisionMaker {
     }
 
     @Override
-    Set<Fault> kinds() {
-      return EnumSet.of(Fault.LONG_OUTAGE, Fault.ORDER_LEAVE);
+    Set<FaultKind> kinds() {
+      return EnumSet.of(FaultKind.LONG_OUTAGE, FaultKind.ORDER_LEAVE);
     }
 
     @Override
@@ -187,8 +187,8 @@ enum BrokenBrains implements DecisionMaker {
   /** Chooses the oldest backup instead of the newest. */
   RESTORES_THE_OLDEST(8, "has a better one") {
     @Override
-    Set<Fault> kinds() {
-      return EnumSet.of(Fault.TOTAL_LOSS, Fault.POWER_OFF, Fault.ORDER_MOVE_LEADER);
+    Set<FaultKind> kinds() {
+      return EnumSet.of(FaultKind.TOTAL_LOSS, FaultKind.POWER_OFF, FaultKind.ORDER_MOVE_LEADER);
     }
 
     @Override
@@ -200,8 +200,8 @@ enum BrokenBrains implements DecisionMaker {
   /** Ends its etcd for an in-place restore, and continues despite the decision. */
   GOES_ON_AFTER_ALL(2, "although a return to a backup is decided") {
     @Override
-    Set<Fault> kinds() {
-      return EnumSet.of(Fault.ORDER_RESTORE, Fault.APPLIANCE_CRASH, Fault.PARTITION);
+    Set<FaultKind> kinds() {
+      return EnumSet.of(FaultKind.ORDER_RESTORE, FaultKind.APPLIANCE_CRASH, FaultKind.PARTITION);
     }
 
     @Override
@@ -223,8 +223,8 @@ enum BrokenBrains implements DecisionMaker {
   /** Takes data for corrupt that etcd refused only once. */
   BELIEVES_ONE_REFUSAL(4, "although its data is intact and it was reachable") {
     @Override
-    Set<Fault> kinds() {
-      return EnumSet.of(Fault.DISK_MISREAD, Fault.POWER_CYCLE);
+    Set<FaultKind> kinds() {
+      return EnumSet.of(FaultKind.DISK_MISREAD, FaultKind.POWER_CYCLE);
     }
 
     @Override
@@ -236,8 +236,8 @@ enum BrokenBrains implements DecisionMaker {
   /** Leaves its members listed at their former addresses. */
   KEEPS_FORMER_ADDRESSES(7, "did not become complete") {
     @Override
-    Set<Fault> kinds() {
-      return EnumSet.of(Fault.ADDRESS_CHANGE, Fault.ADDRESSES_SHUFFLED);
+    Set<FaultKind> kinds() {
+      return EnumSet.of(FaultKind.ADDRESS_CHANGE, FaultKind.ADDRESSES_SHUFFLED);
     }
 
     @Override
@@ -249,8 +249,8 @@ enum BrokenBrains implements DecisionMaker {
   /** Starts a member that its cluster lists elsewhere before a node with the same data is heard. */
   STARTS_A_COPY(2, "that runs on another machine") {
     @Override
-    Set<Fault> kinds() {
-      return EnumSet.of(Fault.MACHINE_COPIED);
+    Set<FaultKind> kinds() {
+      return EnumSet.of(FaultKind.MACHINE_COPIED);
     }
 
     @Override
@@ -298,8 +298,8 @@ enum BrokenBrains implements DecisionMaker {
   }
 
   /** Returns the needed faults; all unless the mistake is rare. */
-  Set<Fault> kinds() {
-    return Fault.MIXED;
+  Set<FaultKind> kinds() {
+    return FaultKind.MIXED;
   }
 
   /** Changes the operator's wishes. */

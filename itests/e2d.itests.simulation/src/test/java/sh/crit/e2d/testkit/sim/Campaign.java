@@ -14,7 +14,7 @@ final class Campaign {
   private record Run(
       long seed, Optional<Simulation.Outcome> outcome, Optional<Shrinker.Failing> broken) {
     static Run of(long seed, int nodes) {
-      Schedule schedule = Schedule.of(Plan.of(seed, nodes));
+      FaultSchedule schedule = FaultSchedule.of(Plan.of(seed, nodes));
       try {
         return new Run(
             seed, Optional.of(new Simulation(schedule, Variant.REAL).run()), Optional.empty());
@@ -84,15 +84,15 @@ final class Campaign {
     return outcomes().stream().mapToLong(Simulation.Outcome::checks).sum();
   }
 
-  private Map<Fault, Integer> faults() {
-    Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
+  private Map<FaultKind, Integer> faults() {
+    Map<FaultKind, Integer> faults = new EnumMap<>(FaultKind.class);
     outcomes().forEach(o -> o.faults().forEach((f, n) -> faults.merge(f, n, Integer::sum)));
     return faults;
   }
 
   /** Describes all of these in one line, with a paragraph for each. */
   static String report(List<Campaign> all) {
-    Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
+    Map<FaultKind, Integer> faults = new EnumMap<>(FaultKind.class);
     all.forEach(c -> c.faults().forEach((f, n) -> faults.merge(f, n, Integer::sum)));
     return "%d schedules, %d violations; %d invariant checks; %d faults: %s%n%s"
         .formatted(

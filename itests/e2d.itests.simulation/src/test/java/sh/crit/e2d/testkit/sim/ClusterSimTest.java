@@ -66,15 +66,15 @@ class ClusterSimTest {
    */
   @Test
   void findsBackupsOnEachNodesDisk() {
-    Set<Fault> kinds =
+    Set<FaultKind> kinds =
         EnumSet.of(
-            Fault.TOTAL_LOSS,
-            Fault.STORE_FAILURE,
-            Fault.POWER_CYCLE,
-            Fault.APPLIANCE_CRASH,
-            Fault.PARTITION,
-            Fault.SUSPENSION,
-            Fault.ORDER_MOVE_LEADER);
+            FaultKind.TOTAL_LOSS,
+            FaultKind.STORE_FAILURE,
+            FaultKind.POWER_CYCLE,
+            FaultKind.APPLIANCE_CRASH,
+            FaultKind.PARTITION,
+            FaultKind.SUSPENSION,
+            FaultKind.ORDER_MOVE_LEADER);
     List<Plan> plans =
         LongStream.iterate(firstSeed, seed -> seed + 1)
             .mapToObj(seed -> Plan.of(seed, 3))
@@ -88,14 +88,14 @@ class ClusterSimTest {
   /** Each by itself, since no rule holds where others come beside it. */
   @ParameterizedTest
   @EnumSource(names = {"MEMBERS_GIVEN_UP", "MACHINE_COPIED"})
-  void staysOneClusterWhateverPeopleDoWithItsMachines(Fault fault) {
+  void staysOneClusterWhateverPeopleDoWithItsMachines(FaultKind fault) {
     for (long seed = firstSeed; seed < firstSeed + Math.max(1, schedules / 16); seed++) {
-      new Simulation(Schedule.of(Plan.of(seed, 3), Set.of(fault)), Variant.REAL).run();
+      new Simulation(FaultSchedule.of(Plan.of(seed, 3), Set.of(fault)), Variant.REAL).run();
     }
   }
 
-  private static boolean staysLost(Plan plan, Set<Fault> kinds) {
-    Simulation simulation = new Simulation(Schedule.of(plan, kinds), Variant.REAL);
+  private static boolean staysLost(Plan plan, Set<FaultKind> kinds) {
+    Simulation simulation = new Simulation(FaultSchedule.of(plan, kinds), Variant.REAL);
     return !simulation.run().goal()
         && simulation.store().holds()
         && simulation.machines().stream().noneMatch(ClusterSimTest::runs);
@@ -115,7 +115,7 @@ class ClusterSimTest {
   @Test
   void theWallClockDecidesNothing() {
     for (long seed = 1; seed <= 20; seed++) {
-      Schedule schedule = Schedule.of(Plan.of(seed, 3));
+      FaultSchedule schedule = FaultSchedule.of(Plan.of(seed, 3));
       Variant wild = Variant.REAL.withWall(nanos -> -17L * (nanos % 1_000_003));
       assertEquals(
           new Simulation(schedule, Variant.REAL).run(), new Simulation(schedule, wild).run());
@@ -126,19 +126,20 @@ class ClusterSimTest {
   @EnabledIfSystemProperty(named = "e2d.sim.seed", matches = "\\d+")
   @EnabledIfSystemProperty(named = "e2d.sim.nodes", matches = "\\d+")
   void replay() {
-    Schedule all = Schedule.of(Plan.of(firstSeed, Integer.getInteger("e2d.sim.nodes")), kinds());
+    FaultSchedule all =
+        FaultSchedule.of(Plan.of(firstSeed, Integer.getInteger("e2d.sim.nodes")), kinds());
     String keep = System.getProperty("e2d.sim.keep", "all");
-    Schedule kept = keep.equals("all") ? all : all.keeping(numbers(keep));
+    FaultSchedule kept = keep.equals("all") ? all : all.keeping(numbers(keep));
     String brain = System.getProperty("e2d.sim.brain", "");
     Variant variant = brain.isEmpty() ? Variant.REAL : BrokenBrains.valueOf(brain).variant();
     new Simulation(kept.withLuck(Integer.getInteger("e2d.sim.luck", 0)), variant).run();
   }
 
-  private static Set<Fault> kinds() {
+  private static Set<FaultKind> kinds() {
     String list = System.getProperty("e2d.sim.kinds", "");
     return list.isEmpty()
-        ? Fault.MIXED
-        : Arrays.stream(list.split(",")).map(Fault::valueOf).collect(Collectors.toSet());
+        ? FaultKind.MIXED
+        : Arrays.stream(list.split(",")).map(FaultKind::valueOf).collect(Collectors.toSet());
   }
 
   private static Set<Integer> numbers(String list) {

@@ -14,7 +14,7 @@ import java.util.Set;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration.Listener;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 
@@ -31,7 +31,7 @@ public final class AddressCheck {
   }
 
   /** Warns if the advertised address does not belong to this machine; it may be translated. */
-  public void own(String host, Origin origin) {
+  public void own(String host, ValueOrigin origin) {
     Optional<InetAddress> address = hosts.resolve(host);
     if (address.isEmpty()) {
       problems.error(
@@ -64,7 +64,7 @@ public final class AddressCheck {
   }
 
   /** Warns of peers whose names mean nothing here. */
-  public void peers(List<HostPort> peers, Origin origin) {
+  public void peers(List<HostPort> peers, ValueOrigin origin) {
     List<String> names = peers.stream().map(HostPort::host).toList();
     Set<String> known = hosts.resolveSoon(names).keySet();
     names.stream()
@@ -79,7 +79,7 @@ public final class AddressCheck {
   }
 
   /** Reports a problem if nothing can listen on the address. */
-  public void free(Listener listener, Origin origin) {
+  public void free(Listener listener, ValueOrigin origin) {
     Optional<InetAddress> address = hosts.resolve(listener.bindHost());
     if (address.isEmpty()) {
       problems.error(
@@ -97,7 +97,7 @@ public final class AddressCheck {
     }
   }
 
-  private void bind(InetSocketAddress address, Listener listener, Origin origin) {
+  private void bind(InetSocketAddress address, Listener listener, ValueOrigin origin) {
     HostPort shown = new HostPort(listener.bindHost(), listener.port());
     try (ServerSocket socket = new ServerSocket()) {
       // Connections of an ended process may linger, but they do not block the address.

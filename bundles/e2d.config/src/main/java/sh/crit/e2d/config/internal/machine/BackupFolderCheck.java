@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import sh.crit.e2d.config.Configuration;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
@@ -20,7 +20,7 @@ public final class BackupFolderCheck {
   }
 
   /** Warns if backups cannot be written, or would be lost together with the data. */
-  public void check(Configuration configuration, Origin origin) {
+  public void check(Configuration configuration, ValueOrigin origin) {
     Optional<Path> folder = configuration.snapshot().file().flatMap(BackupFolderCheck::folder);
     if (folder.isEmpty()) {
       return;

@@ -21,7 +21,7 @@ import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.Configuration.Snapshot;
 import sh.crit.e2d.config.LoadResult;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.schema.Key;
 
@@ -65,7 +65,7 @@ public final class CertificateCheck {
 
   /** Nobody would trust what the node issues. */
   private void issuer(Path file, List<X509Certificate> authorities) {
-    List<Optional<String>> objections = authorities.stream().map(Chain::unfit).toList();
+    List<Optional<String>> objections = authorities.stream().map(CertificateChain::unfit).toList();
     if (!objections.contains(Optional.<String>empty())) {
       unlessEtcdRuns(Key.CA_CERT, file + " " + objections.get(0).orElseThrow());
     }
@@ -129,7 +129,7 @@ public final class CertificateCheck {
 
   private void signatures(
       Key certKey, Path file, List<X509Certificate> chain, List<X509Certificate> authorities) {
-    List<Chain> ways = Chain.find(chain.get(0), chain, authorities);
+    List<CertificateChain> ways = CertificateChain.find(chain.get(0), chain, authorities);
     if (ways.isEmpty()) {
       problems.error(
           origin(certKey),
@@ -181,7 +181,7 @@ public final class CertificateCheck {
   }
 
   private void usage(Key certKey, Path file, X509Certificate certificate) {
-    List<String> lacking = Chain.lackingUsages(certificate);
+    List<String> lacking = CertificateChain.lackingUsages(certificate);
     if (!lacking.isEmpty()) {
       unlessEtcdRuns(
           certKey,
@@ -297,7 +297,7 @@ public final class CertificateCheck {
     return instant.atOffset(ZoneOffset.UTC).toLocalDate().toString();
   }
 
-  private Origin origin(Key key) {
+  private ValueOrigin origin(Key key) {
     return loaded.origin(key);
   }
 }

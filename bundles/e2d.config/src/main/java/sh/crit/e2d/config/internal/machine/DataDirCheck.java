@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.files.FreeSpace;
 
@@ -39,7 +39,7 @@ public final class DataDirCheck {
   }
 
   /** Reports what prevents its use. */
-  public void check(Path dataDir, Origin origin) {
+  public void check(Path dataDir, ValueOrigin origin) {
     if (Files.isDirectory(dataDir)) {
       existing(dataDir, origin);
     } else if (Files.exists(dataDir, LinkOption.NOFOLLOW_LINKS)) {
@@ -51,7 +51,7 @@ public final class DataDirCheck {
   }
 
   /** etcd starts in a directory that others can read, and logs the same warning. */
-  private void existing(Path dataDir, Origin origin) {
+  private void existing(Path dataDir, ValueOrigin origin) {
     if (!Files.isWritable(dataDir) || !Files.isReadable(dataDir) || !Files.isExecutable(dataDir)) {
       refuse(origin, dataDir + " is not writable for this user; change its owner");
       return;
@@ -81,7 +81,7 @@ public final class DataDirCheck {
     }
   }
 
-  private void absent(Path dataDir, Origin origin) {
+  private void absent(Path dataDir, ValueOrigin origin) {
     Path nearest = dataDir.getParent();
     while (nearest != null && !Files.exists(nearest, LinkOption.NOFOLLOW_LINKS)) {
       nearest = nearest.getParent();
@@ -122,7 +122,7 @@ public final class DataDirCheck {
    * Reports a lack of space for the appliance itself; etcd checks its own needs. If etcd runs, this
    * is only a warning, because the appliance should manage that etcd nevertheless.
    */
-  public void checkRoom(Path dataDir, Origin origin, boolean etcdRuns) {
+  public void checkRoom(Path dataDir, ValueOrigin origin, boolean etcdRuns) {
     Path nearest = dataDir;
     while (nearest != null && !Files.isDirectory(nearest)) {
       nearest = nearest.getParent();
@@ -145,7 +145,7 @@ public final class DataDirCheck {
         .formatted(dataDir, (double) free / MEGABYTE, who, needed / MEGABYTE);
   }
 
-  private void refuse(Origin origin, String message) {
+  private void refuse(ValueOrigin origin, String message) {
     problems.error(ErrorCode.STORAGE_UNUSABLE, origin, message);
   }
 }

@@ -3,7 +3,7 @@ package sh.crit.e2d.config.internal.model;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.schema.Key;
 
 /** The values from the sources. The first source that sets a key counts. */
@@ -40,8 +40,8 @@ public final class Draft {
   }
 
   /** Where each key was set. */
-  public Map<Key, Origin> origins() {
-    Map<Key, Origin> origins = new EnumMap<>(Key.class);
+  public Map<Key, ValueOrigin> origins() {
+    Map<Key, ValueOrigin> origins = new EnumMap<>(Key.class);
     given.forEach((key, value) -> origins.put(key, value.origin()));
     return origins;
   }

@@ -2,12 +2,12 @@ package sh.crit.e2d.config.internal.model;
 
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 
 /** A value as written in its source, which is not interpreted yet. */
 public sealed interface GivenValue {
   /** Where it was written. */
-  Origin origin();
+  ValueOrigin origin();
 
   /**
    * One value.
@@ -15,16 +15,16 @@ public sealed interface GivenValue {
    * @param text without quotes and surrounding space
    * @param origin where it was written
    */
-  record Scalar(String text, Origin origin) implements GivenValue {}
+  record Scalar(String text, ValueOrigin origin) implements GivenValue {}
 
   /** Several values. */
-  record Items(List<Scalar> items, Origin origin) implements GivenValue {
+  record Items(List<Scalar> items, ValueOrigin origin) implements GivenValue {
     public Items {
       items = List.copyOf(items);
     }
 
     /** Separates entries that were written as one text. */
-    public static Items of(List<Scalar> written, Origin origin) {
+    public static Items of(List<Scalar> written, ValueOrigin origin) {
       List<Scalar> items = new ArrayList<>();
       for (Scalar each : written) {
         List<String> values = TypedText.values(each.text());
@@ -36,7 +36,7 @@ public sealed interface GivenValue {
   }
 
   /** Named values, in the given order. */
-  record Pairs(List<Pair> pairs, Origin origin) implements GivenValue {
+  record Pairs(List<Pair> pairs, ValueOrigin origin) implements GivenValue {
     public Pairs {
       pairs = List.copyOf(pairs);
     }

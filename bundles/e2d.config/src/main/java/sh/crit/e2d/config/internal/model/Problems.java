@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.ConfigurationProblem;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
@@ -46,12 +46,12 @@ public final class Problems {
   }
 
   /** Adds a mistake that makes the configuration unusable. */
-  public void error(Origin origin, String message) {
+  public void error(ValueOrigin origin, String message) {
     error(ErrorCode.BAD_CONFIGURATION, origin, message);
   }
 
   /** Adds a problem that prevents the node from starting. */
-  public void error(ErrorCode code, Origin origin, String message) {
+  public void error(ErrorCode code, ValueOrigin origin, String message) {
     if (isFull()) {
       untold++;
       return;
@@ -65,7 +65,7 @@ public final class Problems {
   }
 
   /** Adds a warning. */
-  public void warn(Origin origin, String message) {
+  public void warn(ValueOrigin origin, String message) {
     warnings.add(new ConfigurationProblem(ErrorCode.BAD_CONFIGURATION, printable(origin), message));
   }
 
@@ -77,7 +77,7 @@ public final class Problems {
     all.add(
         new ConfigurationProblem(
             ErrorCode.BAD_CONFIGURATION,
-            new Origin(errors.get(0).origin().source(), 0, ""),
+            new ValueOrigin(errors.get(0).origin().source(), 0, ""),
             untold + " more mistakes; correct the first ones to see them"));
     return all;
   }
@@ -87,8 +87,8 @@ public final class Problems {
   }
 
   /** Keys and file names come from the user and may contain line breaks too. */
-  private static Origin printable(Origin origin) {
-    return new Origin(
+  private static ValueOrigin printable(ValueOrigin origin) {
+    return new ValueOrigin(
         MessageText.printable(origin.source()), origin.line(), MessageText.printable(origin.key()));
   }
 }

@@ -58,7 +58,7 @@ public final class ConfigurationPublisher implements WarningSource {
   private final Providers providers;
   private final ConfigAdminWriter writer;
   private final HandoverState successor;
-  private final Optional<FileWatch> watch;
+  private final Optional<ConfigFileWatch> watch;
   private final AddressWatch address = new AddressWatch(this::readdress);
   private final Poller poller;
   private final BundleContext context;
@@ -91,7 +91,7 @@ public final class ConfigurationPublisher implements WarningSource {
     this.inForce = inherited();
     this.watch =
         source instanceof ConfigurationSource.File file
-            ? Optional.of(new FileWatch(file.path(), this::reload))
+            ? Optional.of(new ConfigFileWatch(file.path(), this::reload))
             : Optional.empty();
     reload();
     context.addBundleListener(bundles);
@@ -143,7 +143,7 @@ public final class ConfigurationPublisher implements WarningSource {
   @Override
   public List<String> warnings() {
     return watch
-        .flatMap(FileWatch::problem)
+        .flatMap(ConfigFileWatch::problem)
         .map(problem -> List.of(Notices.gone(source.label(), problem)))
         .orElseGet(() -> Stream.concat(address.warning().stream(), notices.stream()).toList());
   }

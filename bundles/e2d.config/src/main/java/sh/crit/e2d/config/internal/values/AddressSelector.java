@@ -27,12 +27,12 @@ final class AddressSelector {
    * @param onRoute whether the route to a peer begins at this address
    * @param cloud whether the others will be known by private addresses
    */
-  static Optional<OwnAddress> choose(
+  static Optional<AdvertisedAddress> choose(
       List<Candidate> candidates, Predicate<Candidate> onRoute, boolean cloud) {
     if (candidates.size() < 2) {
       return candidates.stream().findFirst().map(one -> told(one, "the only one"));
     }
-    Optional<OwnAddress> routed =
+    Optional<AdvertisedAddress> routed =
         candidates.stream()
             .filter(onRoute)
             .min(BEST)
@@ -71,13 +71,13 @@ final class AddressSelector {
                     .reduce((one, next) -> next));
   }
 
-  private static OwnAddress told(Candidate best) {
+  private static AdvertisedAddress told(Candidate best) {
     return told(best, best.outward() ? "on the default route" : "of the first network");
   }
 
-  private static OwnAddress told(Candidate one, String reason) {
+  private static AdvertisedAddress told(Candidate one, String reason) {
     String why = isVirtual(one) ? "a network inside this machine, for want of another" : reason;
-    return new OwnAddress(one.text(), one.device() + ", " + why);
+    return new AdvertisedAddress(one.text(), one.device() + ", " + why);
   }
 
   static boolean isVirtual(Candidate each) {

@@ -17,7 +17,7 @@ import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.Configuration.Snapshot;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
@@ -365,10 +365,10 @@ final class Contradictions {
   }
 
   /** Reports a key that was set, or whose default contradicts another key. */
-  private Origin origin(Key key) {
+  private ValueOrigin origin(Key key) {
     return draft
         .value(key)
         .map(GivenValue::origin)
-        .orElseGet(() -> new Origin("default", 0, problems.nameOf(key)));
+        .orElseGet(() -> new ValueOrigin("default", 0, problems.nameOf(key)));
   }
 }

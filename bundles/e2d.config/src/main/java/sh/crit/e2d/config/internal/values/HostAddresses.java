@@ -13,7 +13,7 @@ public interface HostAddresses {
    * @param peers addresses or names of other nodes, as far as they are known; may include this one
    * @param cloud whether a cloud names the others, which has their private addresses
    */
-  OwnAddress own(List<String> peers, boolean cloud);
+  AdvertisedAddress own(List<String> peers, boolean cloud);
 
   /**
    * The address that this node told before, if this machine still has it. Its cluster knows it by
@@ -21,7 +21,7 @@ public interface HostAddresses {
    *
    * @param recorded empty for a node of an earlier version, which took the first IPv4 address
    */
-  Optional<OwnAddress> former(Optional<String> recorded);
+  Optional<AdvertisedAddress> former(Optional<String> recorded);
 
   /** The names that resolve within a moment, with their addresses. */
   Map<String, InetAddress> resolveSoon(List<String> names);

@@ -16,7 +16,7 @@ import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.Configuration.Recovery;
 import sh.crit.e2d.config.Configuration.Snapshot;
 import sh.crit.e2d.config.Configuration.Timing;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
@@ -35,7 +35,7 @@ public final class Interpreter {
   private final HostAddresses hosts;
   private final Map<String, String> environment;
   private final ProvidedTypes provided;
-  private Optional<OwnAddress> detected = Optional.empty();
+  private Optional<AdvertisedAddress> detected = Optional.empty();
 
   /**
    * @param environment the process's environment, which may contain credentials for providers
@@ -98,9 +98,9 @@ public final class Interpreter {
   }
 
   /** Where each value was given, and why this machine's address was chosen when none was. */
-  public Map<Key, Origin> origins() {
-    Map<Key, Origin> origins = new EnumMap<>(Key.class);
-    detected.ifPresent(own -> origins.put(Key.HOST, new Origin(DETECTED, 0, own.reason())));
+  public Map<Key, ValueOrigin> origins() {
+    Map<Key, ValueOrigin> origins = new EnumMap<>(Key.class);
+    detected.ifPresent(own -> origins.put(Key.HOST, new ValueOrigin(DETECTED, 0, own.reason())));
     origins.putAll(draft.origins());
     return origins;
   }

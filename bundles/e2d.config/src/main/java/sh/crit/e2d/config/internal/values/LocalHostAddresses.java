@@ -37,8 +37,9 @@ public final class LocalHostAddresses implements HostAddresses {
   private static final long NAMES_MILLIS = 6000;
 
   private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
-  private final Map<Question, OwnAddress> own = new ConcurrentHashMap<>();
-  private final Map<Optional<String>, Optional<OwnAddress>> former = new ConcurrentHashMap<>();
+  private final Map<Question, AdvertisedAddress> own = new ConcurrentHashMap<>();
+  private final Map<Optional<String>, Optional<AdvertisedAddress>> former =
+      new ConcurrentHashMap<>();
 
   private record Question(List<String> peers, boolean cloud) {}
 
@@ -61,16 +62,16 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   @Override
-  public OwnAddress own(List<String> peers, boolean cloud) {
+  public AdvertisedAddress own(List<String> peers, boolean cloud) {
     return own.computeIfAbsent(new Question(List.copyOf(peers), cloud), this::detect);
   }
 
   @Override
-  public Optional<OwnAddress> former(Optional<String> recorded) {
+  public Optional<AdvertisedAddress> former(Optional<String> recorded) {
     return former.computeIfAbsent(recorded, LocalHostAddresses::find);
   }
 
-  private static Optional<OwnAddress> find(Optional<String> recorded) {
+  private static Optional<AdvertisedAddress> find(Optional<String> recorded) {
     if (recorded.filter(Address::isLoopback).isPresent()) {
       // The machine had no network when it first started.
       return Optional.empty();
@@ -80,9 +81,10 @@ public final class LocalHostAddresses implements HostAddresses {
           ? device(recorded.get())
               .filter(device -> !isFloating(recorded.get(), device))
               .filter(device -> !isInside(device.getName()))
-              .map(device -> new OwnAddress(recorded.get(), device.getName() + ", as before"))
+              .map(
+                  device -> new AdvertisedAddress(recorded.get(), device.getName() + ", as before"))
           : AddressSelector.ofEarlierVersions(InterfaceAddresses.list())
-              .map(each -> new OwnAddress(each.text(), each.device() + ", as before"));
+              .map(each -> new AdvertisedAddress(each.text(), each.device() + ", as before"));
     } catch (SocketException e) {
       LOG.debug("cannot list the network interfaces", e);
       return Optional.empty();
@@ -164,7 +166,7 @@ public final class LocalHostAddresses implements HostAddresses {
     }
   }
 
-  private OwnAddress detect(Question question) {
+  private AdvertisedAddress detect(Question question) {
     List<String> peers = question.peers();
     try {
       List<Candidate> all = InterfaceAddresses.listForChoice();
@@ -182,10 +184,10 @@ public final class LocalHostAddresses implements HostAddresses {
                       || (named.contains(each.address())
                           && (sources.isEmpty() || routed.contains(each.device()))),
               question.cloud())
-          .orElse(new OwnAddress(LOOPBACK, "no other address"));
+          .orElse(new AdvertisedAddress(LOOPBACK, "no other address"));
     } catch (SocketException e) {
       LOG.warn("cannot list the network interfaces, using {}: {}", LOOPBACK, e.toString());
-      return new OwnAddress(LOOPBACK, "the interfaces cannot be listed");
+      return new AdvertisedAddress(LOOPBACK, "the interfaces cannot be listed");
     }
   }
 

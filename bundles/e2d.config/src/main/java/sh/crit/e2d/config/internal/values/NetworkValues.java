@@ -34,7 +34,7 @@ final class NetworkValues {
   private final Address gossip;
   private final String host;
   private final List<String> peers;
-  private final Optional<OwnAddress> detected;
+  private final Optional<AdvertisedAddress> detected;
 
   /** Whether something else than the configuration names the peers. */
   private final boolean discovered;
@@ -62,7 +62,7 @@ final class NetworkValues {
   }
 
   /** A member keeps the address by which its cluster knows it, as long as the machine has it. */
-  private Optional<OwnAddress> former(NodeFiles files) {
+  private Optional<AdvertisedAddress> former(NodeFiles files) {
     if (!Files.isDirectory(files.member())) {
       return Optional.empty();
     }
@@ -115,7 +115,7 @@ final class NetworkValues {
   }
 
   /** This machine's address and why it was chosen; empty when the user wrote one. */
-  Optional<OwnAddress> detected() {
+  Optional<AdvertisedAddress> detected() {
     return detected;
   }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
@@ -69,7 +69,7 @@ public final class ValueParser {
   }
 
   /** Reports a problem with a key, without its value. */
-  public void refuse(Key key, Origin origin, String message) {
+  public void refuse(Key key, ValueOrigin origin, String message) {
     invalid.add(key);
     problems.error(origin, message);
   }
@@ -223,7 +223,7 @@ public final class ValueParser {
   }
 
   /** The directory of the file with the value; empty for the environment and standard input. */
-  private static Optional<Path> directory(Origin origin) {
+  private static Optional<Path> directory(ValueOrigin origin) {
     try {
       Path source = Path.of(origin.source());
       return source.isAbsolute() ? Optional.ofNullable(source.getParent()) : Optional.empty();

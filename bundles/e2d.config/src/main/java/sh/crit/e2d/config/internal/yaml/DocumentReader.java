@@ -16,7 +16,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
@@ -140,7 +140,7 @@ public final class DocumentReader {
                 .findFirst();
         if (right.isEmpty()) {
           problems.error(
-              new Origin(source, key.getStartMark().getLine() + 1, name),
+              new ValueOrigin(source, key.getStartMark().getLine() + 1, name),
               MessageText.quoted(text) + " is not known; write " + String.join(" or ", known));
         }
         return right;
@@ -157,13 +157,13 @@ public final class DocumentReader {
       int line = tuple.getKeyNode().getStartMark().getLine() + 1;
       if (!(tuple.getKeyNode() instanceof ScalarNode keyNode)) {
         problems.error(
-            new Origin(source, line, prefix.isEmpty() ? "" : withoutDot(prefix)),
+            new ValueOrigin(source, line, prefix.isEmpty() ? "" : withoutDot(prefix)),
             "a list or mapping is used as a key; write \"key: value\"");
         continue;
       }
       String name = keyNode.getValue();
       String full = known(prefix + (name.isEmpty() ? "\"\"" : name));
-      Origin origin = new Origin(source, line, full);
+      ValueOrigin origin = new ValueOrigin(source, line, full);
       Integer before = seen.putIfAbsent(full, line);
       if (before != null) {
         problems.error(
@@ -185,7 +185,7 @@ public final class DocumentReader {
     return prefix.substring(0, prefix.length() - 1);
   }
 
-  private void readField(Node value, String prefix, String name, Origin origin) {
+  private void readField(Node value, String prefix, String name, ValueOrigin origin) {
     Key key = keys.get(origin.key());
     if (key == null && !sections.containsKey(origin.key() + ".")) {
       problems.error(origin, problems.isFull() ? "" : unknown(prefix, name, origin));
@@ -208,7 +208,7 @@ public final class DocumentReader {
     }
   }
 
-  private String unknown(String prefix, String name, Origin origin) {
+  private String unknown(String prefix, String name, ValueOrigin origin) {
     String hint = hints.get(origin.key());
     if (hint != null) {
       return "is not a key of this version; " + hint;

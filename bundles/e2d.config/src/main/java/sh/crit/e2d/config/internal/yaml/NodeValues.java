@@ -11,7 +11,7 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
@@ -29,7 +29,7 @@ final class NodeValues {
   }
 
   /** The value; empty if it has the wrong form, which was reported. */
-  Optional<GivenValue> read(Node node, ValueShape shape, Origin origin) {
+  Optional<GivenValue> read(Node node, ValueShape shape, ValueOrigin origin) {
     return switch (shape) {
       case LIST -> items(node, origin);
       case PAIRS -> pairs(node, ValueShape.TEXT, origin);
@@ -39,7 +39,7 @@ final class NodeValues {
     };
   }
 
-  private Optional<GivenValue.Scalar> scalar(Node node, ValueShape shape, Origin origin) {
+  private Optional<GivenValue.Scalar> scalar(Node node, ValueShape shape, ValueOrigin origin) {
     Optional<String> address = unquotedAddress(node);
     if (address.isPresent() && shape == ValueShape.TEXT) {
       return address.map(text -> new GivenValue.Scalar(text, origin));
@@ -84,7 +84,7 @@ final class NodeValues {
         : Optional.empty();
   }
 
-  private Optional<GivenValue> items(Node node, Origin origin) {
+  private Optional<GivenValue> items(Node node, ValueOrigin origin) {
     if (node instanceof ScalarNode) {
       return scalar(node, ValueShape.TEXT, origin)
           .map(text -> GivenValue.Items.of(List.of(text), origin));
@@ -99,13 +99,13 @@ final class NodeValues {
     int index = 0;
     for (Node item : sequence.getValue()) {
       int line = item.getStartMark().getLine() + 1;
-      Origin at = new Origin(origin.source(), line, origin.key() + "[" + index++ + "]");
+      ValueOrigin at = new ValueOrigin(origin.source(), line, origin.key() + "[" + index++ + "]");
       scalar(item, ValueShape.TEXT, at).ifPresent(items::add);
     }
     return Optional.of(GivenValue.Items.of(items, origin));
   }
 
-  private Optional<GivenValue> pairs(Node node, ValueShape values, Origin origin) {
+  private Optional<GivenValue> pairs(Node node, ValueShape values, ValueOrigin origin) {
     if (!(node instanceof MappingNode mapping)) {
       return items(node, origin).flatMap(each -> named((GivenValue.Items) each, node, origin));
     }
@@ -115,7 +115,7 @@ final class NodeValues {
     Map<String, GivenValue.Pair> pairs = new LinkedHashMap<>();
     for (NodeTuple tuple : mapping.getValue()) {
       int line = tuple.getKeyNode().getStartMark().getLine() + 1;
-      Origin at = new Origin(origin.source(), line, origin.key());
+      ValueOrigin at = new ValueOrigin(origin.source(), line, origin.key());
       scalar(tuple.getKeyNode(), ValueShape.TEXT, at)
           .ifPresent(name -> pair(name, tuple, values, pairs));
     }
@@ -123,7 +123,7 @@ final class NodeValues {
   }
 
   /** Entries of the form {@code name=value}, as on a command line. */
-  private Optional<GivenValue> named(GivenValue.Items items, Node node, Origin origin) {
+  private Optional<GivenValue> named(GivenValue.Items items, Node node, ValueOrigin origin) {
     return items.items().stream().allMatch(each -> each.text().indexOf('=') > 0)
         ? Optional.of(
             new GivenValue.Pairs(items.items().stream().map(GivenValue.Pair::of).toList(), origin))
@@ -135,8 +135,9 @@ final class NodeValues {
       NodeTuple tuple,
       ValueShape values,
       Map<String, GivenValue.Pair> pairs) {
-    Origin origin = name.origin();
-    Origin at = new Origin(origin.source(), origin.line(), origin.key() + "." + name.text());
+    ValueOrigin origin = name.origin();
+    ValueOrigin at =
+        new ValueOrigin(origin.source(), origin.line(), origin.key() + "." + name.text());
     if (pairs.containsKey(name.text())) {
       int first = pairs.get(name.text()).value().origin().line();
       problems.error(at, "is given twice, first on line " + first + "; remove one of the two");
@@ -164,7 +165,7 @@ final class NodeValues {
     };
   }
 
-  private <T> Optional<T> refuse(Origin origin, String message) {
+  private <T> Optional<T> refuse(ValueOrigin origin, String message) {
     problems.error(origin, message);
     return Optional.empty();
   }

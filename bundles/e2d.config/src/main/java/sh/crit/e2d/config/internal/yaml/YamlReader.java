@@ -16,7 +16,7 @@ import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
-import sh.crit.e2d.config.Origin;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.model.TypedText;
@@ -148,6 +148,6 @@ public final class YamlReader {
   }
 
   private void error(int line, String message) {
-    problems.error(new Origin(source, line, ""), message);
+    problems.error(new ValueOrigin(source, line, ""), message);
   }
 }

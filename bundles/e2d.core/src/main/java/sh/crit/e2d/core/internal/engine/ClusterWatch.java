@@ -22,13 +22,13 @@ final class ClusterWatch {
   private final EtcdCluster client;
   private final String clientUrl;
   private final LastVoter lastVoter;
-  private final Watch<ClusterReading> watch;
+  private final FactWatch<ClusterReading> watch;
 
   ClusterWatch(EngineParts parts, String clientUrl, Runnable onNews) {
     this.client = parts.cluster();
     this.clientUrl = clientUrl;
     this.lastVoter = new LastVoter(parts, clientUrl);
-    this.watch = new Watch<>(parts.scheduler(), "etcd", onNews);
+    this.watch = new FactWatch<>(parts.scheduler(), "etcd", onNews);
   }
 
   Fact<ClusterReading> fact() {

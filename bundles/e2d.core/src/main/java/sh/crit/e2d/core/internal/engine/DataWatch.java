@@ -26,7 +26,7 @@ final class DataWatch {
   private final DataDirectory directory;
   private final EtcdCluster cluster;
   private final String clientUrl;
-  private final Watch<DataDescriptor> watch;
+  private final FactWatch<DataDescriptor> watch;
   private volatile long answeredNanos;
 
   DataWatch(EngineParts parts, String clientUrl, Runnable onNews) {
@@ -34,7 +34,7 @@ final class DataWatch {
     this.directory = parts.data();
     this.cluster = parts.cluster();
     this.clientUrl = clientUrl;
-    this.watch = new Watch<>(scheduler, "data directory", onNews);
+    this.watch = new FactWatch<>(scheduler, "data directory", onNews);
     this.answeredNanos = scheduler.nanos();
   }
 

@@ -87,7 +87,7 @@ public final class Engine implements AutoCloseable {
       return;
     }
     if (!result.ok()) {
-      startProblem = Failures.line(result.failure());
+      startProblem = EngineErrors.line(result.failure());
       LOG.error("cannot start: {}", startProblem);
       scheduler.after(START_RETRY, this::start);
       return;
@@ -177,7 +177,7 @@ public final class Engine implements AutoCloseable {
       unsavedNanos = at;
       LOG.warn(
           "cannot save what is known about the data directory: {}",
-          Failures.line(outcome.failure()));
+          EngineErrors.line(outcome.failure()));
     }
     round();
   }
@@ -209,7 +209,7 @@ public final class Engine implements AutoCloseable {
           if (before.heldData() && !state.heldData()) {
             memory = memory.withPast(false, false);
           }
-          Failures.complete(done, r.value().failure());
+          EngineErrors.complete(done, r.value().failure());
           round();
         });
   }
@@ -281,10 +281,10 @@ public final class Engine implements AutoCloseable {
     busy = Optional.empty();
     state = outcome.state();
     Exception failure = outcome.failure();
-    ordered.ifPresent(done -> Failures.complete(done, failure));
+    ordered.ifPresent(done -> EngineErrors.complete(done, failure));
     ordered = Optional.empty();
-    Optional<ErrorCode> code = Optional.ofNullable(failure).map(Failures::code);
-    String message = failure == null ? "" : Failures.line(failure);
+    Optional<ErrorCode> code = Optional.ofNullable(failure).map(EngineErrors::code);
+    String message = failure == null ? "" : EngineErrors.line(failure);
     lastStep =
         Optional.of(
             new Observation.StepReport(step, code, message, outcome.added(), scheduler.nanos()));

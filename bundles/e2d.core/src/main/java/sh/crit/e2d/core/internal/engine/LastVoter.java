@@ -58,7 +58,7 @@ final class LastVoter {
     } else {
       LOG.debug(
           "could not write the log entry that completes a member's removal, will retry: {}",
-          Failures.line(result.failure()));
+          EngineErrors.line(result.failure()));
     }
   }
 }

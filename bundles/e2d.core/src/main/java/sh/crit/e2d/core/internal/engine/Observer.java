@@ -29,8 +29,8 @@ final class Observer {
   private final DataWatch data;
   private final ClusterWatch cluster;
   private final HeartbeatWatch heartbeat;
-  private final Watch<List<HostPort>> discovered;
-  private final Watch<BackupState> backup;
+  private final FactWatch<List<HostPort>> discovered;
+  private final FactWatch<BackupState> backup;
   private final String clientUrl;
   private final DataRefusals refusals;
   private EtcdProcessState process;
@@ -56,8 +56,8 @@ final class Observer {
     this.data = new DataWatch(parts, config.clientUrl(), onNews);
     this.cluster = new ClusterWatch(parts, config.clientUrl(), onNews);
     this.heartbeat = new HeartbeatWatch(parts);
-    this.discovered = new Watch<>(parts.scheduler(), "discovery", this::discovered);
-    this.backup = new Watch<>(parts.scheduler(), "backup store", onNews);
+    this.discovered = new FactWatch<>(parts.scheduler(), "discovery", this::discovered);
+    this.backup = new FactWatch<>(parts.scheduler(), "backup store", onNews);
     EtcdProcessState found = parts.process().state();
     this.process = refusals.judge(found, found.sinceNanos());
   }

@@ -108,7 +108,7 @@ final class PreRemovalBackup {
       LOG.warn(
           "could not make a backup before the removal of member {}: {}",
           member,
-          Failures.line(made.failure()));
+          EngineErrors.line(made.failure()));
     }
   }
 }

@@ -44,7 +44,7 @@ final class Defragmentation {
       awaitServing(url, lease, e);
     }
     long after = client.status(url, DEADLINE).dbSize();
-    return Cluster.label(member) + ": " + before + " bytes before, " + after + " after";
+    return CurrentCluster.label(member) + ": " + before + " bytes before, " + after + " after";
   }
 
   private void awaitServing(String url, Lease lease, E2dException failure) throws E2dException {

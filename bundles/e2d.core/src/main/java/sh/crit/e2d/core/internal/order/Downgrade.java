@@ -36,7 +36,7 @@ final class Downgrade {
   }
 
   /** The change of this member to a version, with all that etcd requires before and after. */
-  RollingChange.Change around(Cluster cluster, String version, RollingChange.Change change) {
+  RollingChange.Change around(CurrentCluster cluster, String version, RollingChange.Change change) {
     String minor = Lineage.line(version);
     return restart -> {
       try {
@@ -48,7 +48,7 @@ final class Downgrade {
     };
   }
 
-  private void convert(Cluster cluster, String minor) throws E2dException {
+  private void convert(CurrentCluster cluster, String minor) throws E2dException {
     boolean enabled = false;
     List<Member> missing = cluster.reading().members();
     long since = control.nanos();
@@ -70,14 +70,17 @@ final class Downgrade {
         "order",
         minor,
         (enabled
-                ? "the data of " + Cluster.labels(missing) + " was not converted for etcd " + minor
+                ? "the data of "
+                    + CurrentCluster.labels(missing)
+                    + " was not converted for etcd "
+                    + minor
                 : "etcd does not allow a downgrade to " + minor + " yet")
             + "; that needs all members to answer each other. Nothing was changed, try again"
             + " later");
   }
 
   /** Right after an upgrade, etcd refuses until the leader has seen that all members run it. */
-  private boolean enable(Cluster cluster, String minor) throws E2dException {
+  private boolean enable(CurrentCluster cluster, String minor) throws E2dException {
     try {
       client.downgrade(cluster.endpoints(), minor, DEADLINE);
       return true;
@@ -105,7 +108,7 @@ final class Downgrade {
    * Asks the other members first, because etcd 3.5 does this without an answer. If it fails, etcd
    * ends the state by itself when all members run the lower version.
    */
-  private void end(Cluster cluster) {
+  private void end(CurrentCluster cluster) {
     List<String> endpoints = new ArrayList<>(cluster.endpoints());
     String own = control.config().clientUrl();
     endpoints.sort(Comparator.comparing(own::equals));

@@ -154,7 +154,7 @@ final class EtcdOrders {
    *
    * @return whether the whole cluster must be downgraded for it
    */
-  private static boolean requireSuccessor(String now, String next, Optional<Cluster> cluster)
+  private static boolean requireSuccessor(String now, String next, Optional<CurrentCluster> cluster)
       throws E2dException {
     List<String> members = cluster.isPresent() ? cluster.get().versions() : List.of(now);
     if (cluster.isPresent() && Lineage.isDowngrade(next, members)) {
@@ -187,14 +187,15 @@ final class EtcdOrders {
   }
 
   /** With the members that do not run the new minor version yet. */
-  private static List<String> withRest(List<String> done, Optional<Cluster> cluster, String next) {
+  private static List<String> withRest(
+      List<String> done, Optional<CurrentCluster> cluster, String next) {
     List<String> all = new ArrayList<>(done);
     String minor = Lineage.line(next);
     List<Member> rest = cluster.map(c -> c.without(minor)).orElse(List.of());
     all.add(
         rest.isEmpty()
             ? "all members run etcd " + minor
-            : "to be changed next: " + Cluster.labels(rest));
+            : "to be changed next: " + CurrentCluster.labels(rest));
     return all;
   }
 

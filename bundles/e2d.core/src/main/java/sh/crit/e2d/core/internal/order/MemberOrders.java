@@ -28,7 +28,7 @@ final class MemberOrders {
   }
 
   PreparedOrder remove(String subject) throws E2dException {
-    Cluster cluster = control.cluster();
+    CurrentCluster cluster = control.cluster();
     Member member = cluster.named(subject);
     boolean own =
         control.lastSeen().flatMap(cluster::own).filter(m -> m.id() == member.id()).isPresent();
@@ -47,14 +47,14 @@ final class MemberOrders {
         () ->
             control.change(
                 cluster,
-                "remove " + Cluster.label(member),
+                "remove " + CurrentCluster.label(member),
                 ClusterChangeLock.A_CHANGE,
                 lease -> {
                   if (leads) {
                     moveTo(cluster, rest.get(0));
                   }
                   removeWithRetries(cluster, urls(rest), member, lease);
-                  return List.of("member " + Cluster.label(member) + " was removed");
+                  return List.of("member " + CurrentCluster.label(member) + " was removed");
                 }));
   }
 
@@ -83,11 +83,11 @@ final class MemberOrders {
   private static List<String> removalEffects(
       Member member, List<Member> rest, long votersAfter, boolean leads) {
     List<String> effects = new ArrayList<>();
-    effects.add("member " + Cluster.label(member) + " is removed from the cluster for good");
+    effects.add("member " + CurrentCluster.label(member) + " is removed from the cluster for good");
     effects.add(
         votersAfter + " voters are left; " + ClusterSpec.tolerance(rest.size(), votersAfter));
     if (leads) {
-      effects.add("leadership first moves to " + Cluster.label(rest.get(0)));
+      effects.add("leadership first moves to " + CurrentCluster.label(rest.get(0)));
     }
     effects.add("its node, if it runs, moves its data aside and joins again as a new member");
     return effects;
@@ -97,8 +97,8 @@ final class MemberOrders {
    * etcd refuses a removal until all voters have been connected for five seconds. Another operator
    * may remove another member meanwhile, which makes the plan invalid.
    */
-  private void removeWithRetries(Cluster cluster, List<String> urls, Member member, Lease lease)
-      throws E2dException {
+  private void removeWithRetries(
+      CurrentCluster cluster, List<String> urls, Member member, Lease lease) throws E2dException {
     for (int attempt = 1; ; attempt++) {
       lease.renew();
       cluster.confirmMembers();
@@ -111,12 +111,12 @@ final class MemberOrders {
         }
       }
       control.pause(
-          BETWEEN_ATTEMPTS_MILLIS, "member " + Cluster.label(member) + " was not removed");
+          BETWEEN_ATTEMPTS_MILLIS, "member " + CurrentCluster.label(member) + " was not removed");
     }
   }
 
   PreparedOrder moveLeader(String subject) throws E2dException {
-    Cluster cluster = control.cluster();
+    CurrentCluster cluster = control.cluster();
     Member leader =
         cluster
             .leader()
@@ -125,13 +125,14 @@ final class MemberOrders {
                     refused(subject, "the cluster has no leader at the moment; try again shortly"));
     Member to = subject.isEmpty() ? anyBut(cluster, leader) : cluster.named(subject);
     if (to.id() == leader.id()) {
-      throw refused(subject, Cluster.label(to) + " is the leader already");
+      throw refused(subject, CurrentCluster.label(to) + " is the leader already");
     }
     if (to.learner() || !cluster.answers(to)) {
       String why = to.learner() ? " is a learner and cannot be the leader" : " does not answer";
-      throw refused(subject, Cluster.label(to) + why + "; name a healthy voter");
+      throw refused(subject, CurrentCluster.label(to) + why + "; name a healthy voter");
     }
-    String effect = "leadership moves from " + Cluster.label(leader) + " to " + Cluster.label(to);
+    String effect =
+        "leadership moves from " + CurrentCluster.label(leader) + " to " + CurrentCluster.label(to);
     return new PreparedOrder(
         cluster.basis() + effect,
         List.of(effect),
@@ -142,17 +143,17 @@ final class MemberOrders {
                 ClusterChangeLock.A_CHANGE,
                 lease -> {
                   moveTo(cluster, to);
-                  return List.of(Cluster.label(to) + " leads");
+                  return List.of(CurrentCluster.label(to) + " leads");
                 }));
   }
 
-  private static Member anyBut(Cluster cluster, Member leader) throws E2dException {
+  private static Member anyBut(CurrentCluster cluster, Member leader) throws E2dException {
     return cluster.healthyVotersBut(leader).stream()
         .findFirst()
         .orElseThrow(() -> refused("", "there is no other healthy voter"));
   }
 
-  private void moveTo(Cluster cluster, Member to) throws E2dException {
+  private void moveTo(CurrentCluster cluster, Member to) throws E2dException {
     client.moveLeader(urls(cluster.reading().members()), to.id(), DEADLINE);
   }
 
@@ -165,7 +166,7 @@ final class MemberOrders {
       throw refused(
           subject, "defrag accepts only 'all'; to defragment one member, run it on that node");
     }
-    Cluster cluster = control.cluster();
+    CurrentCluster cluster = control.cluster();
     List<Member> members = new ArrayList<>();
     for (Member member : cluster.reading().members()) {
       boolean own = member.isAt(control.config().peerUrl());
@@ -184,14 +185,15 @@ final class MemberOrders {
       if (!member.learner() && !cluster.answers(member)) {
         throw refused(
             subject,
-            Cluster.label(member)
+            CurrentCluster.label(member)
                 + " does not answer; a member serves no clients while it is defragmented, so wait"
                 + " until all are healthy");
       }
     }
     return new PreparedOrder(
         cluster.basis(),
-        List.of("the databases of " + Cluster.labels(members) + " are defragmented, one by one"),
+        List.of(
+            "the databases of " + CurrentCluster.labels(members) + " are defragmented, one by one"),
         () ->
             control.change(
                 cluster,
@@ -200,12 +202,12 @@ final class MemberOrders {
                 lease -> defragmentEach(cluster, members, lease)));
   }
 
-  private List<String> defragmentEach(Cluster cluster, List<Member> members, Lease lease)
+  private List<String> defragmentEach(CurrentCluster cluster, List<Member> members, Lease lease)
       throws E2dException {
     List<String> done = new ArrayList<>();
     for (Member member : members) {
       if (member.learner()) {
-        done.add(Cluster.label(member) + ": left out, because etcd defragments no learners");
+        done.add(CurrentCluster.label(member) + ": left out, because etcd defragments no learners");
         continue;
       }
       confirmQuorum(cluster, done, lease);
@@ -214,7 +216,7 @@ final class MemberOrders {
     return done;
   }
 
-  private static void confirmQuorum(Cluster cluster, List<String> done, Lease lease)
+  private static void confirmQuorum(CurrentCluster cluster, List<String> done, Lease lease)
       throws E2dException {
     try {
       lease.renew();

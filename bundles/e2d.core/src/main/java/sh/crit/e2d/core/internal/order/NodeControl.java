@@ -60,9 +60,9 @@ final class NodeControl {
     return scheduler.nanos();
   }
 
-  /** Reads the cluster now, like {@link Cluster#read}. */
-  Cluster cluster() throws E2dException {
-    return Cluster.read(client, engine);
+  /** Reads the cluster now, like {@link CurrentCluster#read}. */
+  CurrentCluster cluster() throws E2dException {
+    return CurrentCluster.read(client, engine);
   }
 
   /** Whether a member answers a read through the quorum. */
@@ -75,7 +75,7 @@ final class NodeControl {
   }
 
   /** Makes a change while holding the cluster's lock, like {@link ClusterChangeLock#whileHeld}. */
-  <T> T change(Cluster cluster, String what, Duration life, ClusterChangeLock.Work<T> work)
+  <T> T change(CurrentCluster cluster, String what, Duration life, ClusterChangeLock.Work<T> work)
       throws E2dException {
     return lock.whileHeld(cluster.endpoints(), cluster.node(), what, life, work);
   }

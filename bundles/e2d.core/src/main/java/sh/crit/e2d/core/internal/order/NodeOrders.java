@@ -95,7 +95,7 @@ final class NodeOrders {
   }
 
   PreparedOrder leave() throws E2dException {
-    Cluster cluster = control.cluster();
+    CurrentCluster cluster = control.cluster();
     Member own =
         cluster
             .own(control.seen())
@@ -121,7 +121,7 @@ final class NodeOrders {
     List<String> effects =
         List.of(
             "this node, member "
-                + Cluster.label(own)
+                + CurrentCluster.label(own)
                 + ", leaves the cluster, which keeps "
                 + votersAfter
                 + " voters; "
@@ -136,7 +136,7 @@ final class NodeOrders {
    * Holds the lock only while it saves the order; the steps that follow take the lock again. While
    * another node holds the lock, the operator is told so.
    */
-  private List<String> leaving(Cluster cluster, Member own) throws E2dException {
+  private List<String> leaving(CurrentCluster cluster, Member own) throws E2dException {
     return control.change(
         cluster,
         "leave",
@@ -150,7 +150,7 @@ final class NodeOrders {
   }
 
   /** Data that names no member of this cluster cannot show when the node has left. */
-  private void requireOwnData(Cluster cluster, Member own) throws E2dException {
+  private void requireOwnData(CurrentCluster cluster, Member own) throws E2dException {
     Fact<DataDescriptor> fact = control.seen().etcd().data();
     DataDescriptor data = fact.value().orElseGet(() -> DataDescriptor.unknown(fact.problem()));
     if (data.state() == DataDescriptor.State.UNKNOWN) {
@@ -168,13 +168,13 @@ final class NodeOrders {
                   ? "of cluster " + HexId.format(data.clusterId()) + ", not of the running one"
                   : "corrupt")
               + "; use e2d remove "
-              + Cluster.label(own)
+              + CurrentCluster.label(own)
               + " on another node");
     }
   }
 
   /** A member that is listed at this address may run on another node. */
-  private void requireNoOtherHolder(Cluster cluster, Member listed) throws E2dException {
+  private void requireNoOtherHolder(CurrentCluster cluster, Member listed) throws E2dException {
     Optional<String> holder =
         Stream.concat(control.present().stream(), control.silent().stream())
             .filter(p -> p.data().isOf(cluster.reading().clusterId(), listed.id()))
@@ -187,7 +187,7 @@ final class NodeOrders {
     if (holder.isPresent()) {
       throw NodeControl.refused(
           "member "
-              + Cluster.label(listed)
+              + CurrentCluster.label(listed)
               + " is listed at this node's address, but runs on another node: "
               + holder.get()
               + "; use e2d leave there, or e2d remove on a third node");

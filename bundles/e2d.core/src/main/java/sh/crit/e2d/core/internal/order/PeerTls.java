@@ -36,11 +36,11 @@ final class PeerTls {
    * @throws E2dException PRECONDITION_FAILED while another member has no TLS, or while this one is
    *     a learner that etcd would take for a voter afterwards
    */
-  Optional<Member> due(Optional<Cluster> answering) throws E2dException {
+  Optional<Member> due(Optional<CurrentCluster> answering) throws E2dException {
     if (answering.isEmpty()) {
       return Optional.empty();
     }
-    Cluster cluster = answering.get();
+    CurrentCluster cluster = answering.get();
     String wanted = control.config().peerUrl();
     Optional<Member> own =
         cluster
@@ -55,7 +55,7 @@ final class PeerTls {
     return own;
   }
 
-  private static void requireLastingRole(Cluster cluster, Member own) throws E2dException {
+  private static void requireLastingRole(CurrentCluster cluster, Member own) throws E2dException {
     if (own.learner() && cluster.versions().stream().anyMatch(Lineage::forgetsLearners)) {
       throw NodeControl.refused("this node is still a learner; it changes to TLS as a voter");
     }
@@ -70,7 +70,7 @@ final class PeerTls {
     if (!without.isEmpty()) {
       throw NodeControl.refused(
           "no TLS with a certificate from caCert yet on "
-              + Cluster.labels(without)
+              + CurrentCluster.labels(without)
               + "; the members change to TLS when all have certificates, see allowPlaintext");
     }
   }
@@ -79,7 +79,7 @@ final class PeerTls {
    * Changes the member list, and waits until the etcd here has it on disk, because etcd starts with
    * the list in its data.
    */
-  void announce(Cluster cluster, Member own) throws E2dException {
+  void announce(CurrentCluster cluster, Member own) throws E2dException {
     String url = control.config().peerUrl();
     String here = own.clientUrls().get(0);
     client.readdress(cluster.endpoints(), own.id(), url, DEADLINE);

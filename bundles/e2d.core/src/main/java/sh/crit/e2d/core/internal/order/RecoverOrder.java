@@ -103,7 +103,7 @@ final class RecoverOrder {
         .map(
             m ->
                 "member "
-                    + Cluster.label(m)
+                    + CurrentCluster.label(m)
                     + " is given up; never start it again with its data: move its member"
                     + " directory away first")
         .forEach(effects::add);

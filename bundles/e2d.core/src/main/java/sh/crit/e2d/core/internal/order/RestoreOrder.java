@@ -38,7 +38,7 @@ final class RestoreOrder {
     if (control.lacksData() && restorer.withheld().filter(subject::equals).isPresent()) {
       return release(subject);
     }
-    Cluster cluster = control.cluster();
+    CurrentCluster cluster = control.cluster();
     requireWhole(cluster);
     Restorer.Known backup = restorer.find(subject);
     return new PreparedOrder(
@@ -73,7 +73,7 @@ final class RestoreOrder {
   }
 
   /** All members must take part, because one that does not could continue with the old data. */
-  private void requireWhole(Cluster cluster) throws E2dException {
+  private void requireWhole(CurrentCluster cluster) throws E2dException {
     Observation seen = control.seen();
     List<Member> members = cluster.reading().members();
     int size = control.config().spec().requiredClusterSize();
@@ -107,7 +107,7 @@ final class RestoreOrder {
   }
 
   /** Right after a start, a member answers before its node has told the others of it. */
-  private void requirePresent(Cluster cluster, long self) throws E2dException {
+  private void requirePresent(CurrentCluster cluster, long self) throws E2dException {
     List<Member> missing = missing(cluster, self);
     for (int look = 1; look < LOOKS && !missing.isEmpty(); look++) {
       control.pause(PAUSE_MILLIS, "nothing was done");
@@ -115,11 +115,12 @@ final class RestoreOrder {
     }
     if (!missing.isEmpty()) {
       throw NodeControl.refused(
-          Cluster.labels(missing) + " not present or not answering; all members must take part");
+          CurrentCluster.labels(missing)
+              + " not present or not answering; all members must take part");
     }
   }
 
-  private List<Member> missing(Cluster cluster, long self) throws E2dException {
+  private List<Member> missing(CurrentCluster cluster, long self) throws E2dException {
     List<NodeInfo> present = control.present();
     return cluster.reading().members().stream()
         .filter(m -> m.id() != self)
@@ -134,8 +135,8 @@ final class RestoreOrder {
   }
 
   /** A node that is paused or leaving would not stop its etcd for a restore. */
-  private static void requireAllActive(Cluster cluster, Observation seen, List<NodeInfo> present)
-      throws E2dException {
+  private static void requireAllActive(
+      CurrentCluster cluster, Observation seen, List<NodeInfo> present) throws E2dException {
     if (seen.state().stance() != Stance.ACTIVE) {
       throw NodeControl.refused(
           "this node " + NodeControl.describe(seen.state().stance()) + "; e2d resume first");
@@ -162,7 +163,7 @@ final class RestoreOrder {
   }
 
   /** The current revision is shown, but does not make another plan. */
-  private List<String> effects(Cluster cluster, Restorer.Known backup) throws E2dException {
+  private List<String> effects(CurrentCluster cluster, Restorer.Known backup) throws E2dException {
     // Of another program's snapshot little is known before it is read.
     boolean isKnown = backup.revision() != 0;
     List<String> effects = new ArrayList<>();
@@ -182,7 +183,8 @@ final class RestoreOrder {
             + " now, and continues until its etcds stop)");
     effects.add("all etcds stop, and no client is served until the restored cluster runs");
     for (Member member : cluster.reading().members()) {
-      effects.add(Cluster.label(member) + " moves its data aside and starts with the backup");
+      effects.add(
+          CurrentCluster.label(member) + " moves its data aside and starts with the backup");
     }
     effects.add("the restored cluster has a new cluster ID and higher revisions");
     return effects;
@@ -194,7 +196,7 @@ final class RestoreOrder {
    */
   private List<String> offer(Restorer.Known backup) throws E2dException {
     restorer.prove(backup.id());
-    Cluster cluster = control.cluster();
+    CurrentCluster cluster = control.cluster();
     restorer.requireReady(
         control.present().stream()
             .filter(p -> cluster.reading().members().stream().anyMatch(m -> m.isAt(p.peerUrl())))
@@ -205,7 +207,7 @@ final class RestoreOrder {
   }
 
   private List<String> offerNow(Restorer.Known backup) throws E2dException {
-    Cluster cluster = control.cluster();
+    CurrentCluster cluster = control.cluster();
     requireWhole(cluster);
     String mark = control.config().instance() + "-" + control.nanos();
     Rewind rewind =

@@ -58,9 +58,9 @@ final class RollingChange {
    * @param voters the other voters, which all answer
    * @param leads whether this node's member is the leader
    */
-  record Others(Optional<Cluster> cluster, List<Member> voters, boolean leads) {
+  record Others(Optional<CurrentCluster> cluster, List<Member> voters, boolean leads) {
     String basis() {
-      return cluster.map(Cluster::basis).orElse("alone");
+      return cluster.map(CurrentCluster::basis).orElse("alone");
     }
 
     List<String> effects() {
@@ -68,7 +68,7 @@ final class RollingChange {
         return List.of("no client is served meanwhile, because this node has the only voter");
       }
       return leads
-          ? List.of("leadership first moves to " + Cluster.label(voters.get(0)))
+          ? List.of("leadership first moves to " + CurrentCluster.label(voters.get(0)))
           : List.of();
     }
   }
@@ -81,7 +81,7 @@ final class RollingChange {
   Others check() throws E2dException {
     Observation seen = control.seen();
     requireActive(seen);
-    Optional<Cluster> cluster = cluster(seen);
+    Optional<CurrentCluster> cluster = cluster(seen);
     return cluster.isPresent() ? others(cluster.get(), seen) : new Others(cluster, List.of(), true);
   }
 
@@ -101,7 +101,7 @@ final class RollingChange {
     }
   }
 
-  private Optional<Cluster> cluster(Observation seen) throws E2dException {
+  private Optional<CurrentCluster> cluster(Observation seen) throws E2dException {
     try {
       return Optional.of(control.cluster());
     } catch (E2dException e) {
@@ -122,7 +122,7 @@ final class RollingChange {
         .isPresent();
   }
 
-  private Others others(Cluster cluster, Observation seen) throws E2dException {
+  private Others others(CurrentCluster cluster, Observation seen) throws E2dException {
     Member own =
         cluster
             .own(seen)
@@ -137,7 +137,7 @@ final class RollingChange {
     if (!silent.isEmpty()) {
       throw NodeControl.refused(
           "no answer from "
-              + Cluster.labels(silent)
+              + CurrentCluster.labels(silent)
               + "; etcd is restarted only while all other voters are healthy");
     }
     long voters = cluster.reading().voters();
@@ -179,7 +179,7 @@ final class RollingChange {
     if (planned.cluster().isEmpty()) {
       return change.make(() -> restart(ClusterChangeLock.NO_LEASE));
     }
-    Cluster cluster = planned.cluster().get();
+    CurrentCluster cluster = planned.cluster().get();
     return control.change(
         cluster,
         what,

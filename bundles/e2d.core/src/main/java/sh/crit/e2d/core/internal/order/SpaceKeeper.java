@@ -128,7 +128,7 @@ public final class SpaceKeeper {
     if (!due && !full) {
       return;
     }
-    Cluster cluster = control.cluster();
+    CurrentCluster cluster = control.cluster();
     Map<Member, MemberStatus> healthy = healthy(cluster);
     if (healthy.size() < cluster.reading().members().size()) {
       return;
@@ -141,7 +141,7 @@ public final class SpaceKeeper {
   }
 
   /** The voters that answer a read, which a member does not while it is defragmented. */
-  private Map<Member, MemberStatus> healthy(Cluster cluster) throws E2dException {
+  private Map<Member, MemberStatus> healthy(CurrentCluster cluster) throws E2dException {
     Map<Member, MemberStatus> healthy = new HashMap<>();
     for (Member member : cluster.reading().members()) {
       String url = member.clientUrls().stream().findFirst().orElse("");
@@ -156,7 +156,7 @@ public final class SpaceKeeper {
    * Whether no other member comes first. The order also keeps nodes apart when the database is too
    * full for the lock.
    */
-  private boolean isTurn(Cluster cluster, Map<Member, MemberStatus> healthy, long now) {
+  private boolean isTurn(CurrentCluster cluster, Map<Member, MemberStatus> healthy, long now) {
     long leader = cluster.reading().leaderId();
     boolean others =
         healthy.entrySet().stream()
@@ -167,7 +167,7 @@ public final class SpaceKeeper {
     return !others || fragmentedNanos.filter(since -> now - since > TURN_NANOS).isPresent();
   }
 
-  private void defragment(Cluster cluster) throws E2dException {
+  private void defragment(CurrentCluster cluster) throws E2dException {
     Member own = cluster.reading().member(memberId).orElseThrow();
     String done =
         control.change(
@@ -201,7 +201,7 @@ public final class SpaceKeeper {
   }
 
   private void acceptWrites(
-      Cluster cluster, Map<Member, MemberStatus> healthy, List<String> problems)
+      CurrentCluster cluster, Map<Member, MemberStatus> healthy, List<String> problems)
       throws E2dException {
     long now = parts.scheduler().nanos();
     if (healthy.values().stream().allMatch(status -> file(status).hasRoom())) {
@@ -222,7 +222,7 @@ public final class SpaceKeeper {
   }
 
   /** Until version 3.6 a member does not tell its quota, but whose alarm it is. */
-  private static String lowerQuota(Cluster cluster, List<String> problems) {
+  private static String lowerQuota(CurrentCluster cluster, List<String> problems) {
     String members =
         problems.stream()
             .flatMap(problem -> FULL.matcher(problem).results())

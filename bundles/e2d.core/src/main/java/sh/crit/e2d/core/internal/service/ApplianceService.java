@@ -111,7 +111,7 @@ public final class ApplianceService implements Appliance {
 
   private HealthReport.Standing standing(EngineState snapshot) {
     return new HealthReport.Standing(
-        adminStates(snapshot).notices(), OwnAddress.problem(snapshot.seen()));
+        adminStates(snapshot).notices(), PeerAddressCheck.problem(snapshot.seen()));
   }
 
   private AdminStates adminStates(EngineState snapshot) {

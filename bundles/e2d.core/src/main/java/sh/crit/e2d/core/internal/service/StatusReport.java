@@ -161,7 +161,7 @@ final class StatusReport {
       List<MemberView> members,
       List<String> alarms) {
     List<String> warnings = new ArrayList<>(adminStates.notices());
-    OwnAddress.problem(snapshot.seen()).ifPresent(warnings::add);
+    PeerAddressCheck.problem(snapshot.seen()).ifPresent(warnings::add);
     snapshot.seen().cluster().value().flatMap(this::reducedTolerance).ifPresent(warnings::add);
     boolean quorum = snapshot.seen().cluster().value().isPresent();
     unreachable(members, quorum).ifPresent(warnings::add);

@@ -23,7 +23,7 @@ public final class LostFiles {
   private final NodeFiles files;
   private final FileStateStore store;
   private final BooleanSupplier etcdRuns;
-  private final DiskSpace room;
+  private final DataDirSpace room;
   private volatile List<String> warnings = List.of();
 
   /**
@@ -38,10 +38,10 @@ public final class LostFiles {
    * @param etcdRuns whether the local etcd runs now
    */
   public LostFiles(NodeFiles files, FileStateStore store, BooleanSupplier etcdRuns) {
-    this(files, store, etcdRuns, new DiskSpace(files.dataDir()));
+    this(files, store, etcdRuns, new DataDirSpace(files.dataDir()));
   }
 
-  LostFiles(NodeFiles files, FileStateStore store, BooleanSupplier etcdRuns, DiskSpace room) {
+  LostFiles(NodeFiles files, FileStateStore store, BooleanSupplier etcdRuns, DataDirSpace room) {
     this.room = room;
     this.files = files;
     this.store = store;

@@ -15,13 +15,13 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.NodeState;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 class InitialStateTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private ClusterSpec spec = ClusterSpec.of(3, "token", MINUTE, MINUTE);
   private int starts;
 

@@ -16,11 +16,11 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.Bench;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** A new member must not bring a version that could not follow on the cluster's data. */
 class JoiningVersionTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final ClusterReading reading = cluster(voter(1), voter(2));
 
   @BeforeEach

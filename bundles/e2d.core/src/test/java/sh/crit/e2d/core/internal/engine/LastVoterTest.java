@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** A removal made by another member is persisted in the only voter's log. */
 class LastVoterTest {
   private static final ClusterReading TWO = cluster(voter(1), voter(2));
   private static final ClusterReading ONE = cluster(voter(1));
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final LastVoter watch = new LastVoter(bench.parts(), Observations.CLIENT_URL);
 
   LastVoterTest() {

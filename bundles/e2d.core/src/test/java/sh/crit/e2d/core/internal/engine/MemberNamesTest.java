@@ -27,12 +27,12 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.HandScheduler;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** Names of the domain "invalid" never resolve. */
 class MemberNamesTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final ClusterReading reading = cluster(voter(1), voter(2));
 
   @BeforeEach

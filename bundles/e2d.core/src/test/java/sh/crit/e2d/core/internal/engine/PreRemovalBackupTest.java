@@ -16,14 +16,14 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** A dead voter is removed after a backup, or after a minute without one. */
 class PreRemovalBackupTest {
   private static final Duration MOMENT = Duration.ofSeconds(1);
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final ClusterReading reading = cluster(voter(1), voter(2), voter(3), voter(4));
   private final StepRunner runner =
       new StepRunner(bench.parts(), new RestartPermits(bench.parts()));
@@ -41,7 +41,7 @@ class PreRemovalBackupTest {
 
   private void assertWaits(Member member) {
     StepRunner.Outcome outcome = evict(member);
-    assertEquals(ErrorCode.REFUSED_FOR_NOW, Failures.code(outcome.failure()));
+    assertEquals(ErrorCode.REFUSED_FOR_NOW, EngineErrors.code(outcome.failure()));
     assertEquals(List.of(), bench.etcds.removed);
   }
 

@@ -23,8 +23,8 @@ import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** A recovery is never forgotten, and all members learn of it. */
 class RecoveriesTest {
@@ -32,7 +32,7 @@ class RecoveriesTest {
   private static final Step RECOVER =
       new Step.Recover(new RecoveryBallot(1, "p", "n1", Observations.PEER_URL, 0xc1, 3, 95, ""));
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   /** The data of a member of the recovered cluster, which has only these members. */
   private static DataDescriptor after(long member, long... members) {

@@ -10,14 +10,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** What a node remembers about the cluster that removed it. */
 class RemovedNodeTest {
   private static final NodeState HELD = NodeState.NEW.withName("n1").withHeldData(true);
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   private void run(Step step, NodeState before) {
     bench.onDisk = Observations.intact(false);

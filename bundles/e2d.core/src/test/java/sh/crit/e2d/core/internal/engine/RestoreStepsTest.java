@@ -15,8 +15,8 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
 
 /** How a founder starts with a backup. */
@@ -24,7 +24,7 @@ class RestoreStepsTest {
   private static final Ballot BALLOT =
       new Ballot(1, "t-1", List.of(new Ballot.Founder("n1", Observations.PEER_URL)), "b1");
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final NodeState promised =
       NodeState.NEW.withName("n1").withVote(BALLOT).withStartEmpty(true);
 
@@ -85,7 +85,7 @@ class RestoreStepsTest {
 
     StepRunner.Outcome outcome = run(new Step.Found(BALLOT));
 
-    assertEquals(ErrorCode.PRECONDITION_FAILED, Failures.code(outcome.failure()));
+    assertEquals(ErrorCode.PRECONDITION_FAILED, EngineErrors.code(outcome.failure()));
     assertTrue(bench.backups.done.isEmpty());
     assertEquals(promised, bench.state);
   }

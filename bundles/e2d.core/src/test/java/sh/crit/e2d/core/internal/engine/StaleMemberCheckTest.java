@@ -17,13 +17,13 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.Bench;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** A live member is not removed only because a node without data has its address. */
 class StaleMemberCheckTest {
   private static final Duration NOW = Duration.ofSeconds(1);
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final ClusterReading reading = cluster(voter(1), voter(2), voter(3));
 
   StaleMemberCheckTest() {

@@ -14,11 +14,11 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.Bench;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** Automatic removals and operators' orders exclude each other. */
 class TurnStepsTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final ClusterReading reading = cluster(voter(1), voter(2), voter(3));
   private final List<Step> removals =
       List.of(new Step.RemoveMember(reading, voter(3), true), new Step.Leave(reading, voter(3)));

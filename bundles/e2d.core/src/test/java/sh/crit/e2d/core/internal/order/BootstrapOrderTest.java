@@ -12,11 +12,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.core.internal.Bench;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** The operator orders a new, empty cluster. */
 class BootstrapOrderTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   @Test
   void ignoresExistingBackups() throws Exception {

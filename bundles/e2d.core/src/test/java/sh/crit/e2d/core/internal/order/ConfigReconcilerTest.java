@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.etcd.EtcdProgram.Difference;
 
 /** Configuration changes that need a restart of etcd are applied when it is this node's turn. */
 class ConfigReconcilerTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   ConfigReconcilerTest() {
     bench.running = true;

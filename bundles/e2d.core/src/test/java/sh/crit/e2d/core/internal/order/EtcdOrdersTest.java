@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.BenchProgram;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** An etcd version is checked before anything is changed. The members run 3.5.33. */
 class EtcdOrdersTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   EtcdOrdersTest() {
     bench.running = true;

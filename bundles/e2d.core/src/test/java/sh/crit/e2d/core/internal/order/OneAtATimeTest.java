@@ -17,8 +17,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /**
  * Orders that change the cluster are carried out one after the other, on whichever node they are
@@ -27,7 +27,7 @@ import sh.crit.e2d.core.internal.Observations;
 class OneAtATimeTest {
   private static final String OTHER = "'remove n2' on n3 since 2026-01-02T03:04:05Z";
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   OneAtATimeTest() {
     bench.onDisk = Observations.intact(false);

@@ -17,14 +17,14 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** Orders that cannot be undone start with a backup, unless the operator opts out. */
 class PreOrderBackupTest {
   private static final String ANNOUNCED = "a backup is made first; if that fails, nothing is done";
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   PreOrderBackupTest() {
     bench.preChangeBackup.configured = true;

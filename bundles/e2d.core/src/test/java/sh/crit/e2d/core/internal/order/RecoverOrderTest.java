@@ -16,9 +16,9 @@ import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
 /**
@@ -29,7 +29,7 @@ class RecoverOrderTest {
   private static final Duration LATELY = Duration.ofSeconds(1);
   private static final Duration LONG_AGO = Duration.ofMinutes(3);
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   RecoverOrderTest() {
     bench.onDisk = Observations.intact(false);

@@ -17,12 +17,12 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** A refused order gives the true reason and a remedy. */
 class RefusedOrdersTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   RefusedOrdersTest() {
     bench.onDisk = Observations.intact(false);

@@ -20,8 +20,8 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** The conditions for restoring a backup over a running cluster, and what is saved then. */
 class RestoreOrderTest {
@@ -31,7 +31,7 @@ class RestoreOrderTest {
   private static final Rewind ACCEPTED =
       new Rewind("m", ELSEWHERE, 0xc1, List.of(ELSEWHERE), "b7", false);
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   RestoreOrderTest() {
     bench.onDisk = Observations.intact(false);
@@ -80,7 +80,7 @@ class RestoreOrderTest {
 
   @Test
   void aNodeWithoutDataTakesAPlainBackupByOrder() throws Exception {
-    Bench lost = new Bench();
+    OrderBench lost = new OrderBench();
     lost.preChangeBackup.configured = true;
     lost.backups.withheld = Optional.of("b7");
     assertThrows(E2dException.class, () -> lost.plan(Kind.RESTORE, "b6"));

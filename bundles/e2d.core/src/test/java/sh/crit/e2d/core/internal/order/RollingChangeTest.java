@@ -17,13 +17,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
 /** An etcd is restarted only while the other members can serve without it. */
 class RollingChangeTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   RollingChangeTest() {
     bench.running = true;

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.DatabaseFile;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** Member 1 is the node's own. */
 class SpaceKeeperTest {
@@ -24,7 +24,7 @@ class SpaceKeeperTest {
   private static final DatabaseFile HOLLOW = new DatabaseFile(500 * MIB, 100 * MIB, QUOTA);
   private static final List<String> FULL = List.of("memberID:2 alarm:NOSPACE ");
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   SpaceKeeperTest() {
     bench.onDisk = Observations.intact(false);

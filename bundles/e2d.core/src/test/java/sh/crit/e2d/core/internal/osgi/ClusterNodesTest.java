@@ -18,8 +18,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.service.NodeHealthView;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.HandScheduler;
+import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 
@@ -28,7 +28,7 @@ class ClusterNodesTest {
   private static final String FINE =
       "{\"healthy\":true,\"later\":1,\"checks\":[{\"name\":\"x\",\"passed\":true,\"detail\":\"y\"}]}";
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final Map<String, Questions.Reply> replies = new HashMap<>();
 
   private final class Table implements Questions {

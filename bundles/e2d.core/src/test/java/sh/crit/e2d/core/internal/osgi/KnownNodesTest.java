@@ -10,12 +10,12 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.HandScheduler;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** Which nodes belong to the cluster of node n1. */
 class KnownNodesTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   private void heard(String name, int node, Duration ago) {
     bench.heard(name, node, ago, true, DataDescriptor.absent());

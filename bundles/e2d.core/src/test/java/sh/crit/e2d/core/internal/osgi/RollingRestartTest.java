@@ -21,14 +21,14 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.HandScheduler;
+import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 
 /** Node n1 asks n2 and n3 to restart. Their replies come from a table. */
 class RollingRestartTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
   private final Map<String, Questions.Reply> replies = new HashMap<>();
   private final List<String> restarted = new ArrayList<>();
   private final List<String> progress = new ArrayList<>();

@@ -17,7 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.core.internal.Bench;
+import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
@@ -28,7 +28,7 @@ import sh.crit.e2d.spi.gossip.Questions.Reply;
 class RestoreReadinessTest {
   @TempDir Path dir;
   private final Map<String, Questions.Responder> answers = new HashMap<>();
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   private final class Wire implements Questions {
     @Override

@@ -29,7 +29,7 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.core.internal.Bench;
+import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.core.internal.engine.Restorer;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.gossip.Gossip;
@@ -153,7 +153,7 @@ class StoreRestorerTest {
   /** Each node checks for itself, and the first that could not restore the backup is named. */
   @Test
   void asksTheOthersWhetherTheyCouldRestoreIt() throws Exception {
-    Bench bench = new Bench();
+    OrderBench bench = new OrderBench();
     bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
     bench.heard("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = bench.sightings.stream().map(PeerSighting::info).toList();
@@ -177,7 +177,7 @@ class StoreRestorerTest {
   /** Each node may keep its backups on its own disk, and the order may name an old one. */
   @Test
   void reportsNewerBackupsThatOnlyOthersSee() {
-    Bench bench = new Bench();
+    OrderBench bench = new OrderBench();
     bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
     bench.heard("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = bench.sightings.stream().map(PeerSighting::info).toList();

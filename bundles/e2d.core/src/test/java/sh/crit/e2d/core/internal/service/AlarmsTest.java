@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.HealthView;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** If all members run but accept no writes, the cluster is not healthy. */
 class AlarmsTest {
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   AlarmsTest() {
     bench.onDisk = Observations.intact(false);

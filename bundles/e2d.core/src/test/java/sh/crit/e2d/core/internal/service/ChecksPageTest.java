@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.HealthView;
-import sh.crit.e2d.core.internal.Bench;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** The manual lists all health checks, in their order. */
 class ChecksPageTest {
@@ -18,7 +18,7 @@ class ChecksPageTest {
 
   @Test
   void manualNamesEveryCheck() throws IOException {
-    Bench bench = new Bench();
+    OrderBench bench = new OrderBench();
     bench.backupUrl = "file:///b";
     bench.certificates =
         List.of(

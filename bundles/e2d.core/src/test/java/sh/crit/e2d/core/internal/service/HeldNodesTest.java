@@ -17,16 +17,16 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.brain.NodeState;
-import sh.crit.e2d.core.internal.Bench;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
 
 /** What a node reports about paused and leaving nodes, and about its own membership. */
 class HeldNodesTest {
   private static final Duration NOW = Duration.ZERO;
   private static final Duration LONG_AGO = Duration.ofMinutes(5);
 
-  private final Bench bench = new Bench();
+  private final OrderBench bench = new OrderBench();
 
   @BeforeEach
   void cluster() {

@@ -51,7 +51,7 @@ class LostFilesTest {
   @Test
   void warnsAboutADiskThatFillsUp() throws Exception {
     long[] free = {72L << 20};
-    DiskSpace room = new DiskSpace(dir, path -> free[0]);
+    DataDirSpace room = new DataDirSpace(dir, path -> free[0]);
     lost = new LostFiles(files, new FileStateStore(files.state()), () -> false, room);
     assertEquals(List.of(), look());
 
@@ -65,8 +65,8 @@ class LostFilesTest {
 
   @Test
   void knowsTheFreeSpaceOfARealDisk() {
-    assertEquals(java.util.Optional.empty(), new DiskSpace(dir).problem());
-    assertEquals(java.util.Optional.empty(), new DiskSpace(dir.resolve("nowhere")).problem());
+    assertEquals(java.util.Optional.empty(), new DataDirSpace(dir).problem());
+    assertEquals(java.util.Optional.empty(), new DataDirSpace(dir.resolve("nowhere")).problem());
   }
 
   @Test

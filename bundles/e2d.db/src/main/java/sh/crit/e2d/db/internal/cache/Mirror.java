@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.db.internal.key.Keys;
-import sh.crit.e2d.db.internal.query.Condition;
+import sh.crit.e2d.db.internal.query.BoundFilter;
 import sh.crit.e2d.db.internal.schema.TableState;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
@@ -28,7 +28,7 @@ import sh.crit.e2d.db.internal.txn.Reader;
 final class Mirror implements Reader {
   private final OpenTable table;
   private final TableState state;
-  private final Condition condition;
+  private final BoundFilter condition;
   private final NavigableMap<ByteString, KeyValue> keys = new TreeMap<>(Keys.ORDER);
 
   /** Rows that were asked for, unless somebody could change them. */
@@ -36,7 +36,7 @@ final class Mirror implements Reader {
 
   private volatile long revision;
 
-  Mirror(OpenTable table, Condition condition) {
+  Mirror(OpenTable table, BoundFilter condition) {
     this.table = table;
     // Differs from the state in etcd, because every index is complete here.
     this.state =

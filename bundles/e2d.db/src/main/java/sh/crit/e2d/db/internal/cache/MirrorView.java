@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import sh.crit.e2d.db.Query;
 import sh.crit.e2d.db.cache.View;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.query.TableQuery;
 import sh.crit.e2d.db.internal.txn.Attempt;
@@ -38,7 +38,7 @@ record MirrorView<T>(OpenTable table, Mirror mirror) implements View<T>, Scope {
 
   private Query<T> here(Query<T> query) {
     String subject = table.model().typeName();
-    return ((TableQuery<T>) Arguments.asked(query, subject, "a query")).on(table, this);
+    return ((TableQuery<T>) ArgumentChecks.asked(query, subject, "a query")).on(table, this);
   }
 
   @Override

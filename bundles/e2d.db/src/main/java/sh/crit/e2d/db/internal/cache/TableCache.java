@@ -17,7 +17,7 @@ import sh.crit.e2d.db.Filter;
 import sh.crit.e2d.db.Query;
 import sh.crit.e2d.db.cache.Cache;
 import sh.crit.e2d.db.cache.View;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.key.Keys;
 import sh.crit.e2d.db.internal.query.Binder;
 import sh.crit.e2d.db.internal.txn.KeyRange;
@@ -147,7 +147,7 @@ public final class TableCache<T> implements Cache<T>, Follower.Rows {
 
   @Override
   public boolean awaitRevision(long revision, Duration timeout) {
-    long end = Arguments.end(timeout, "Cache.awaitRevision");
+    long end = ArgumentChecks.end(timeout, "Cache.awaitRevision");
     while (true) {
       follower.throwIfClosed();
       long left = end - System.nanoTime();

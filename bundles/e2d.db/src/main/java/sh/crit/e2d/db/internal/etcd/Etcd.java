@@ -23,11 +23,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import sh.crit.e2d.client.EtcdUser;
-import sh.crit.e2d.client.StatusText;
+import sh.crit.e2d.client.GrpcStatusText;
 import sh.crit.e2d.db.E2dbConfig;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 
 /**
  * Calls any member of a cluster that answers. Blocks; safe for use by several threads.
@@ -50,7 +50,7 @@ public final class Etcd implements AutoCloseable {
   static final ClientInterceptor REQUIRE_LEADER = requireLeader();
 
   private final EtcdUser user;
-  private final Channels channels;
+  private final ChannelSelector channels;
   private final LearnedMembers learned;
   private final Duration timeout;
   private final AtomicInteger current = new AtomicInteger();
@@ -69,7 +69,7 @@ public final class Etcd implements AutoCloseable {
             .user()
             .map(each -> new EtcdUser(each.name(), each.password()))
             .orElseGet(() -> new EtcdUser("", ""));
-    this.channels = new Channels(config, user);
+    this.channels = new ChannelSelector(config, user);
     this.learned = new LearnedMembers(this, channels, config.fixed());
     this.timeout = config.timeout();
   }
@@ -79,7 +79,7 @@ public final class Etcd implements AutoCloseable {
     return timeout;
   }
 
-  Channels channels() {
+  ChannelSelector channels() {
     return channels;
   }
 
@@ -151,11 +151,11 @@ public final class Etcd implements AutoCloseable {
         return user.call(channel, () -> kv(channel, attempts.millis()).txn(request));
       } catch (StatusRuntimeException e) {
         leave(channel);
-        if (Failures.mayBeApplied(e)) {
+        if (CallFailures.mayBeApplied(e)) {
           throw new OutcomeUnknown(e);
         }
         throwIfRefused(e);
-        if (!Failures.unsent(e)) {
+        if (!CallFailures.unsent(e)) {
           throw new OutcomeUnknown(e);
         }
         attempts.next(e);
@@ -237,7 +237,7 @@ public final class Etcd implements AutoCloseable {
   }
 
   private static void throwIfRefused(StatusRuntimeException failure) {
-    Failures.refusal(failure)
+    CallFailures.refusal(failure)
         .ifPresent(
             refusal -> {
               throw refusal;
@@ -285,7 +285,7 @@ public final class Etcd implements AutoCloseable {
 
     Attempts(Duration time) {
       this.time = time;
-      this.end = Arguments.end(time, "E2dbConfig.timeout");
+      this.end = ArgumentChecks.end(time, "E2dbConfig.timeout");
     }
 
     long millis() {
@@ -310,7 +310,7 @@ public final class Etcd implements AutoCloseable {
                 + ", asked "
                 + failed
                 + " times; last: "
-                + StatusText.of(failure.getStatus()),
+                + GrpcStatusText.of(failure.getStatus()),
             failure);
       }
       pause(pause);

@@ -28,7 +28,7 @@ final class LearnedMembers {
   private static final long ANSWER_MILLIS = 3_000;
 
   private final Etcd etcd;
-  private final Channels channels;
+  private final ChannelSelector channels;
   private final AtomicBoolean begun;
 
   /**
@@ -36,7 +36,7 @@ final class LearnedMembers {
    *
    * @param fixed whether it never begins by itself
    */
-  LearnedMembers(Etcd etcd, Channels channels, boolean fixed) {
+  LearnedMembers(Etcd etcd, ChannelSelector channels, boolean fixed) {
     this.etcd = etcd;
     this.channels = channels;
     this.begun = new AtomicBoolean(fixed);

@@ -2,7 +2,7 @@ package sh.crit.e2d.db.internal.etcd;
 
 import io.grpc.StatusRuntimeException;
 import java.util.Optional;
-import sh.crit.e2d.client.StatusText;
+import sh.crit.e2d.client.GrpcStatusText;
 import sh.crit.e2d.db.E2dbException;
 
 /**
@@ -15,8 +15,8 @@ public final class OutcomeUnknown extends Exception {
   private final E2dbException refusal;
 
   OutcomeUnknown(StatusRuntimeException failure) {
-    super(StatusText.of(failure.getStatus()), failure);
-    this.refusal = Failures.refusal(failure).orElse(null);
+    super(GrpcStatusText.of(failure.getStatus()), failure);
+    this.refusal = CallFailures.refusal(failure).orElse(null);
   }
 
   /**

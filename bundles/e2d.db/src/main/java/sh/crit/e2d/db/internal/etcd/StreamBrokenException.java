@@ -1,7 +1,7 @@
 package sh.crit.e2d.db.internal.etcd;
 
 import io.grpc.StatusException;
-import sh.crit.e2d.client.StatusText;
+import sh.crit.e2d.client.GrpcStatusText;
 
 /** Thrown when a stream has ended for a reason that may only concern this member. */
 public final class StreamBrokenException extends Exception {
@@ -10,7 +10,7 @@ public final class StreamBrokenException extends Exception {
   private final boolean silence;
 
   StreamBrokenException(StatusException failure) {
-    super(StatusText.of(failure.getStatus()), failure);
+    super(GrpcStatusText.of(failure.getStatus()), failure);
     this.silence = false;
   }
 

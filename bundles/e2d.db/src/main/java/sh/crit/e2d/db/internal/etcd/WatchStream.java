@@ -102,7 +102,7 @@ public final class WatchStream implements AutoCloseable {
   }
 
   private StreamBrokenException asException(StatusException failure) {
-    Failures.refusal(failure.getStatus().asRuntimeException())
+    CallFailures.refusal(failure.getStatus().asRuntimeException())
         .ifPresent(
             refusal -> {
               close();

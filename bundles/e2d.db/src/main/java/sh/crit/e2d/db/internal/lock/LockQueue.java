@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.key.Keys;
 import sh.crit.e2d.db.internal.txn.KeyRange;
@@ -32,7 +32,7 @@ final class LockQueue {
 
   /** Waits until the ticket is the first; empty if that takes longer than the timeout. */
   Optional<LockTicket> first(ByteString value, Duration timeout) {
-    long end = Arguments.end(timeout, "E2db.locks");
+    long end = ArgumentChecks.end(timeout, "E2db.locks");
     if (timeout.isZero() && !look(0, SortOrder.ASCEND).getKvsList().isEmpty()) {
       return Optional.empty();
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.key.Layout;
 import sh.crit.e2d.db.internal.key.Parts;
@@ -42,7 +42,7 @@ public final class LockService implements AutoCloseable {
    * @throws E2dbException BAD_CONFIGURATION
    */
   public Locks locks(Duration timeToLive) {
-    Arguments.notNull(timeToLive, Reason.BAD_CONFIGURATION, "E2db.locks", "a time to live");
+    ArgumentChecks.notNull(timeToLive, Reason.BAD_CONFIGURATION, "E2db.locks", "a time to live");
     if (timeToLive.compareTo(SHORTEST) < 0) {
       throw new E2dbException(
           Reason.BAD_CONFIGURATION,
@@ -128,7 +128,7 @@ public final class LockService implements AutoCloseable {
 
     @Override
     public Optional<Leader> observe(Optional<Leader> known, Duration timeout) {
-      long end = Arguments.end(timeout, "Election.observe");
+      long end = ArgumentChecks.end(timeout, "Election.observe");
       RangeResponse now = queue.leader();
       try (Feed feed = queue.feed(now.getHeader().getRevision())) {
         while (leader(now).equals(known) && end - System.nanoTime() > 0) {

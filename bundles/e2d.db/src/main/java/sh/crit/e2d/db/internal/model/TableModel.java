@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.key.Keys;
 
 /**
@@ -85,7 +85,7 @@ public record TableModel(
   }
 
   private E2dbException badKey(Object... values) {
-    Arguments.asked(values, typeName(), "the values of " + names(key));
+    ArgumentChecks.asked(values, typeName(), "the values of " + names(key));
     if (values.length != key.size()) {
       return new E2dbException(
           Reason.BAD_QUERY,

@@ -32,20 +32,20 @@ public final class Binder {
    * @throws E2dbException BAD_QUERY for unknown fields, and for comparisons that a field does not
    *     support
    */
-  public Condition bind(Filter<?> filter) {
+  public BoundFilter bind(Filter<?> filter) {
     if (filter instanceof Filter.Compared<?> compared) {
       return compare(compared);
     }
     if (filter instanceof Filter.All<?> all) {
-      return new Condition.And(all.of().stream().map(this::bind).toList());
+      return new BoundFilter.And(all.of().stream().map(this::bind).toList());
     }
     if (filter instanceof Filter.Any<?> any) {
-      return new Condition.Or(any.of().stream().map(this::bind).toList());
+      return new BoundFilter.Or(any.of().stream().map(this::bind).toList());
     }
-    return new Condition.Not(bind(((Filter.Inverse<?>) filter).of()));
+    return new BoundFilter.Not(bind(((Filter.Inverse<?>) filter).of()));
   }
 
-  private Condition compare(Filter.Compared<?> compared) {
+  private BoundFilter compare(Filter.Compared<?> compared) {
     FieldPath field = table.path(compared.field());
     Comparison comparison = compared.comparison();
     if (field.collection() != (comparison == Comparison.CONTAINS)) {
@@ -72,13 +72,14 @@ public final class Binder {
     String words = words(field, compared);
     boolean single = comparison == Comparison.EQ || comparison == Comparison.CONTAINS;
     return single && parts.size() > 1
-        ? new Condition.Or(parts.stream().map(part -> one(field, comparison, part, words)).toList())
-        : new Condition.Compare(field, comparison, List.copyOf(parts), words);
+        ? new BoundFilter.Or(
+            parts.stream().map(part -> one(field, comparison, part, words)).toList())
+        : new BoundFilter.Compare(field, comparison, List.copyOf(parts), words);
   }
 
-  private static Condition one(
+  private static BoundFilter one(
       FieldPath field, Comparison comparison, ByteString part, String words) {
-    return new Condition.Compare(field, comparison, List.of(part), words);
+    return new BoundFilter.Compare(field, comparison, List.of(part), words);
   }
 
   /** Hides encrypted values, which must not get into logs through an explanation. */

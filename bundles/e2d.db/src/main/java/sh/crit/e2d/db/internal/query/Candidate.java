@@ -24,7 +24,7 @@ final class Candidate {
   private final String secret;
   private final Optional<IndexModel> index;
   private final List<FieldPath> fields;
-  private final List<Condition.Compare> used = new ArrayList<>();
+  private final List<BoundFilter.Compare> used = new ArrayList<>();
   private final List<ByteString> equal = new ArrayList<>();
   private final List<KeyRange> nulls = new ArrayList<>();
   private List<KeyRange> ranges;
@@ -34,7 +34,7 @@ final class Candidate {
    *
    * @param secret the one whose entries of encrypted indexes are complete
    */
-  Candidate(OpenTable table, String secret, Optional<IndexModel> index, List<Condition> terms) {
+  Candidate(OpenTable table, String secret, Optional<IndexModel> index, List<BoundFilter> terms) {
     this.table = table;
     this.secret = secret;
     this.index = index;
@@ -59,7 +59,7 @@ final class Candidate {
   /**
    * Notes the entries of rows that lack the field, if the terms treat zero and null differently.
    */
-  private void noteNulls(FieldPath field, List<Condition.Compare> terms) {
+  private void noteNulls(FieldPath field, List<BoundFilter.Compare> terms) {
     if (mayLack(field)
         && terms.stream().allMatch(term -> term.accepts(field.unset()))
             != terms.stream().allMatch(term -> term.accepts(Parts.NULL))) {
@@ -71,9 +71,9 @@ final class Candidate {
     return OpenTable.below(prefix().concat(Keys.terminated(List.of(ByteString.EMPTY))));
   }
 
-  private boolean takeEqual(FieldPath field, List<Condition> terms) {
+  private boolean takeEqual(FieldPath field, List<BoundFilter> terms) {
     Comparison wanted = field.collection() ? Comparison.CONTAINS : Comparison.EQ;
-    Optional<Condition.Compare> term =
+    Optional<BoundFilter.Compare> term =
         of(field, terms).filter(one -> one.comparison() == wanted).findFirst();
     term.ifPresent(
         found -> {
@@ -88,11 +88,11 @@ final class Candidate {
     return table.codec().hide(secret, field, part);
   }
 
-  private static java.util.stream.Stream<Condition.Compare> of(
-      FieldPath field, List<Condition> terms) {
+  private static java.util.stream.Stream<BoundFilter.Compare> of(
+      FieldPath field, List<BoundFilter> terms) {
     return terms.stream()
-        .filter(Condition.Compare.class::isInstance)
-        .map(Condition.Compare.class::cast)
+        .filter(BoundFilter.Compare.class::isInstance)
+        .map(BoundFilter.Compare.class::cast)
         .filter(one -> one.field().name().equals(field.name()));
   }
 
@@ -109,9 +109,9 @@ final class Candidate {
     return single ? KeyRange.of(prefix) : OpenTable.below(prefix);
   }
 
-  private List<KeyRange> next(FieldPath field, List<Condition> terms) {
+  private List<KeyRange> next(FieldPath field, List<BoundFilter> terms) {
     List<KeyRange> found = List.of(all());
-    Optional<Condition.Compare> in =
+    Optional<BoundFilter.Compare> in =
         of(field, terms).filter(one -> one.comparison() == Comparison.IN).findFirst();
     if (in.isPresent()) {
       used.add(in.get());
@@ -124,7 +124,7 @@ final class Candidate {
     if (field.encrypted() || field.collection()) {
       return found;
     }
-    for (Condition.Compare term : of(field, terms).toList()) {
+    for (BoundFilter.Compare term : of(field, terms).toList()) {
       Optional<KeyRange> range = range(field, term);
       if (range.isPresent()) {
         used.add(term);
@@ -149,7 +149,7 @@ final class Candidate {
     return single ? KeyRange.of(terminated) : OpenTable.below(terminated);
   }
 
-  private Optional<KeyRange> range(FieldPath field, Condition.Compare term) {
+  private Optional<KeyRange> range(FieldPath field, BoundFilter.Compare term) {
     ByteString prefix = prefix();
     ByteString part = prefix.concat(term.parts().get(0));
     ByteString first = Keys.valuesOf(prefix);
@@ -193,7 +193,7 @@ final class Candidate {
                 OpenTable.below(Access.prefix(table, secret, index))));
   }
 
-  List<Condition.Compare> used() {
+  List<BoundFilter.Compare> used() {
     return used;
   }
 

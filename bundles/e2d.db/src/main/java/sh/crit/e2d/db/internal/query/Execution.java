@@ -28,7 +28,7 @@ public final class Execution {
   private final QuerySpec spec;
   private final Reader reader;
   private final List<FieldPath> order;
-  private final Condition condition;
+  private final BoundFilter condition;
   private final Planner planner;
   private Planner.Plan plan;
   private boolean onlyObjects;
@@ -72,7 +72,7 @@ public final class Execution {
             && !plan.accesses().get(0).ranges().stream().allMatch(KeyRange::isSingle);
     return new Explanation(
         indexes,
-        plan.used().stream().map(Condition::toString).toList(),
+        plan.used().stream().map(BoundFilter::toString).toList(),
         plan.left().toString(),
         ranges,
         plan.sort(),

@@ -26,8 +26,8 @@ final class Planner {
     this.order = order;
   }
 
-  Plan plan(Condition condition) {
-    List<Condition> terms = terms(condition);
+  Plan plan(BoundFilter condition) {
+    List<BoundFilter> terms = terms(condition);
     Candidate best = best(terms);
     if (best.score(List.of()) == 0) {
       Optional<Plan> union = union(terms);
@@ -39,35 +39,35 @@ final class Planner {
   }
 
   /** Returns the plan that reads the rows themselves. */
-  Plan withoutIndexes(Condition condition) {
-    List<Condition> terms = terms(condition);
+  Plan withoutIndexes(BoundFilter condition) {
+    List<BoundFilter> terms = terms(condition);
     return plan(terms, candidate(Optional.empty(), terms));
   }
 
-  private Plan plan(List<Condition> terms, Candidate best) {
-    List<Condition> left = new ArrayList<>(terms);
+  private Plan plan(List<BoundFilter> terms, Candidate best) {
+    List<BoundFilter> left = new ArrayList<>(terms);
     left.removeAll(best.used());
     return new Plan(
         List.of(best.access(order)),
         List.copyOf(best.used()),
-        new Condition.And(left),
+        new BoundFilter.And(left),
         !best.ordered(order));
   }
 
-  private static List<Condition> terms(Condition condition) {
-    if (!(condition instanceof Condition.And and)) {
+  private static List<BoundFilter> terms(BoundFilter condition) {
+    if (!(condition instanceof BoundFilter.And and)) {
       return List.of(condition);
     }
-    List<Condition> terms = new ArrayList<>();
+    List<BoundFilter> terms = new ArrayList<>();
     and.of().forEach(one -> terms.addAll(terms(one)));
     return terms;
   }
 
-  private Candidate candidate(Optional<IndexModel> index, List<Condition> terms) {
+  private Candidate candidate(Optional<IndexModel> index, List<BoundFilter> terms) {
     return new Candidate(table, state.reading(), index, terms);
   }
 
-  private Candidate best(List<Condition> terms) {
+  private Candidate best(List<BoundFilter> terms) {
     Candidate best = candidate(Optional.empty(), terms);
     for (IndexModel index : table.model().indexes()) {
       if (!state.building().contains(index.name())) {
@@ -81,16 +81,16 @@ final class Planner {
   }
 
   /** Each side of an alternative may use an index of its own. */
-  private Optional<Plan> union(List<Condition> terms) {
-    for (Condition term : terms) {
-      if (term instanceof Condition.Or or && !or.of().isEmpty()) {
+  private Optional<Plan> union(List<BoundFilter> terms) {
+    for (BoundFilter term : terms) {
+      if (term instanceof BoundFilter.Or or && !or.of().isEmpty()) {
         List<Candidate> sides = or.of().stream().map(side -> best(terms(side))).toList();
         if (sides.stream().allMatch(side -> side.score(List.of()) > 0)) {
           return Optional.of(
               new Plan(
                   sides.stream().map(side -> side.access(List.of())).toList(),
                   List.of(or),
-                  new Condition.And(terms),
+                  new BoundFilter.And(terms),
                   true));
         }
       }
@@ -106,7 +106,7 @@ final class Planner {
    * @param left the comparisons that are evaluated for each row
    * @param sort whether the rows must be sorted in memory
    */
-  record Plan(List<Access> accesses, List<Condition> used, Condition.And left, boolean sort) {
+  record Plan(List<Access> accesses, List<BoundFilter> used, BoundFilter.And left, boolean sort) {
     /** Whether every row in the ranges matches. */
     boolean exact() {
       return left.of().isEmpty() && accesses.size() == 1;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.watch.Revision;
@@ -28,7 +28,7 @@ import sh.crit.e2d.db.watch.Watch;
 public final class QueryWatch<T> implements Watch<T> {
   private final Etcd etcd;
   private final OpenTable table;
-  private final Condition condition;
+  private final BoundFilter condition;
   private final Supplier<Snapshot<T>> present;
   private final TableFeed feed;
   private boolean lost;
@@ -44,7 +44,11 @@ public final class QueryWatch<T> implements Watch<T> {
    * @param present reads the current rows
    */
   public QueryWatch(
-      Etcd etcd, OpenTable table, Condition condition, long after, Supplier<Snapshot<T>> present) {
+      Etcd etcd,
+      OpenTable table,
+      BoundFilter condition,
+      long after,
+      Supplier<Snapshot<T>> present) {
     this.etcd = etcd;
     this.table = table;
     this.condition = condition;
@@ -56,7 +60,7 @@ public final class QueryWatch<T> implements Watch<T> {
 
   @Override
   public Optional<Changes<T>> next(Duration timeout) {
-    long end = Arguments.end(timeout, "Watch.next");
+    long end = ArgumentChecks.end(timeout, "Watch.next");
     Optional<Changes<T>> changes = Optional.empty();
     do {
       changes = lost ? reset() : step(end - System.nanoTime());

@@ -17,7 +17,7 @@ import sh.crit.e2d.db.Page;
 import sh.crit.e2d.db.Property;
 import sh.crit.e2d.db.Query;
 import sh.crit.e2d.db.Transaction;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Row;
@@ -43,7 +43,7 @@ public final class TableQuery<T> implements Query<T> {
   @Override
   public Query<T> where(Filter<T> filter) {
     String all = "a filter; Filter.and() matches every row";
-    new Binder(table.model()).bind(Arguments.asked(filter, table.model().typeName(), all));
+    new Binder(table.model()).bind(ArgumentChecks.asked(filter, table.model().typeName(), all));
     @SuppressWarnings("unchecked")
     Filter<T> before = (Filter<T>) spec.filter();
     boolean first = before.equals(QuerySpec.ALL.filter());
@@ -52,12 +52,13 @@ public final class TableQuery<T> implements Query<T> {
 
   @Override
   public <V> Query<T> orderBy(Property<T, V> field) {
-    return orderBy(Names.of(field));
+    return orderBy(GetterNames.of(field));
   }
 
   @Override
   public Query<T> orderBy(String field) {
-    var path = table.model().path(Arguments.asked(field, table.model().typeName(), Names.GIVE));
+    var path =
+        table.model().path(ArgumentChecks.asked(field, table.model().typeName(), GetterNames.GIVE));
     if (path.encrypted()) {
       throw bad(
           field, "is encrypted and has no order; name another field, or sort the rows yourself");
@@ -254,7 +255,7 @@ public final class TableQuery<T> implements Query<T> {
   }
 
   /** Returns the condition, without order and limits. */
-  public Condition condition() {
+  public BoundFilter condition() {
     return new Binder(table.model()).bind(spec.filter());
   }
 

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.Arguments;
+import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
@@ -111,7 +111,7 @@ public final class BackgroundMaintenance {
    * @throws RuntimeException the failure of the work
    */
   public boolean await(OpenTable table, Duration timeout) {
-    long end = Arguments.end(timeout, "E2db.awaitMigration");
+    long end = ArgumentChecks.end(timeout, "E2db.awaitMigration");
     Work work = works.get(table.description());
     if (work == null) {
       return true;

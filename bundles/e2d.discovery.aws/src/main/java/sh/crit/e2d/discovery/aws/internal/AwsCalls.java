@@ -94,7 +94,7 @@ final class AwsCalls implements AutoCloseable {
       close();
       Duration third = left.dividedBy(3);
       timeout = Collections.min(List.of(SILENCE, Collections.max(List.of(third, SHORTEST))));
-      http = SdkHttp.client(timeout, timeout);
+      http = DiscoveryHttpService.client(timeout, timeout);
     }
     return http;
   }

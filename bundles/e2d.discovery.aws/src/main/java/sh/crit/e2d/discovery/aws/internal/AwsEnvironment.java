@@ -20,12 +20,12 @@ import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 final class AwsEnvironment {
   private final Map<String, String> environment;
   private final Metadata metadata;
-  private final Credentials credentials;
+  private final DiscoveryCredentials credentials;
 
   private AwsEnvironment(Map<String, String> environment, Optional<URI> metadata) {
     this.environment = Map.copyOf(environment);
     this.metadata = new Metadata(metadata);
-    this.credentials = new Credentials(this::variable);
+    this.credentials = new DiscoveryCredentials(this::variable);
   }
 
   static AwsEnvironment real() {

@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.etcd.internal.client.Channels;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /** Watches and replays changes over connections that another object owns. */
 public final class ChangesClient implements EtcdChanges {
-  private final Channels channels;
+  private final ChannelPool channels;
 
-  public ChangesClient(Channels channels) {
+  public ChangesClient(ChannelPool channels) {
     this.channels = channels;
   }
 
@@ -28,7 +28,7 @@ public final class ChangesClient implements EtcdChanges {
       throws E2dException {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     LeaseTimeToLiveResponse answer =
-        new Calls("etcd.lease", endpoint, channels, deadline)
+        new UnaryCalls("etcd.lease", endpoint, channels, deadline)
             .lease(stub -> stub.leaseTimeToLive(request));
     // For an expired lease etcd reports a remaining time of -1 and a granted time of 0.
     return answer.getTTL() < 0 || answer.getGrantedTTL() <= 0
@@ -44,7 +44,7 @@ public final class ChangesClient implements EtcdChanges {
    * @throws E2dException NOT_FOUND when a lease expired before it was revoked
    */
   public void revoke(String endpoint, List<Long> leases, Duration deadline) throws E2dException {
-    Calls calls = new Calls("etcd.revoke", endpoint, channels, deadline);
+    UnaryCalls calls = new UnaryCalls("etcd.revoke", endpoint, channels, deadline);
     try (LeaseKeeper keeper = new LeaseKeeper(calls.channel())) {
       calls.leases().forEach(keeper::add);
       for (long lease : leases) {
@@ -56,6 +56,6 @@ public final class ChangesClient implements EtcdChanges {
 
   @Override
   public Replay replay(String endpoint, Duration deadline) throws E2dException {
-    return LiveReplay.begin(new Calls("etcd.replay", endpoint, channels, deadline));
+    return LiveReplay.begin(new UnaryCalls("etcd.replay", endpoint, channels, deadline));
   }
 }

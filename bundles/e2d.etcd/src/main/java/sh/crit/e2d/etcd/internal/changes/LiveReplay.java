@@ -21,16 +21,16 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 
 /** Replays changes in an etcd, with one transaction for each revision. */
 final class LiveReplay implements Replay {
-  private final Calls calls;
+  private final UnaryCalls calls;
   private final LeaseKeeper keeper;
 
-  private LiveReplay(Calls calls, LeaseKeeper keeper) {
+  private LiveReplay(UnaryCalls calls, LeaseKeeper keeper) {
     this.calls = calls;
     this.keeper = keeper;
   }
 
   /** Starts a replay; existing leases are kept alive from now on. */
-  static LiveReplay begin(Calls calls) throws E2dException {
+  static LiveReplay begin(UnaryCalls calls) throws E2dException {
     LeaseKeeper keeper = new LeaseKeeper(calls.channel());
     try {
       calls.leases().forEach(keeper::add);

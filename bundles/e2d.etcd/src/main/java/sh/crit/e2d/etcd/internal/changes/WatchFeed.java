@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.etcd.internal.client.Channels;
-import sh.crit.e2d.etcd.internal.client.Failures;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
+import sh.crit.e2d.etcd.internal.client.EtcdErrors;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
@@ -44,7 +44,7 @@ final class WatchFeed implements Feed {
   private static final int FRAGMENT = 7;
 
   private final String url;
-  private final Channels channels;
+  private final ChannelPool channels;
   private final ManagedChannel channel;
   private final WatchCall call;
   private final Assembler assembler = new Assembler();
@@ -52,7 +52,7 @@ final class WatchFeed implements Feed {
   private Optional<E2dException> ended = Optional.empty();
   private boolean created;
 
-  private WatchFeed(String url, Channels channels, ManagedChannel channel, WatchCall call) {
+  private WatchFeed(String url, ChannelPool channels, ManagedChannel channel, WatchCall call) {
     this.url = url;
     this.channels = channels;
     this.channel = channel;
@@ -60,7 +60,7 @@ final class WatchFeed implements Feed {
   }
 
   /** Opens a watch; returns when the member has confirmed it. */
-  static WatchFeed open(String url, Channels channels, long from, Duration timeout)
+  static WatchFeed open(String url, ChannelPool channels, long from, Duration timeout)
       throws E2dException {
     String unused = channels.logIn(url, timeout);
     ManagedChannel channel = channels.get(url);
@@ -160,7 +160,7 @@ final class WatchFeed implements Feed {
       return failure(ErrorCode.UNREACHABLE, url, "the watch has ended");
     }
     E2dException failure =
-        Failures.of(OPERATION, url, status.asRuntimeException(), ErrorCode.UNREACHABLE);
+        EtcdErrors.of(OPERATION, url, status.asRuntimeException(), ErrorCode.UNREACHABLE);
     if (failure.code() == ErrorCode.UNREACHABLE) {
       channels.forget(url, channel);
     }

@@ -15,10 +15,10 @@ import sh.crit.e2d.api.error.ErrorCode;
  * another member.
  */
 final class AnyMember {
-  private final Channels channels;
+  private final ChannelPool channels;
   private final List<String> fallback;
 
-  AnyMember(Channels channels) {
+  AnyMember(ChannelPool channels) {
     this(channels, List.of());
   }
 
@@ -27,7 +27,7 @@ final class AnyMember {
    *
    * @param fallback asked for repeatable reads when no other member was reached
    */
-  AnyMember(Channels channels, List<String> fallback) {
+  AnyMember(ChannelPool channels, List<String> fallback) {
     this.channels = channels;
     this.fallback = List.copyOf(fallback);
   }

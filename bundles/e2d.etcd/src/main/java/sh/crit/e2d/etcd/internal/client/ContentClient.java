@@ -15,10 +15,10 @@ final class ContentClient implements EtcdContent {
   /** How often the newest revision is hashed again after a compaction. */
   private static final int ATTEMPTS = 3;
 
-  private final Channels channels;
+  private final ChannelPool channels;
   private final AnyMember any;
 
-  ContentClient(Channels channels, AnyMember any) {
+  ContentClient(ChannelPool channels, AnyMember any) {
     this.channels = channels;
     this.any = any;
   }

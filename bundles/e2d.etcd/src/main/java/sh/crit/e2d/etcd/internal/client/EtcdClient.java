@@ -28,7 +28,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
   /** Field 12 of a status, {@code dbSizeQuota}, which etcd sends since version 3.6. */
   private static final int QUOTA_FIELD = 12;
 
-  private final Channels channels;
+  private final ChannelPool channels;
   private final AnyMember any;
   private final long quota;
 
@@ -72,7 +72,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
       List<String> otherwise,
       Optional<OwnListener> listener,
       long quota) {
-    this.channels = new Channels(pem, user, listener);
+    this.channels = new ChannelPool(pem, user, listener);
     this.any = new AnyMember(channels, otherwise);
     this.quota = quota;
   }

@@ -74,7 +74,7 @@ final class MemberCalls {
 
   private final String operation;
   private final String url;
-  private final Channels channels;
+  private final ChannelPool channels;
   private final Deadline deadline;
 
   /** Renewed for each call: meanwhile another operation may have found the connection broken. */
@@ -85,7 +85,7 @@ final class MemberCalls {
    *
    * @throws E2dException UNREACHABLE when nobody listens there; gRPC is not loaded then
    */
-  static MemberCalls at(String operation, String url, Channels channels, Deadline deadline)
+  static MemberCalls at(String operation, String url, ChannelPool channels, Deadline deadline)
       throws E2dException {
     if (!channels.has(url)) {
       Endpoint endpoint = channels.endpoint(url);
@@ -97,7 +97,7 @@ final class MemberCalls {
     return new MemberCalls(operation, url, channels, deadline);
   }
 
-  private MemberCalls(String operation, String url, Channels channels, Deadline deadline)
+  private MemberCalls(String operation, String url, ChannelPool channels, Deadline deadline)
       throws E2dException {
     this.operation = operation;
     this.url = url;
@@ -329,9 +329,9 @@ final class MemberCalls {
     } catch (IllegalStateException e) {
       // gRPC says so when the channel was closed between two steps of the call.
       StatusRuntimeException cancelled = Status.CANCELLED.withCause(e).asRuntimeException();
-      throw Failures.of(operation, url, cancelled, silence);
+      throw EtcdErrors.of(operation, url, cancelled, silence);
     } catch (StatusRuntimeException e) {
-      E2dException failure = Failures.of(operation, url, e, silence);
+      E2dException failure = EtcdErrors.of(operation, url, e, silence);
       if (failure.code() == ErrorCode.UNREACHABLE) {
         channels.forget(url, channel);
       }

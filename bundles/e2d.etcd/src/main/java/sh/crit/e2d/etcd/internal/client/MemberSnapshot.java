@@ -26,7 +26,7 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
   private static final int HASH = 32;
 
   private final String url;
-  private final Channels channels;
+  private final ChannelPool channels;
   private final Socket connection;
   private final SnapshotMessages messages;
   private long announced;
@@ -35,7 +35,7 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
   private volatile boolean closed;
 
   private MemberSnapshot(
-      String url, Channels channels, Socket connection, SnapshotMessages messages) {
+      String url, ChannelPool channels, Socket connection, SnapshotMessages messages) {
     this.url = url;
     this.channels = channels;
     this.connection = connection;
@@ -48,7 +48,8 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
    * @param silence how long to wait for data, now and later
    * @throws E2dException UNREACHABLE, or the failure that the member reported
    */
-  static MemberSnapshot open(String url, Channels channels, Duration silence) throws E2dException {
+  static MemberSnapshot open(String url, ChannelPool channels, Duration silence)
+      throws E2dException {
     String token = channels.logIn(url, silence);
     Socket connection = null;
     try {
@@ -151,7 +152,7 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
     } catch (IOException e) {
       throw failure(url, e);
     } catch (StatusRuntimeException e) {
-      throw Failures.of(OPERATION, url, e, ErrorCode.UNREACHABLE);
+      throw EtcdErrors.of(OPERATION, url, e, ErrorCode.UNREACHABLE);
     }
   }
 
@@ -164,7 +165,7 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
     } else if (e instanceof EOFException) {
       status = Status.UNAVAILABLE.withDescription("the connection ended within the snapshot");
     }
-    return Failures.of(OPERATION, url, status.asRuntimeException(), ErrorCode.UNREACHABLE);
+    return EtcdErrors.of(OPERATION, url, status.asRuntimeException(), ErrorCode.UNREACHABLE);
   }
 
   /** Closing tells the member to stop sending. */

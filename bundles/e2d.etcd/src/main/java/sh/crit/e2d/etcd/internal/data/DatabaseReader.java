@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
-import sh.crit.e2d.etcd.internal.data.bbolt.Bucket;
 
 /** Reads the metadata that e2d needs from etcd's database, however large it is. */
 final class DatabaseReader {
@@ -33,18 +33,18 @@ final class DatabaseReader {
    * @throws CorruptDataException if etcd could not use it
    * @throws IOException if it cannot be read
    */
-  static Database read(Path path) throws IOException, CorruptDataException {
+  static DatabaseMetadata read(Path path) throws IOException, CorruptDataException {
     if (Files.size(path) == 0) {
-      return Database.EMPTY;
+      return DatabaseMetadata.EMPTY;
     }
     try (BoltFile file = BoltFile.open(path)) {
       return new DatabaseReader(path).read(file.root());
     }
   }
 
-  private Database read(Bucket root) throws IOException, CorruptDataException {
-    Optional<Bucket> meta = root.bucket("meta");
-    return new Database(
+  private DatabaseMetadata read(BoltBucket root) throws IOException, CorruptDataException {
+    Optional<BoltBucket> meta = root.bucket("meta");
+    return new DatabaseMetadata(
         number(meta, "consistent_index"),
         number(meta, "term"),
         revision(root, meta),
@@ -52,7 +52,8 @@ final class DatabaseReader {
         removed(root));
   }
 
-  private long number(Optional<Bucket> meta, String key) throws IOException, CorruptDataException {
+  private long number(Optional<BoltBucket> meta, String key)
+      throws IOException, CorruptDataException {
     Optional<byte[]> value = meta.isEmpty() ? Optional.empty() : meta.get().get(key);
     if (value.isEmpty()) {
       return 0;
@@ -64,13 +65,14 @@ final class DatabaseReader {
   }
 
   /** A compaction may have removed the newest revision; etcd continues after the compacted one. */
-  private long revision(Bucket root, Optional<Bucket> meta)
+  private long revision(BoltBucket root, Optional<BoltBucket> meta)
       throws IOException, CorruptDataException {
-    Optional<Bucket> keys = root.bucket("key");
+    Optional<BoltBucket> keys = root.bucket("key");
     if (keys.isEmpty()) {
       return 0;
     }
-    long revision = Math.max(Database.FIRST_REVISION, revision(keys.get().lastKey(), "key"));
+    long revision =
+        Math.max(DatabaseMetadata.FIRST_REVISION, revision(keys.get().lastKey(), "key"));
     if (meta.isPresent()) {
       for (String key : List.of("scheduledCompactRev", "finishedCompactRev")) {
         revision = Math.max(revision, revision(meta.get().get(key), "meta/" + key));
@@ -90,10 +92,10 @@ final class DatabaseReader {
     return ByteBuffer.wrap(bytes).getLong();
   }
 
-  private List<Member> members(Bucket root, ConfState votes)
+  private List<Member> members(BoltBucket root, ConfState votes)
       throws IOException, CorruptDataException {
     List<Member> members = new ArrayList<>();
-    Optional<Bucket> bucket = root.bucket("members");
+    Optional<BoltBucket> bucket = root.bucket("members");
     if (bucket.isPresent()) {
       bucket
           .get()
@@ -109,7 +111,7 @@ final class DatabaseReader {
     return members;
   }
 
-  private ConfState confState(Optional<Bucket> meta) throws IOException, CorruptDataException {
+  private ConfState confState(Optional<BoltBucket> meta) throws IOException, CorruptDataException {
     Optional<byte[]> text = meta.isEmpty() ? Optional.empty() : meta.get().get("confState");
     return text.isEmpty()
         ? ConfState.NONE
@@ -117,9 +119,9 @@ final class DatabaseReader {
             .orElseThrow(() -> new CorruptDataException(path, "meta/confState is unreadable"));
   }
 
-  private Set<Long> removed(Bucket root) throws IOException, CorruptDataException {
+  private Set<Long> removed(BoltBucket root) throws IOException, CorruptDataException {
     Set<Long> removed = new HashSet<>();
-    Optional<Bucket> bucket = root.bucket("members_removed");
+    Optional<BoltBucket> bucket = root.bucket("members_removed");
     if (bucket.isPresent()) {
       bucket.get().forEach((key, value) -> removed.add(id(key)));
     }

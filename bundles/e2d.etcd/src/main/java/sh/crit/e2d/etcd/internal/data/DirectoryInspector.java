@@ -48,15 +48,15 @@ final class DirectoryInspector {
   }
 
   private DataDescriptor describe(List<Segment> segments) throws IOException, CorruptDataException {
-    LogSummary log = LogReader.read(segments, Membership::concernedBy);
+    LogSummary log = LogReader.read(segments, MembershipReplay::concernedBy);
     Optional<LogSnapshot> snapshot = files.newestSnapshot(log);
-    Database database = database(segments.get(0), snapshot);
+    DatabaseMetadata database = database(segments.get(0), snapshot);
     // Later membership changes must be in the log.
     if (snapshot.isPresent() && segments.get(0).firstIndex() <= snapshot.get().index() + 1) {
       Path file = files.snapshots().resolve(SnapshotFile.name(snapshot.get()));
       database = database.of(SnapshotMembers.read(file));
     }
-    Membership membership = membership(database, log);
+    MembershipReplay membership = membership(database, log);
     return new DataDescriptor(
         DataDescriptor.State.INTACT,
         log.clusterId(),
@@ -75,8 +75,9 @@ final class DirectoryInspector {
    * 3.5.20 does not store there what members publish. Applied entries were committed, even if a
    * power failure lost the log's record of that.
    */
-  private Membership membership(Database database, LogSummary log) throws CorruptDataException {
-    Membership membership = new Membership(database);
+  private MembershipReplay membership(DatabaseMetadata database, LogSummary log)
+      throws CorruptDataException {
+    MembershipReplay membership = new MembershipReplay(database);
     long decided = Math.max(log.commit(), database.consistentIndex());
     for (LogEntry entry : log.kept()) {
       if (entry.index() <= decided) {
@@ -97,10 +98,11 @@ final class DirectoryInspector {
    * that is complete from its first entry can replace the database, and etcd allows that only
    * before the first snapshot.
    */
-  private Database database(Segment first, Optional<LogSnapshot> snapshot)
+  private DatabaseMetadata database(Segment first, Optional<LogSnapshot> snapshot)
       throws IOException, CorruptDataException {
     Path path = files.database();
-    Database current = MemberFiles.exists(path) ? DatabaseReader.read(path) : Database.EMPTY;
+    DatabaseMetadata current =
+        MemberFiles.exists(path) ? DatabaseReader.read(path) : DatabaseMetadata.EMPTY;
     if (snapshot.isPresent() && current.consistentIndex() < snapshot.get().index()) {
       Path received = files.snapshots().resolve(SnapshotFile.databaseName(snapshot.get()));
       if (!MemberFiles.exists(path) || !MemberFiles.exists(received)) {
@@ -114,10 +116,10 @@ final class DirectoryInspector {
     return current;
   }
 
-  private static CorruptDataException gap(Path path, Database current, long needed) {
+  private static CorruptDataException gap(Path path, DatabaseMetadata current, long needed) {
     return new CorruptDataException(
         path,
-        current.equals(Database.EMPTY)
+        current.equals(DatabaseMetadata.EMPTY)
             ? "is missing or empty, and etcd cannot rebuild what was applied up to entry " + needed
             : "was applied up to entry "
                 + current.consistentIndex()

@@ -18,6 +18,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.data.EtcdDataDirectory;
 import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileIdentity;
 import sh.crit.e2d.files.Permissions;
 import sh.crit.e2d.files.SearchPath;
@@ -29,7 +30,7 @@ final class EtcdPrograms implements EtcdProgram {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdPrograms.class);
 
   private final EtcdSettings settings;
-  private final DiskSpace room;
+  private final StartSpace room;
   private final LongSupplier running;
   private final BinaryLocator locator;
   private final EtcdSelector selector;
@@ -40,7 +41,8 @@ final class EtcdPrograms implements EtcdProgram {
    *
    * @param running the process ID of the running etcd, 0 if none runs
    */
-  EtcdPrograms(EtcdSettings settings, SearchPath searchPath, DiskSpace room, LongSupplier running) {
+  EtcdPrograms(
+      EtcdSettings settings, SearchPath searchPath, StartSpace room, LongSupplier running) {
     this.settings = settings;
     this.room = room;
     this.running = running;
@@ -296,7 +298,7 @@ final class EtcdPrograms implements EtcdProgram {
           ErrorCode.STORAGE_UNUSABLE,
           "etcd.keep",
           file.toString(),
-          "the running etcd cannot be copied for a later return to it: " + FailureText.line(e),
+          "the running etcd cannot be copied for a later return to it: " + FileErrors.reason(e),
           e);
     }
   }

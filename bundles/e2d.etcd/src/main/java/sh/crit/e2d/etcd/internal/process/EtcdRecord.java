@@ -8,6 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.Permissions;
 
 /** The file from which the next appliance learns which process is the node's etcd. */
@@ -83,7 +84,7 @@ final class EtcdRecord {
         files.etcdPid().toString(),
         files.etcdPid()
             + ", the record of etcd's process, cannot be written: "
-            + FailureText.line(e)
+            + FileErrors.reason(e)
             + "; "
             + consequence
             + ", check space and permissions",

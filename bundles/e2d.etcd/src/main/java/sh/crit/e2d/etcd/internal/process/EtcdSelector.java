@@ -13,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileIdentity;
 import sh.crit.e2d.spi.etcd.Lineage;
 
@@ -196,7 +197,7 @@ final class EtcdSelector {
           ErrorCode.STORAGE_UNUSABLE,
           "etcd.replace",
           file.toString(),
-          "the order to start " + binary + " cannot be recorded: " + FailureText.line(e),
+          "the order to start " + binary + " cannot be recorded: " + FileErrors.reason(e),
           e);
     }
   }

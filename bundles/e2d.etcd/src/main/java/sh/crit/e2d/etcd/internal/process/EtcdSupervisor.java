@@ -16,6 +16,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.etcd.internal.data.TailKeeper;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.files.ProcessInfo;
 import sh.crit.e2d.files.SearchPath;
@@ -49,7 +50,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   private final ProcessFinder finder;
   private final EtcdRecord record;
   private final RestartFile restart;
-  private final DiskSpace room;
+  private final StartSpace room;
   private final TailKeeper tail;
   private final Preparation preparation;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -82,7 +83,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     this.logs = new LogFiles(settings.files().logs(), LOG_LIMIT);
     this.finder = new ProcessFinder(settings.files());
     this.record = new EtcdRecord(settings.files());
-    this.room = new DiskSpace(settings.files(), space);
+    this.room = new StartSpace(settings.files(), space);
     this.program = new EtcdPrograms(settings, searchPath, room, () -> state().pid());
     this.tail =
         new TailKeeper(
@@ -110,7 +111,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
       mustNotRun();
       EtcdSelector selector = program.selector();
       EtcdBinary binary = launch.mode().continues() ? selector.nextOnData() : selector.next();
-      new Preflight(settings, room).check(launch);
+      new EtcdPreflight(settings, room).check(launch);
       record.mustBeWritable();
       requireNotClosed();
       if (launch.mode() == EtcdLaunch.Mode.RECOVER) {
@@ -324,7 +325,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
       LOGGER
           .atWarn()
           .addKeyValue("file", settings.files().etcdPid())
-          .addKeyValue("error", FailureText.line(e))
+          .addKeyValue("error", FileErrors.reason(e))
           .log("cannot record the process of the running etcd; bin/stop would not find it");
     }
   }

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.LastMachine;
 import sh.crit.e2d.files.StartConditions;
 import sh.crit.e2d.spi.etcd.RestartPermit;
@@ -108,7 +109,7 @@ final class RestartFile {
         ErrorCode.STORAGE_UNUSABLE,
         "etcd.permit",
         files.etcdRestart().toString(),
-        files.etcdRestart() + " cannot be changed: " + FailureText.line(e),
+        files.etcdRestart() + " cannot be changed: " + FileErrors.reason(e),
         e);
   }
 }

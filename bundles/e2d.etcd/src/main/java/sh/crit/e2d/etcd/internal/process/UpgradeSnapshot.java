@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.data.V2Requests;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
 /**
@@ -65,7 +66,7 @@ final class UpgradeSnapshot {
         make(last.get(), launch);
       }
     } catch (IOException e) {
-      LOGGER.warn("etcd could not write a snapshot before the upgrade: {}", FailureText.line(e));
+      LOGGER.warn("etcd could not write a snapshot before the upgrade: {}", FileErrors.reason(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

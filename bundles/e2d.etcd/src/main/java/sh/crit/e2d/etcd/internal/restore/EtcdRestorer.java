@@ -42,7 +42,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
    * @param etcd locates the etcd whose directory also has the restore tool
    */
   EtcdRestorer(NodeFiles files, BinaryLocator etcd, FreeSpace space) {
-    Restorer restorer = new Restorer(etcd, space);
+    MemberRestorer restorer = new MemberRestorer(etcd, space);
     prepared = new PreparedData(files);
     scratches =
         new ScratchRunner(

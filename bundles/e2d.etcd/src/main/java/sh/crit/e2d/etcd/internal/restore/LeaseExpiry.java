@@ -15,14 +15,14 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.changes.ChangesClient;
-import sh.crit.e2d.etcd.internal.client.Channels;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
+import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
-import sh.crit.e2d.etcd.internal.data.bbolt.Bucket;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.internal.data.wal.MessageReader;
-import sh.crit.e2d.etcd.internal.process.FailureText;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
 
 /**
@@ -43,9 +43,9 @@ final class LeaseExpiry {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
   private final ScratchRunner scratches;
-  private final Restorer restorer;
+  private final MemberRestorer restorer;
 
-  LeaseExpiry(ScratchRunner scratches, Restorer restorer) {
+  LeaseExpiry(ScratchRunner scratches, MemberRestorer restorer) {
     this.scratches = scratches;
     this.restorer = restorer;
   }
@@ -108,7 +108,7 @@ final class LeaseExpiry {
   }
 
   private static boolean revoked(String endpoint, List<Long> expired) throws E2dException {
-    try (Channels channels = new Channels(PemFiles.NONE)) {
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       new ChangesClient(channels).revoke(endpoint, expired, CALL_TIMEOUT);
       return true;
     } catch (E2dException e) {
@@ -134,7 +134,7 @@ final class LeaseExpiry {
           ErrorCode.STORAGE_UNUSABLE,
           OPERATION,
           database.toString(),
-          database + " cannot be read: " + FailureText.line(e),
+          database + " cannot be read: " + FileErrors.reason(e),
           e);
     }
   }
@@ -158,7 +158,7 @@ final class LeaseExpiry {
     static Leases of(Path database) throws IOException, CorruptDataException {
       SortedMap<Long, Long> seconds = new TreeMap<>();
       try (BoltFile file = BoltFile.open(database)) {
-        Optional<Bucket> bucket = file.root().bucket("lease");
+        Optional<BoltBucket> bucket = file.root().bucket("lease");
         if (bucket.isPresent()) {
           bucket
               .get()

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.etcd.internal.process.FailureText;
 import sh.crit.e2d.etcd.internal.process.ProcessFinder;
 import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.Permissions;
 
@@ -49,7 +49,7 @@ final class PreparedData {
           ErrorCode.STORAGE_UNUSABLE,
           OPERATION,
           files.member().toString(),
-          from + " cannot become " + files.member() + ": " + FailureText.line(e),
+          from + " cannot become " + files.member() + ": " + FileErrors.reason(e),
           e);
     }
     finish(from);

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
-import sh.crit.e2d.etcd.internal.process.FailureText;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
 
 /**
@@ -137,7 +137,7 @@ record RestoreTool(Path path) {
           ErrorCode.ETCD_MISSING,
           "etcd.restore",
           path.toString(),
-          path + " does not run: " + FailureText.line(e),
+          path + " does not run: " + FileErrors.reason(e),
           e);
     }
   }

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.etcd.internal.process.FailureText;
+import sh.crit.e2d.files.FileErrors;
 
 /** Runs scratch etcds, and ends those that an earlier appliance has left. */
 final class ScratchRunner implements AutoCloseable {
@@ -58,7 +58,7 @@ final class ScratchRunner implements AutoCloseable {
       throw failure(
           ErrorCode.STORAGE_UNUSABLE,
           files,
-          "no scratch etcd can run there: " + FailureText.line(e),
+          "no scratch etcd can run there: " + FileErrors.reason(e),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -32,9 +32,9 @@ final class ScratchStart {
   private static final long SLOWEST_DISK = 20_000_000;
 
   private final BinaryLocator etcd;
-  private final Restorer restorer;
+  private final MemberRestorer restorer;
 
-  ScratchStart(BinaryLocator etcd, Restorer restorer) {
+  ScratchStart(BinaryLocator etcd, MemberRestorer restorer) {
     this.etcd = etcd;
     this.restorer = restorer;
   }
@@ -42,8 +42,8 @@ final class ScratchStart {
   /**
    * Restores the database and serves it. After a failure, closing the handle removes everything.
    *
-   * @throws E2dException as {@link Restorer#restore}; SNAPSHOT_DAMAGED also when etcd refuses what
-   *     the tool has accepted; FAILED when it does not serve in time
+   * @throws E2dException as {@link MemberRestorer#restore}; SNAPSHOT_DAMAGED also when etcd refuses
+   *     what the tool has accepted; FAILED when it does not serve in time
    */
   void serve(Path database, boolean hashed, ScratchHandle scratch)
       throws E2dException, IOException, InterruptedException {

@@ -1,9 +1,9 @@
 /**
  * Makes data of a new cluster from a backup, and serves a backup in a scratch etcd.
  *
- * <p><b>A restore</b> ({@link Restorer}) uses etcd's own tool with name, founders and token. So
- * every node that restores the same database with the same founders and token creates a member of
- * the same new cluster.
+ * <p><b>A restore</b> ({@link MemberRestorer}) uses etcd's own tool with name, founders and token.
+ * So every node that restores the same database with the same founders and token creates a member
+ * of the same new cluster.
  *
  * <ol>
  *   <li>Before the tool runs, the target must be free, and the disk must have room for the database

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.etcd.internal.client.Channels;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
@@ -38,7 +38,7 @@ class ChangesTest {
 
   @TempDir Path dir;
   private RealEtcd etcd;
-  private Channels channels;
+  private ChannelPool channels;
   private ChangesClient client;
 
   @BeforeEach
@@ -48,7 +48,7 @@ class ChangesTest {
             .with("--max-txn-ops=100000")
             .with("--max-request-bytes=100000000");
     etcd.start("new", etcd.founder()).awaitServing();
-    channels = new Channels(new PemFiles("", "", ""));
+    channels = new ChannelPool(new PemFiles("", "", ""));
     client = new ChangesClient(channels);
   }
 

@@ -104,7 +104,7 @@ class EtcdClientTest {
   @Test
   void anOperationGoesOnWhenAnotherGaveItsConnectionUp() throws Exception {
     RealEtcd etcd = single();
-    try (Channels channels = new Channels(PemFiles.NONE)) {
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       MemberCalls calls =
           MemberCalls.at("test", etcd.clientUrl, channels, Deadline.after(Duration.ofMinutes(2)));
       assertEquals(0, calls.status().getErrorsCount());

@@ -32,8 +32,8 @@ class OwnListenerTest {
   }
 
   private static HostPort target(String advertised, String listen, String url) throws E2dException {
-    try (Channels channels =
-        new Channels(PemFiles.NONE, new EtcdUser("", ""), OwnListener.of(advertised, listen))) {
+    try (ChannelPool channels =
+        new ChannelPool(PemFiles.NONE, new EtcdUser("", ""), OwnListener.of(advertised, listen))) {
       return channels.endpoint(url).target();
     }
   }
@@ -45,7 +45,7 @@ class OwnListenerTest {
     etcd.foundAlone().awaitServing();
     Optional<OwnListener> own = OwnListener.of(GATEWAY, etcd.clientUrl);
 
-    try (Channels channels = new Channels(PemFiles.NONE, new EtcdUser("", ""), own)) {
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE, new EtcdUser("", ""), own)) {
       Duration time = Duration.ofSeconds(15);
       MemberCalls calls = MemberCalls.at("test", GATEWAY, channels, Deadline.after(time));
       assertNotEquals("", calls.status().getVersion());

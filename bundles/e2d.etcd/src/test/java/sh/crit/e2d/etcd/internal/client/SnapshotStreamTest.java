@@ -47,7 +47,7 @@ class SnapshotStreamTest {
   private static final int MESSAGE = 32 * 1024;
 
   @TempDir Path dir;
-  private final Channels channels = new Channels(new PemFiles("", "", ""));
+  private final ChannelPool channels = new ChannelPool(new PemFiles("", "", ""));
   private final ContentClient client = new ContentClient(channels, new AnyMember(channels));
   private RealEtcd etcd;
 

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import sh.crit.e2d.etcd.internal.data.wal.Message;
+import sh.crit.e2d.etcd.internal.data.wal.ProtoMessage;
 
 /** Copies and damages member data. */
 public record DataTree(Path dataDir) {
@@ -93,7 +93,7 @@ public record DataTree(Path dataDir) {
     List<Long> frames = frames(segment);
     byte[] data = new byte[3000];
     Arrays.fill(data, (byte) 'h');
-    byte[] record = new Message().number(1, 2).number(2, 12345).bytes(3, data).build();
+    byte[] record = new ProtoMessage().number(1, 2).number(2, 12345).bytes(3, data).build();
     ByteBuffer begun = ByteBuffer.allocate(900).order(ByteOrder.LITTLE_ENDIAN);
     begun.putLong(record.length | (0x80L | Math.floorMod(-record.length, 8)) << 56);
     begun.put(record, 0, begun.remaining()).flip();

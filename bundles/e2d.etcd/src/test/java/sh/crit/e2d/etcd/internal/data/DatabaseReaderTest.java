@@ -33,7 +33,7 @@ class DatabaseReaderTest {
     meta.put("term", text(number(3)));
   }
 
-  private Database read() throws Exception {
+  private DatabaseMetadata read() throws Exception {
     root.put("@key", BoltBuilder.inline(keys));
     root.put("@members", BoltBuilder.inline(members));
     root.put("@members_removed", BoltBuilder.inline(removed));
@@ -61,7 +61,7 @@ class DatabaseReaderTest {
 
   @Test
   void readsRevisionIndexAndTerm() throws Exception {
-    assertEquals(new Database(12, 3, 9, List.of(), Set.of()), read());
+    assertEquals(new DatabaseMetadata(12, 3, 9, List.of(), Set.of()), read());
     assertFalse(read().isPristine());
   }
 

@@ -15,7 +15,7 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.DataDescriptor.State;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.internal.data.wal.LogBuilder;
-import sh.crit.e2d.etcd.internal.data.wal.Message;
+import sh.crit.e2d.etcd.internal.data.wal.ProtoMessage;
 
 /** A log that the test builds, before etcd has written anything to its database. */
 class LogWithoutDatabaseTest {
@@ -32,8 +32,8 @@ class LogWithoutDatabaseTest {
   }
 
   private void addition(long index, long id, String context) {
-    byte[] change = new Message().number(2, 0).number(3, id).text(4, context).build();
-    log.entry(1, 3, index, new Message().bytes(4, change).build());
+    byte[] change = new ProtoMessage().number(2, 0).number(3, id).text(4, context).build();
+    log.entry(1, 3, index, new ProtoMessage().bytes(4, change).build());
   }
 
   private static String json(long id, String name) {

@@ -28,7 +28,7 @@ import sh.crit.e2d.etcd.internal.data.wal.HardState;
 import sh.crit.e2d.etcd.internal.data.wal.LogBuilder;
 import sh.crit.e2d.etcd.internal.data.wal.LogReader;
 import sh.crit.e2d.etcd.internal.data.wal.LogSummary;
-import sh.crit.e2d.etcd.internal.data.wal.Message;
+import sh.crit.e2d.etcd.internal.data.wal.ProtoMessage;
 
 /** Which changes are made to logs that the test builds, and which logs stay unchanged. */
 class TailKeeperTest {
@@ -190,8 +190,8 @@ class TailKeeperTest {
   }
 
   private void removal(long index, long member) {
-    byte[] change = new Message().number(2, 1).number(3, member).build();
-    log.entry(1, 1, index, new Message().bytes(4, change).build());
+    byte[] change = new ProtoMessage().number(2, 1).number(3, member).build();
+    log.entry(1, 1, index, new ProtoMessage().bytes(4, change).build());
   }
 
   @Test
@@ -211,8 +211,8 @@ class TailKeeperTest {
 
   @Test
   void anUnreadableMembershipChangeIsLeftToEtcd() throws Exception {
-    byte[] change = new Message().number(2, 0).number(3, 7).text(4, "{").build();
-    log.entry(1, 1, "a").state(1, 1).entry(1, 1, 2, new Message().bytes(4, change).build());
+    byte[] change = new ProtoMessage().number(2, 0).number(3, 7).text(4, "{").build();
+    log.entry(1, 1, "a").state(1, 1).entry(1, 1, 2, new ProtoMessage().bytes(4, change).build());
     log.zeros(ZEROS).segment(0, 0);
 
     assertUnchanged();

@@ -117,7 +117,7 @@ class EtcdProgramsTest {
   }
 
   private EtcdPrograms program(long running) throws Exception {
-    DiskSpace room = new DiskSpace(node.files, node.space);
+    StartSpace room = new StartSpace(node.files, node.space);
     return new EtcdPrograms(
         node.settings(), SearchPath.parse(System.getenv("PATH")), room, () -> running);
   }

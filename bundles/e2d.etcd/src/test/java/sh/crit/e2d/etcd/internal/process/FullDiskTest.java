@@ -148,7 +148,7 @@ class FullDiskTest {
     E2dException refusal =
         assertThrows(
             E2dException.class,
-            () -> new DiskSpace(node.files, space).mustSufficeFor(Mode.RESTART));
+            () -> new StartSpace(node.files, space).mustSufficeFor(Mode.RESTART));
 
     assertEquals(
         "dataDir: no room for etcd on the file system of "

@@ -70,7 +70,7 @@ class UpgradeSnapshotTest {
     private static final SearchPath PATH = SearchPath.parse(System.getenv("PATH"));
 
     EtcdPrograms programs() throws Exception {
-      DiskSpace room = new DiskSpace(node.files, node.space);
+      StartSpace room = new StartSpace(node.files, node.space);
       return new EtcdPrograms(node.settings(), PATH, room, () -> 0);
     }
 

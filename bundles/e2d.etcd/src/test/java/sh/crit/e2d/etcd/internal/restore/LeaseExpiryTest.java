@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.etcd.internal.changes.ChangesClient;
-import sh.crit.e2d.etcd.internal.client.Channels;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.testing.EtcdTools;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
@@ -42,7 +42,7 @@ class LeaseExpiryTest {
   @BeforeAll
   static void store() throws Exception {
     RealEtcd source = new RealEtcd("source", shared, "http").foundAlone().awaitServing();
-    try (Channels channels = new Channels(PemFiles.NONE);
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE);
         Replay living = new ChangesClient(channels).replay(source.clientUrl, DEADLINE)) {
       // The lease of one hour has the lowest ID, so that the IDs are not in the order of the times.
       living.grant(0x10, 3600);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.etcd.internal.changes.ChangesClient;
-import sh.crit.e2d.etcd.internal.client.Channels;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.process.ProcessTable;
 import sh.crit.e2d.etcd.internal.testing.EtcdTools;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
@@ -111,7 +111,7 @@ class ScratchAccessTest {
     EtcdTools.etcdctl(source.clientUrl, USER, "snapshot", "save", snapshot.toString());
 
     try (Scratch scratch = restorer.scratch(snapshot, true, work());
-        Channels channels = new Channels(PemFiles.NONE)) {
+        ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       ChangesClient client = new ChangesClient(channels);
       try (Replay replay = client.replay(scratch.endpoint(), DEADLINE)) {
         replay.grant(77, 60);

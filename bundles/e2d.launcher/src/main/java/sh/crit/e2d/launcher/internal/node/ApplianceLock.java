@@ -14,6 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
@@ -92,7 +93,7 @@ public final class ApplianceLock implements AutoCloseable {
       closeAfter(channel, e);
       throw unusable(
           files.home(),
-          files.home() + " cannot be used: " + FailureText.of(e) + "; see dataDir",
+          files.home() + " cannot be used: " + FileErrors.fileAndReason(e) + "; see dataDir",
           e);
     } catch (E2dException e) {
       closeAfter(channel, e);

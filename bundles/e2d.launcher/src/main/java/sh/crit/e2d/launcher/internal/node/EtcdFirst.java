@@ -26,6 +26,7 @@ import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.files.DetachedProcess;
 import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.NumberedFiles;
 import sh.crit.e2d.files.SearchPath;
 import sh.crit.e2d.files.StartConditions;
@@ -96,7 +97,7 @@ public final class EtcdFirst {
       }
     } catch (IOException | E2dException | RuntimeException e) {
       // The appliance reports what is wrong, if it matters to it.
-      String why = e instanceof IOException file ? FailureText.of(file) : e.getMessage();
+      String why = e instanceof IOException file ? FileErrors.fileAndReason(file) : e.getMessage();
       result = "etcd could not be started first: " + why;
     }
   }

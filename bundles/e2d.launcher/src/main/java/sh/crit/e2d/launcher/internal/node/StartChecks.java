@@ -9,6 +9,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.files.FileErrors;
 
 /** Checks a data directory before a node is started on it. */
 public final class StartChecks {
@@ -50,7 +51,7 @@ public final class StartChecks {
       return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
           .isOther();
     } catch (IOException e) {
-      throw unusable(path, path + " cannot be accessed: " + FailureText.of(e));
+      throw unusable(path, path + " cannot be accessed: " + FileErrors.fileAndReason(e));
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 
@@ -119,7 +120,7 @@ public final class Starter {
           ErrorCode.STORAGE_UNUSABLE,
           "launcher.start",
           files.home().toString(),
-          "the appliance cannot be started: " + FailureText.of(e) + "; see dataDir",
+          "the appliance cannot be started: " + FileErrors.fileAndReason(e) + "; see dataDir",
           e);
     }
   }

@@ -220,7 +220,7 @@ public record Call(Command command, Map<Flag, String> flags, String name) {
    *     interrupted
    * @throws CommandFailure if a needed service is missing, or fails
    */
-  public Answer<?> ask(Services services, Consumer<String> progress) throws CommandFailure {
+  public CommandResult<?> ask(Services services, Consumer<String> progress) throws CommandFailure {
     try (ProgressPump pump = new ProgressPump(progress)) {
       return ask(Handlers.of(command), services, pump);
     } catch (E2dException e) {
@@ -228,8 +228,8 @@ public record Call(Command command, Map<Flag, String> flags, String name) {
     }
   }
 
-  private <T> Answer<T> ask(Handler<T> handler, Services services, Consumer<String> progress)
+  private <T> CommandResult<T> ask(Handler<T> handler, Services services, Consumer<String> progress)
       throws E2dException, CommandFailure {
-    return new Answer<>(handler, handler.work().ask(services, this, progress));
+    return new CommandResult<>(handler, handler.work().ask(services, this, progress));
   }
 }

@@ -80,7 +80,7 @@ record Handler<T>(
         : Optional.empty();
   }
 
-  Optional<Answer<T>> answer(Object value) {
-    return find.apply(value).map(answer -> new Answer<>(this, answer));
+  Optional<CommandResult<T>> answer(Object value) {
+    return find.apply(value).map(answer -> new CommandResult<>(this, answer));
   }
 }

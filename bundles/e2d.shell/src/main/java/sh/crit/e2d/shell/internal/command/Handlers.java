@@ -158,14 +158,16 @@ public final class Handlers {
   /**
    * An answer with the command that can format and judge it. Empty for values of other commands.
    */
-  public static Optional<Answer<?>> answer(Object value) {
+  public static Optional<CommandResult<?>> answer(Object value) {
     if (value instanceof JsonText json) {
       return Optional.of(json.answer());
-    } else if (value instanceof AnswerList list) {
+    } else if (value instanceof CommandResultList list) {
       return Optional.of(list.answer());
     } else if (value == null) {
       return Optional.empty();
     }
-    return ALL.stream().<Answer<?>>flatMap(handler -> handler.answer(value).stream()).findFirst();
+    return ALL.stream()
+        .<CommandResult<?>>flatMap(handler -> handler.answer(value).stream())
+        .findFirst();
   }
 }

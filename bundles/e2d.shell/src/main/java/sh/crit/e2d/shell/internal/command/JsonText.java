@@ -6,7 +6,7 @@ package sh.crit.e2d.shell.internal.command;
  * @param answer the answer
  * @param text its JSON
  */
-public record JsonText(Answer<?> answer, String text) implements CharSequence {
+public record JsonText(CommandResult<?> answer, String text) implements CharSequence {
   @Override
   public int length() {
     return text.length();

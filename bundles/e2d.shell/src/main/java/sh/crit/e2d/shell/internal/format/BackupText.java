@@ -12,17 +12,17 @@ public final class BackupText {
   private static final int MILLIS_PER_SECOND = 1000;
   private static final String NOT_HERE = "not known here yet; the leader's node makes them";
 
-  private static final List<Table.Column> COLUMNS =
+  private static final List<TextTable.Column> COLUMNS =
       List.of(
-          new Table.Column("ID", false),
-          new Table.Column("MADE", false),
-          new Table.Column("REVISION", true),
-          new Table.Column("SIZE", true),
-          new Table.Column("STORED", true),
-          new Table.Column("COMPRESSION", false),
-          new Table.Column("ENCRYPTION", false),
-          new Table.Column("VERIFIED", false),
-          new Table.Column("RESTORE TEST", false));
+          new TextTable.Column("ID", false),
+          new TextTable.Column("MADE", false),
+          new TextTable.Column("REVISION", true),
+          new TextTable.Column("SIZE", true),
+          new TextTable.Column("STORED", true),
+          new TextTable.Column("COMPRESSION", false),
+          new TextTable.Column("ENCRYPTION", false),
+          new TextTable.Column("VERIFIED", false),
+          new TextTable.Column("RESTORE TEST", false));
 
   /**
    * The answer of {@code snapshot status}.
@@ -69,7 +69,7 @@ public final class BackupText {
 
   /** All details of one backup. */
   public static String one(BackupView backup, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     add(page, backup);
     return page.text();
   }
@@ -79,7 +79,7 @@ public final class BackupText {
     if (backups.isEmpty()) {
       return "no backups yet";
     }
-    Page page = new Page(screen).table(table(backups)).gap();
+    TextBuilder page = new TextBuilder(screen).table(table(backups)).gap();
     backups.stream()
         .filter(backup -> !backup.problem().isEmpty())
         .forEach(backup -> page.line(TextStyle.BAD, backup.id() + ": " + backup.problem()));
@@ -88,7 +88,7 @@ public final class BackupText {
 
   /** The state of backups, its problem first. */
   public static String state(State state, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     page.field("problem", TextStyle.BAD, state.problem());
     page.field("stored at", state.url());
     page.field("next backup", state.nextTime().isEmpty() ? NOT_HERE : state.nextTime());
@@ -103,7 +103,7 @@ public final class BackupText {
 
   /** The result of a restore test. */
   public static String drilled(Snapshots.Drill drilled, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     double seconds = (double) drilled.millis() / MILLIS_PER_SECOND;
     page.line(
         TextStyle.GOOD, String.format(Locale.ROOT, "restore test passed in %.1f seconds", seconds));
@@ -117,7 +117,7 @@ public final class BackupText {
 
   /** The backups that were, or would be, deleted. */
   public static String pruned(Pruned pruned, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     int count = pruned.backups().size();
     if (count == 0) {
       return page.line(TextStyle.PLAIN, "no backup to delete: retention keeps every one").text();
@@ -131,14 +131,14 @@ public final class BackupText {
 
   /** The new data directory and its use. */
   public static String unpacked(Unpacked unpacked, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     page.line(TextStyle.GOOD, "unpacked: a single etcd can be started on this data directory");
     page.field("data directory", unpacked.dataDir());
     add(page.gap(), unpacked.backup());
     return page.text();
   }
 
-  private static void add(Page page, BackupView backup) {
+  private static void add(TextBuilder page, BackupView backup) {
     page.field("backup", TextStyle.STRONG, backup.id());
     page.field("problem", TextStyle.BAD, backup.problem());
     page.field("made", backup.time());
@@ -158,7 +158,7 @@ public final class BackupText {
   }
 
   /** Names the clusters only where several store backups. */
-  private static Table table(List<BackupView> backups) {
+  private static TextTable table(List<BackupView> backups) {
     boolean shared =
         backups.stream()
                 .map(BackupView::clusterId)
@@ -167,11 +167,11 @@ public final class BackupText {
                 .limit(2)
                 .count()
             > 1;
-    List<Table.Column> columns = new ArrayList<>(COLUMNS);
+    List<TextTable.Column> columns = new ArrayList<>(COLUMNS);
     if (shared) {
-      columns.add(new Table.Column("CLUSTER", false));
+      columns.add(new TextTable.Column("CLUSTER", false));
     }
-    Table table = new Table(columns.toArray(Table.Column[]::new));
+    TextTable table = new TextTable(columns.toArray(TextTable.Column[]::new));
     for (BackupView backup : backups) {
       List<String> cells = new ArrayList<>(cells(backup));
       if (shared) {

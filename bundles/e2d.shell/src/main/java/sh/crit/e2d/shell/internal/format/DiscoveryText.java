@@ -9,7 +9,7 @@ public final class DiscoveryText {
 
   /** The text, without a line end after the last line. */
   public static String of(DiscoveryView view, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     page.field("type", TextStyle.STRONG, view.type());
     page.field("matches", String.join(", ", view.matches()));
     page.field("answered", view.problem().isEmpty() ? "in " + view.tookMillis() + " ms" : "");

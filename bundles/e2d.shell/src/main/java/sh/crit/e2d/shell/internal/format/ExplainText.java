@@ -9,7 +9,7 @@ public final class ExplainText {
 
   /** The text, without a line end after the last line. */
   public static String of(List<ExplanationView> decisions, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     if (decisions.isEmpty()) {
       page.line(TextStyle.PLAIN, "no decision has changed anything yet");
     }
@@ -17,7 +17,7 @@ public final class ExplainText {
     return page.text();
   }
 
-  private static void add(Page page, ExplanationView decision) {
+  private static void add(TextBuilder page, ExplanationView decision) {
     String situation = decision.situation() == 0 ? "" : ", situation " + decision.situation();
     page.line(TextStyle.STRONG, decision.time() + "  round " + decision.round() + situation);
     boolean acted = !decision.step().isEmpty();

@@ -10,15 +10,15 @@ public final class HealthText {
 
   /** The text, without a line end after the last line. */
   public static String of(HealthView health, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     page.line(
         health.healthy() ? TextStyle.GOOD : TextStyle.BAD,
         health.healthy() ? "healthy" : "not healthy");
-    Table table =
-        new Table(
-            new Table.Column("CHECK", false),
-            new Table.Column("RESULT", false),
-            new Table.Column("DETAIL", false));
+    TextTable table =
+        new TextTable(
+            new TextTable.Column("CHECK", false),
+            new TextTable.Column("RESULT", false),
+            new TextTable.Column("DETAIL", false));
     health
         .checks()
         .forEach(check -> table.row(tone(check), check.name(), result(check), check.detail()));
@@ -27,13 +27,13 @@ public final class HealthText {
 
   /** The same for several nodes. Each row has its node's name, so that it can be searched for. */
   public static String of(List<NodeHealthView> nodes, TextLayout screen) {
-    Page page = new Page(screen);
-    Table table =
-        new Table(
-            new Table.Column("NODE", false),
-            new Table.Column("CHECK", false),
-            new Table.Column("RESULT", false),
-            new Table.Column("DETAIL", false));
+    TextBuilder page = new TextBuilder(screen);
+    TextTable table =
+        new TextTable(
+            new TextTable.Column("NODE", false),
+            new TextTable.Column("CHECK", false),
+            new TextTable.Column("RESULT", false),
+            new TextTable.Column("DETAIL", false));
     for (NodeHealthView node : nodes) {
       page.line(node.healthy() ? TextStyle.GOOD : TextStyle.BAD, node.node() + " " + verdict(node));
       for (HealthView.Check check : node.checks()) {

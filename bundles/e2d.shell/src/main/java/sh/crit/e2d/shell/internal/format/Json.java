@@ -36,7 +36,7 @@ public final class Json {
       items.forEach(item -> array.add(tree(item)));
       return array;
     } else if (value instanceof Enum<?> constant) {
-      return new JsonPrimitive(Names.of(constant));
+      return new JsonPrimitive(EnumNames.of(constant));
     } else if (value instanceof Number number) {
       return new JsonPrimitive(number);
     } else if (value instanceof Boolean truth) {

@@ -12,33 +12,33 @@ public final class MembersText {
 
   /** The text, without a line end after the last line. */
   public static String of(List<MemberView> members, TextLayout screen) {
-    return new Page(screen).table(table(members)).text();
+    return new TextBuilder(screen).table(table(members)).text();
   }
 
-  static Table table(List<MemberView> members) {
-    Table table =
-        new Table(
-            new Table.Column("NAME", false),
-            new Table.Column("ID", false),
-            new Table.Column("ROLE", false),
-            new Table.Column("STATUS", false),
-            new Table.Column("REVISION", true),
-            new Table.Column("DB SIZE", true),
-            new Table.Column("PEER URL", false),
-            new Table.Column("CLIENT URL", false));
+  static TextTable table(List<MemberView> members) {
+    TextTable table =
+        new TextTable(
+            new TextTable.Column("NAME", false),
+            new TextTable.Column("ID", false),
+            new TextTable.Column("ROLE", false),
+            new TextTable.Column("STATUS", false),
+            new TextTable.Column("REVISION", true),
+            new TextTable.Column("DB SIZE", true),
+            new TextTable.Column("PEER URL", false),
+            new TextTable.Column("CLIENT URL", false));
     members.forEach(member -> add(table, member));
     return table;
   }
 
-  private static void add(Table table, MemberView member) {
+  private static void add(TextTable table, MemberView member) {
     boolean answered = member.status() == Status.HEALTHY;
     Optional<Stance> held = member.stance().filter(s -> s != Stance.ACTIVE);
     table.row(
         tone(answered, held),
         member.name(),
         member.id(),
-        Names.of(member.role()),
-        Names.of(member.status()) + held.map(s -> ", " + Names.of(s)).orElse(""),
+        EnumNames.of(member.role()),
+        EnumNames.of(member.status()) + held.map(s -> ", " + EnumNames.of(s)).orElse(""),
         answered ? Long.toString(member.revision()) : "",
         answered ? Sizes.human(member.dbSize()) : "",
         member.peerUrl(),

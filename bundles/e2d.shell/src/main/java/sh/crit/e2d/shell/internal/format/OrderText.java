@@ -8,7 +8,7 @@ public final class OrderText {
 
   /** The text, without a line end after the last line. */
   public static String of(OrderView view, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     if (view.done()) {
       page.line(TextStyle.GOOD, "done: " + view.order());
       view.effects().forEach(effect -> page.item(TextStyle.PLAIN, effect));

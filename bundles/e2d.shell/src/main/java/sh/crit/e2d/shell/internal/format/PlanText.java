@@ -8,7 +8,7 @@ public final class PlanText {
 
   /** The text, without a line end after the last line. */
   public static String of(PlanView plan, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     page.field(
         "next step", TextStyle.STRONG, plan.step().isEmpty() ? "nothing to do" : plan.step());
     page.field("reason", plan.reason());

@@ -10,30 +10,30 @@ public final class PluginsText {
 
   /** The text, without a line end after the last line. */
   public static String of(List<PluginView> plugins, TextLayout screen) {
-    Page page = new Page(screen).table(table(plugins)).gap();
+    TextBuilder page = new TextBuilder(screen).table(table(plugins)).gap();
     plugins.stream()
         .filter(plugin -> !plugin.reason().isEmpty())
         .forEach(plugin -> page.item(tone(plugin), called(plugin) + " " + plugin.reason()));
     return page.text();
   }
 
-  private static Table table(List<PluginView> plugins) {
-    Table table =
-        new Table(
-            new Table.Column("NAME", false),
-            new Table.Column("VERSION", false),
-            new Table.Column("STATE", false),
-            new Table.Column("PROVIDES", false),
-            new Table.Column("FILE", false),
-            new Table.Column("REPLACES", false),
-            new Table.Column("SINCE", false));
+  private static TextTable table(List<PluginView> plugins) {
+    TextTable table =
+        new TextTable(
+            new TextTable.Column("NAME", false),
+            new TextTable.Column("VERSION", false),
+            new TextTable.Column("STATE", false),
+            new TextTable.Column("PROVIDES", false),
+            new TextTable.Column("FILE", false),
+            new TextTable.Column("REPLACES", false),
+            new TextTable.Column("SINCE", false));
     plugins.forEach(
         p ->
             table.row(
                 tone(p),
                 p.name(),
                 p.version(),
-                Names.of(p.state()),
+                EnumNames.of(p.state()),
                 String.join(", ", p.provides()),
                 p.file(),
                 p.replaces(),

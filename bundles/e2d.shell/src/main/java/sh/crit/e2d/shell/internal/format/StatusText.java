@@ -12,7 +12,7 @@ public final class StatusText {
 
   /** The text, without a line end after the last line. */
   public static String of(StatusView view, TextLayout screen) {
-    Page page = new Page(screen);
+    TextBuilder page = new TextBuilder(screen);
     page.field("node", TextStyle.STRONG, view.node());
     page.field("state", tone(view), state(view));
     page.list("waiting for", TextStyle.WARN, view.waitingFor());
@@ -38,7 +38,7 @@ public final class StatusText {
   }
 
   private static String state(StatusView view) {
-    return Names.of(view.state()) + (view.reason().isEmpty() ? "" : ": " + view.reason());
+    return EnumNames.of(view.state()) + (view.reason().isEmpty() ? "" : ": " + view.reason());
   }
 
   private static TextStyle tone(StatusView view) {

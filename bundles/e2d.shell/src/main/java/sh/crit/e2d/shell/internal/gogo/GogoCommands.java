@@ -20,10 +20,10 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Flag;
-import sh.crit.e2d.shell.internal.command.Answer;
-import sh.crit.e2d.shell.internal.command.AnswerList;
 import sh.crit.e2d.shell.internal.command.Call;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
+import sh.crit.e2d.shell.internal.command.CommandResult;
+import sh.crit.e2d.shell.internal.command.CommandResultList;
 import sh.crit.e2d.shell.internal.command.JsonText;
 import sh.crit.e2d.shell.internal.command.Services;
 import sh.crit.e2d.shell.internal.format.TextLayout;
@@ -82,11 +82,13 @@ public final class GogoCommands {
           "shutdown stops etcd and the appliance; to confirm, use shutdown --yes");
     }
     PrintStream beside = beside(session);
-    Answer<?> answer = call.ask(services, line -> beside.println(TextLayout.clean(line)));
+    CommandResult<?> answer = call.ask(services, line -> beside.println(TextLayout.clean(line)));
     if (call.json()) {
       return new JsonText(answer, answer.json());
     }
-    return answer.value() instanceof List<?> items ? new AnswerList(answer, items) : answer.value();
+    return answer.value() instanceof List<?> items
+        ? new CommandResultList(answer, items)
+        : answer.value();
   }
 
   /**

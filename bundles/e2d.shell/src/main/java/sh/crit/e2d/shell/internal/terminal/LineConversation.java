@@ -16,8 +16,8 @@ import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Function;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
-import sh.crit.e2d.shell.internal.command.Answer;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
+import sh.crit.e2d.shell.internal.command.CommandResult;
 import sh.crit.e2d.shell.internal.command.Handlers;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
@@ -101,13 +101,13 @@ public final class LineConversation implements Conversation {
       throws InterruptedException {
     try {
       Object result = session.execute(line);
-      Optional<Answer<?>> answer = Handlers.answer(result);
+      Optional<CommandResult<?>> answer = Handlers.answer(result);
       if (request.json() && answer.isPresent()) {
         out.println(answer.get().json());
       } else if (result != null) {
         out.println(session.format(result, Converter.INSPECT));
       }
-      return answer.map(Answer::exitCode).orElse(0);
+      return answer.map(CommandResult::exitCode).orElse(0);
     } catch (InterruptedException e) {
       throw e;
     } catch (CommandFailure e) {

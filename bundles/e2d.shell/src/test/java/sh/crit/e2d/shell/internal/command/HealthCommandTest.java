@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.shell.internal.FakeAppliance;
 import sh.crit.e2d.shell.internal.FakeNodes;
-import sh.crit.e2d.shell.internal.Views;
+import sh.crit.e2d.shell.internal.SampleViews;
 import sh.crit.e2d.shell.internal.format.TextLayout;
 import sh.crit.e2d.shell.internal.gogo.ServicesRef;
 
@@ -22,18 +22,18 @@ class HealthCommandTest {
   void bind() {
     services.bindAppliance(new FakeAppliance());
     services.bindNodes(nodes);
-    nodes.all.add(NodeHealthView.of("alpha", Views.health(true)));
-    nodes.all.add(NodeHealthView.of("1e5", Views.health(false)));
+    nodes.all.add(NodeHealthView.of("alpha", SampleViews.health(true)));
+    nodes.all.add(NodeHealthView.of("1e5", SampleViews.health(false)));
     nodes.all.add(NodeHealthView.silent("gamma", "cannot be reached; last heard 40 s ago"));
   }
 
-  private Answer<?> ask(String line) throws CommandFailure {
+  private CommandResult<?> ask(String line) throws CommandFailure {
     return Call.of(List.of(line.split(" ", -1))).ask(services, progress -> {});
   }
 
   @Test
   void listsEveryNodeWithItsChecks() throws CommandFailure {
-    Answer<?> all = ask("health --all");
+    CommandResult<?> all = ask("health --all");
 
     assertEquals(1, all.exitCode());
     assertEquals(

@@ -11,7 +11,7 @@ import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.shell.internal.FakeAppliance;
 import sh.crit.e2d.shell.internal.FakeNodes;
-import sh.crit.e2d.shell.internal.Views;
+import sh.crit.e2d.shell.internal.SampleViews;
 import sh.crit.e2d.shell.internal.gogo.ServicesRef;
 
 class RestartCommandTest {
@@ -24,17 +24,17 @@ class RestartCommandTest {
   void bind() {
     services.bindAppliance(appliance);
     services.bindNodes(nodes);
-    nodes.all.add(NodeHealthView.of("alpha", Views.health(true)));
-    nodes.all.add(NodeHealthView.of("be ta", Views.health(true)));
+    nodes.all.add(NodeHealthView.of("alpha", SampleViews.health(true)));
+    nodes.all.add(NodeHealthView.of("be ta", SampleViews.health(true)));
   }
 
-  private Answer<?> ask(String... words) throws CommandFailure {
+  private CommandResult<?> ask(String... words) throws CommandFailure {
     return Call.of(List.of(words)).ask(services, progress::add);
   }
 
   @Test
   void restartsAnotherNode() throws CommandFailure {
-    Answer<?> answer = ask("restart", "be ta");
+    CommandResult<?> answer = ask("restart", "be ta");
 
     assertEquals(0, answer.exitCode());
     assertEquals(

@@ -24,7 +24,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.shell.internal.FakeAppliance;
-import sh.crit.e2d.shell.internal.Views;
+import sh.crit.e2d.shell.internal.SampleViews;
 import sh.crit.e2d.shell.internal.format.Json;
 import sh.crit.e2d.shell.internal.gogo.ServicesRef;
 
@@ -63,7 +63,7 @@ class ControlServerTest {
     assertTrue(text.out().startsWith("node           alpha\n"), text.out());
     assertEquals("", text.err());
 
-    String json = Json.of(List.of(Views.LEADER)) + "\n";
+    String json = Json.of(List.of(SampleViews.LEADER)) + "\n";
     assertEquals(new Client.Reply(0, json, ""), Client.run(path, true, "members"));
     assertEquals(new Client.Reply(0, json, ""), Client.run(path, false, "members", "-o", "json"));
   }
@@ -76,13 +76,13 @@ class ControlServerTest {
 
   @Test
   void exitCodeShowsTheState() throws IOException {
-    appliance.status = Views.waiting();
+    appliance.status = SampleViews.waiting();
     assertEquals(1, Client.run(path, false, "status").exitCode());
-    appliance.members = List.of(Views.LEADER, Views.UNSTARTED);
+    appliance.members = List.of(SampleViews.LEADER, SampleViews.UNSTARTED);
     assertEquals(1, Client.run(path, true, "members").exitCode());
     assertEquals(0, Client.run(path, false, "plan").exitCode());
     assertEquals(0, Client.run(path, false, "discover").exitCode());
-    appliance.discovery = Views.discovery("the token has expired");
+    appliance.discovery = SampleViews.discovery("the token has expired");
     assertEquals(1, Client.run(path, false, "discover").exitCode());
     assertEquals(0, Client.run(path, false, "health").exitCode());
   }
@@ -93,11 +93,11 @@ class ControlServerTest {
     assertEquals(1, absent.exitCode());
     assertTrue(absent.err().contains("e2d.plugins has not started yet"), absent.err());
 
-    services.bindPlugins(Views::plugins);
+    services.bindPlugins(SampleViews::plugins);
     Client.Reply troubled = Client.run(path, true, "plugins");
     assertEquals(1, troubled.exitCode());
     assertTrue(troubled.out().contains("\"state\": \"incomplete\""), troubled.out());
-    services.bindPlugins(() -> List.of(Views.plugins().get(0)));
+    services.bindPlugins(() -> List.of(SampleViews.plugins().get(0)));
     Client.Reply fine = Client.run(path, false, "plugins");
     assertEquals(0, fine.exitCode());
     assertTrue(fine.out().contains("e2d.storage.s3"), fine.out());

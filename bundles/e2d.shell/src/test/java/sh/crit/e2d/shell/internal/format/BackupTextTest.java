@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.shell.internal.FakeSnapshots;
-import sh.crit.e2d.shell.internal.Views;
+import sh.crit.e2d.shell.internal.SampleViews;
 
 class BackupTextTest {
   private static final BackupView SEALED = FakeSnapshots.SEALED;
@@ -115,7 +115,7 @@ class BackupTextTest {
 
         """
             + ABOUT_SEALED,
-        BackupText.drilled(Views.drilled(), TextLayout.PLAIN));
+        BackupText.drilled(SampleViews.drilled(), TextLayout.PLAIN));
   }
 
   @Test

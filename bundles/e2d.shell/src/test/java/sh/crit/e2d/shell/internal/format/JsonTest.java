@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.shell.internal.FakeSnapshots;
-import sh.crit.e2d.shell.internal.Views;
+import sh.crit.e2d.shell.internal.SampleViews;
 
 class JsonTest {
   private static final BackupView SEALED = FakeSnapshots.SEALED;
@@ -20,38 +20,39 @@ class JsonTest {
 
   @Test
   void statusHasAllFieldsInOrder() throws IOException {
-    assertEquals(golden("status.json"), Json.of(Views.running()) + "\n");
+    assertEquals(golden("status.json"), Json.of(SampleViews.running()) + "\n");
   }
 
   @Test
   void membersAreAList() throws IOException {
-    assertEquals(golden("members.json"), Json.of(List.of(Views.LEADER, Views.UNSTARTED)) + "\n");
+    assertEquals(
+        golden("members.json"), Json.of(List.of(SampleViews.LEADER, SampleViews.UNSTARTED)) + "\n");
   }
 
   @Test
   void formatsPlanExplainAndHealth() throws IOException {
-    assertEquals(golden("plan.json"), Json.of(Views.plan()) + "\n");
-    assertEquals(golden("explain.json"), Json.of(List.of(Views.decision(7, "done"))) + "\n");
-    assertEquals(golden("health.json"), Json.of(Views.health(false)) + "\n");
-    assertEquals(golden("discover.json"), Json.of(Views.discovery("")) + "\n");
+    assertEquals(golden("plan.json"), Json.of(SampleViews.plan()) + "\n");
+    assertEquals(golden("explain.json"), Json.of(List.of(SampleViews.decision(7, "done"))) + "\n");
+    assertEquals(golden("health.json"), Json.of(SampleViews.health(false)) + "\n");
+    assertEquals(golden("discover.json"), Json.of(SampleViews.discovery("")) + "\n");
   }
 
   @Test
   void pluginsAreAList() throws IOException {
-    assertEquals(golden("plugins.json"), Json.of(Views.plugins()) + "\n");
+    assertEquals(golden("plugins.json"), Json.of(SampleViews.plugins()) + "\n");
   }
 
   @Test
   void formatsOrders() throws IOException {
-    assertEquals(golden("order.json"), Json.of(Views.planned("remove beta")) + "\n");
-    String done = Json.of(Views.done("remove beta"));
+    assertEquals(golden("order.json"), Json.of(SampleViews.planned("remove beta")) + "\n");
+    String done = Json.of(SampleViews.done("remove beta"));
     assertTrue(done.contains("\"done\": true,\n  \"planId\": \"\""), done);
   }
 
   @Test
   void formatsBackups() throws IOException {
     assertEquals(golden("backups.json"), Json.of(List.of(SEALED, OLD)) + "\n");
-    assertEquals(golden("drill.json"), Json.of(Views.drilled()) + "\n");
+    assertEquals(golden("drill.json"), Json.of(SampleViews.drilled()) + "\n");
     assertEquals(
         golden("snapshot-status.json"),
         Json.of(BackupText.State.of(new FakeSnapshots().state)) + "\n");
@@ -68,7 +69,7 @@ class JsonTest {
 
   @Test
   void absentSnapshotIsNull() {
-    String json = Json.of(Views.waiting());
+    String json = Json.of(SampleViews.waiting());
     assertTrue(json.contains("\"lastSnapshot\": null"), json);
     assertTrue(json.contains("\"members\": []"), json);
     assertTrue(json.contains("\"state\": \"waiting\""), json);

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.shell.internal.Views;
+import sh.crit.e2d.shell.internal.SampleViews;
 
 class TextTest {
   @Test
@@ -33,12 +33,12 @@ class TextTest {
         alpha  8e9e05c52164694d  leader   healthy                4711  20.0 KiB  https://10.0.0.1:2380  https://10.0.0.1:2379
         -      91bc3c398fb3c146  learner  unstarted, paused         -         -  https://10.0.0.2:2380  -\
         """,
-        StatusText.of(Views.running(), TextLayout.PLAIN));
+        StatusText.of(SampleViews.running(), TextLayout.PLAIN));
   }
 
   @Test
   void showsAwaitedConditionsBeforeTheDetails() {
-    String text = StatusText.of(Views.waiting(), TextLayout.PLAIN);
+    String text = StatusText.of(SampleViews.waiting(), TextLayout.PLAIN);
     assertTrue(
         text.startsWith(
             """
@@ -66,14 +66,14 @@ class TextTest {
         left out
           - instance i-0a (etcd): its state is stopping\
         """,
-        DiscoveryText.of(Views.discovery(""), TextLayout.PLAIN));
+        DiscoveryText.of(SampleViews.discovery(""), TextLayout.PLAIN));
     assertEquals(
         """
         type           aws/tags
         matches        Name=etcd
         problem        the token has expired\
         """,
-        DiscoveryText.of(Views.discovery("the token has expired"), TextLayout.PLAIN));
+        DiscoveryText.of(SampleViews.discovery("the token has expired"), TextLayout.PLAIN));
   }
 
   @Test
@@ -92,12 +92,14 @@ class TextTest {
           - plugins/page.jar is not a jar
           - e2d.discovery.dns runs and offers nothing\
         """,
-        PluginsText.of(Views.plugins(), TextLayout.PLAIN));
+        PluginsText.of(SampleViews.plugins(), TextLayout.PLAIN));
   }
 
   @Test
   void narrowScreenTurnsRowsIntoBlocksAndCutsNothing() {
-    String text = MembersText.of(List.of(Views.LEADER, Views.UNSTARTED), new TextLayout(40, false));
+    String text =
+        MembersText.of(
+            List.of(SampleViews.LEADER, SampleViews.UNSTARTED), new TextLayout(40, false));
     assertTrue(text.lines().allMatch(line -> line.length() <= 40), text);
     assertTrue(text.contains("CLIENT URL  https://10.0.0.1:2379"), text);
     assertTrue(text.contains("\n\nNAME        -\n"), text);
@@ -105,7 +107,7 @@ class TextTest {
 
   @Test
   void wrapsLongReasonsUnderTheirLabel() {
-    String text = StatusText.of(Views.running(), new TextLayout(40, false));
+    String text = StatusText.of(SampleViews.running(), new TextLayout(40, false));
     assertTrue(
         text.contains(
             "state          running: voting member of\n               a cluster with quorum"),
@@ -114,11 +116,12 @@ class TextTest {
 
   @Test
   void usesColoursOnlyOnTerminals() {
-    assertFalse(StatusText.of(Views.running(), TextLayout.of("dumb", 80)).contains("\u001b"));
-    assertFalse(StatusText.of(Views.running(), TextLayout.of("", 80)).contains("\u001b"));
-    assertFalse(StatusText.of(Views.running(), TextLayout.of("xterm", 0)).contains("\u001b"));
+    assertFalse(StatusText.of(SampleViews.running(), TextLayout.of("dumb", 80)).contains("\u001b"));
+    assertFalse(StatusText.of(SampleViews.running(), TextLayout.of("", 80)).contains("\u001b"));
+    assertFalse(StatusText.of(SampleViews.running(), TextLayout.of("xterm", 0)).contains("\u001b"));
     assertTrue(
-        StatusText.of(Views.running(), TextLayout.of("xterm", 80)).contains("\u001b[32mrunning"));
+        StatusText.of(SampleViews.running(), TextLayout.of("xterm", 80))
+            .contains("\u001b[32mrunning"));
   }
 
   @Test
@@ -152,7 +155,7 @@ class TextTest {
         facts
           - gossip: 1 node, 2s old\
         """,
-        PlanText.of(Views.plan(), TextLayout.PLAIN));
+        PlanText.of(SampleViews.plan(), TextLayout.PLAIN));
     assertEquals(
         """
         2026-01-02T03:04:05Z  round 7, situation 5
@@ -161,7 +164,7 @@ class TextTest {
           outcome      in progress
           fact         etcd alpha: quorum, 1s old\
         """,
-        ExplainText.of(List.of(Views.decision(7, "")), TextLayout.PLAIN));
+        ExplainText.of(List.of(SampleViews.decision(7, "")), TextLayout.PLAIN));
     assertEquals(
         """
         not healthy
@@ -169,7 +172,7 @@ class TextTest {
         etcd    passed  answers in 3 ms
         quorum  failed  1 of 3\
         """,
-        HealthText.of(Views.health(false), TextLayout.PLAIN));
+        HealthText.of(SampleViews.health(false), TextLayout.PLAIN));
     assertEquals(
         "no decision has changed anything yet", ExplainText.of(List.of(), TextLayout.PLAIN));
   }
@@ -183,19 +186,19 @@ class TextTest {
           - 2 voters are left, and 2 make a quorum
         to confirm: e2d remove beta --confirm 001e05\
         """;
-    OrderView planned = Views.planned("remove beta");
+    OrderView planned = SampleViews.planned("remove beta");
     assertEquals(plan, OrderText.of(planned, TextLayout.PLAIN));
     assertEquals(
         plan.replace("e2d remove", "e2d -c '/my nodes/1.yaml' remove"),
         OrderText.of(planned, TextLayout.PLAIN.withConfig("/my nodes/1.yaml")));
     assertEquals(
         "done: remove beta\n  - beta is no member any more",
-        OrderText.of(Views.done("remove beta"), TextLayout.PLAIN));
+        OrderText.of(SampleViews.done("remove beta"), TextLayout.PLAIN));
   }
 
   @Test
   void neverWrapsTextToBeCopied() {
-    String narrow = OrderText.of(Views.planned("remove beta"), new TextLayout(20, false));
+    String narrow = OrderText.of(SampleViews.planned("remove beta"), new TextLayout(20, false));
     assertTrue(narrow.endsWith("\nto confirm: e2d remove beta --confirm 001e05"), narrow);
     assertTrue(narrow.contains("  - beta is no\n    member any more\n"), narrow);
   }

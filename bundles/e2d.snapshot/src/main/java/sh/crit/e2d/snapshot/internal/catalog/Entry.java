@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
-import sh.crit.e2d.snapshot.internal.pipeline.Database;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.crypto.SealFormat;
@@ -70,7 +70,7 @@ public record Entry(
         new Origin(from.clusterId(), BackupObjectNames.revision(id), 0, 0, "", "", from.timeline());
     Report named =
         new Report(
-            Database.UNKNOWN,
+            DbDigest.UNKNOWN,
             new Stored(object.size(), ""),
             BackupObjectNames.compression(object.name()),
             BackupObjectNames.isEncrypted(object.name())
@@ -90,7 +90,7 @@ public record Entry(
     Stored stored = new Stored(object.size(), "");
     Report unread =
         new Report(
-            Database.UNKNOWN, stored, Compression.NONE, Optional.empty(), 0, Optional.empty());
+            DbDigest.UNKNOWN, stored, Compression.NONE, Optional.empty(), 0, Optional.empty());
     return of(id, object.name(), object.modified(), Origin.UNKNOWN, unread);
   }
 

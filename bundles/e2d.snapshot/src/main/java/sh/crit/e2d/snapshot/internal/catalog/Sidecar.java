@@ -13,7 +13,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
-import sh.crit.e2d.snapshot.internal.pipeline.Database;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.crypto.SealFormat;
@@ -160,8 +160,8 @@ final class Sidecar {
     Report report =
         new Report(
             from.databaseSize() == 0
-                ? Database.UNKNOWN
-                : new Database(from.databaseSize(), from.databaseSha256(), from.databaseHashed()),
+                ? DbDigest.UNKNOWN
+                : new DbDigest(from.databaseSize(), from.databaseSha256(), from.databaseHashed()),
             new Stored(from.storedSize(), from.storedSha256()),
             Compression.valueOf(from.compression().toUpperCase(Locale.ROOT)),
             Optional.of(from.encryption().toUpperCase(Locale.ROOT))

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
  * The changes that follow a backup without a gap.
@@ -59,12 +59,12 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
   }
 
   /** Returns a position in the raft log that the chain includes; 0 if unknown. */
-  public Member.Position position() {
+  public OwnMember.Position position() {
     return last()
         .map(Chunk::head)
         .filter(head -> head.term() != 0)
-        .map(head -> new Member.Position(head.term(), head.index(), head.to()))
-        .orElse(new Member.Position(base.origin().term(), base.origin().index(), reach()));
+        .map(head -> new OwnMember.Position(head.term(), head.index(), head.to()))
+        .orElse(new OwnMember.Position(base.origin().term(), base.origin().index(), reach()));
   }
 
   public boolean leads() {

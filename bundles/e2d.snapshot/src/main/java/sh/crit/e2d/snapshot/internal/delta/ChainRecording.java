@@ -11,7 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
@@ -32,8 +32,8 @@ final class ChainRecording {
   private final Optional<Revision> overlap;
   private final List<Revision> pending = new ArrayList<>();
   private final Map<Long, Long> leases = new LinkedHashMap<>();
-  private Member.Position position;
-  private Optional<Member.Position> candidate;
+  private OwnMember.Position position;
+  private Optional<OwnMember.Position> candidate;
   private boolean proven;
   private long number;
   private long reach;
@@ -73,7 +73,7 @@ final class ChainRecording {
    * @param overlap its last revision, which etcd must have as well; empty without a chunk
    * @param now the member's position in the log, so that the first chunk has a new leader's term
    */
-  ChainRecording(Chain chain, Optional<Revision> overlap, Optional<Member.Position> now) {
+  ChainRecording(Chain chain, Optional<Revision> overlap, Optional<OwnMember.Position> now) {
     this.candidate = now;
     this.base = chain.base();
     this.overlap = overlap;
@@ -162,8 +162,8 @@ final class ChainRecording {
   }
 
   /** Moves to the latest known position in the log that the changes cover. */
-  private void locate(Optional<Member.Position> now) {
-    for (Optional<Member.Position> place : List.of(candidate, now)) {
+  private void locate(Optional<OwnMember.Position> now) {
+    for (Optional<OwnMember.Position> place : List.of(candidate, now)) {
       place
           .filter(p -> p.revision() <= reach() && p.isAfter(position))
           .ifPresent(p -> position = p);
@@ -176,7 +176,7 @@ final class ChainRecording {
    *
    * @param now the member's position in the log
    */
-  void flush(Catalog catalog, ChunkStore chunks, Optional<Member.Position> now)
+  void flush(Catalog catalog, ChunkStore chunks, Optional<OwnMember.Position> now)
       throws E2dException {
     locate(now);
     Chunk.Head head =

@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
@@ -108,7 +108,7 @@ public final class Recorder {
       ChunkStore chunks,
       EtcdChanges changes,
       String endpoint,
-      Member member) {}
+      OwnMember member) {}
 
   /**
    * @param interval the maximum delay before changes are stored
@@ -214,7 +214,7 @@ public final class Recorder {
     }
     // If there is a chunk, its last revision is compared when etcd sends it.
     if (!chain.leads()
-        && sources.member().lineage(chain.base(), now.version()) == Member.Lineage.OTHER) {
+        && sources.member().lineage(chain.base(), now.version()) == OwnMember.Lineage.OTHER) {
       throw ChainRecording.gap(chain.base(), chain.reach(), "etcd has a different history there");
     }
   }

@@ -21,7 +21,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Backup;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
@@ -46,7 +46,7 @@ public final class BackupMaker {
   private static final Duration LIFE = Duration.ofHours(12);
 
   private final BackupSettings settings;
-  private final Member member;
+  private final OwnMember member;
   private final Points points;
   private final Backup backup;
   private final BackupReader reader;
@@ -60,7 +60,7 @@ public final class BackupMaker {
    */
   public BackupMaker(
       BackupSettings settings,
-      Member member,
+      OwnMember member,
       Points points,
       SnapshotCipher cipher,
       int cores,
@@ -109,16 +109,16 @@ public final class BackupMaker {
     long stored = own.isPresent() ? points.reach(catalog, before, own.get()) : 0;
     Origin now = upToDate(catalog, stored);
     Optional<String> keyId = backup.keyId(settings.form(), settings.caKey());
-    Optional<Member.Lineage> unchanged =
+    Optional<OwnMember.Lineage> unchanged =
         own.filter(e -> isAll(e, now, keyId)).map(e -> lineage(e, now));
     boolean wentBack =
-        now.revision() < stored || unchanged.equals(Optional.of(Member.Lineage.OTHER));
+        now.revision() < stored || unchanged.equals(Optional.of(OwnMember.Lineage.OTHER));
     Timeline timeline = NextTimeline.of(member, before, now, wentBack, replacing, clock.instant());
     boolean same = own.filter(e -> e.origin().timeline().equals(timeline)).isPresent();
     boolean fresh =
         !same
             || own.get().newerVersion().isPresent()
-            || !unchanged.equals(Optional.of(Member.Lineage.SAME))
+            || !unchanged.equals(Optional.of(OwnMember.Lineage.SAME))
             || showsLife(before, own.get())
             || (occasion != Occasion.SCHEDULED && own.get().origin().index() != now.index())
             || !isThere(catalog.store(), own.get());
@@ -132,7 +132,7 @@ public final class BackupMaker {
   }
 
   /** The result of comparing the member with a backup. */
-  private record Comparison(String backup, Origin member, Member.Lineage lineage) {
+  private record Comparison(String backup, Origin member, OwnMember.Lineage lineage) {
     /**
      * After the member's data was replaced by older data, etcd had to restart, which began a new
      * term.
@@ -141,7 +141,7 @@ public final class BackupMaker {
       boolean goesOn = now.term() == member.term() && now.index() >= member.index();
       return backup.equals(entry.id())
           && now.clusterId() == member.clusterId()
-          && (lineage == Member.Lineage.SAME ? goesOn : now.equals(member));
+          && (lineage == OwnMember.Lineage.SAME ? goesOn : now.equals(member));
     }
   }
 
@@ -150,9 +150,9 @@ public final class BackupMaker {
    * after a return to older data the same revisions are used again. Hashing takes time, so the last
    * result is cached while it is valid.
    */
-  private Member.Lineage lineage(Entry backup, Origin now) {
+  private OwnMember.Lineage lineage(Entry backup, Origin now) {
     if (lastComparison.filter(c -> c.holds(backup, now)).isEmpty()) {
-      Member.Lineage lineage = member.lineage(backup, now.etcdVersion());
+      OwnMember.Lineage lineage = member.lineage(backup, now.etcdVersion());
       lastComparison = Optional.of(new Comparison(backup.id(), now, lineage));
     }
     return lastComparison.get().lineage();
@@ -252,7 +252,8 @@ public final class BackupMaker {
       reader.read(catalog.store(), written, OutputStream.nullOutputStream(), progress);
       Entry entry = written.verifiedAt(clock.instant());
       catalog.add(entry);
-      lastComparison = Optional.of(new Comparison(entry.id(), entry.origin(), Member.Lineage.SAME));
+      lastComparison =
+          Optional.of(new Comparison(entry.id(), entry.origin(), OwnMember.Lineage.SAME));
       LOG.info(
           "backup {}: revision {}, {} bytes, verified",
           id,

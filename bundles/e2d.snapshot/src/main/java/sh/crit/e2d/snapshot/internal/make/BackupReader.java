@@ -17,7 +17,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
-import sh.crit.e2d.snapshot.internal.pipeline.Database;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
@@ -180,7 +180,7 @@ public final class BackupReader {
       Compression compression = Compression.of(Codecs.peek(in, Compression.HEAD_BYTES));
       Optional<SealFormat> seal = seal(url, in);
       return entry.read(
-          new Report(Database.UNKNOWN, entry.stored(), compression, seal, 0, Optional.empty()));
+          new Report(DbDigest.UNKNOWN, entry.stored(), compression, seal, 0, Optional.empty()));
     } catch (IOException e) {
       throw Failures.ofStore("snapshot.look", url, "cannot be read", e);
     }

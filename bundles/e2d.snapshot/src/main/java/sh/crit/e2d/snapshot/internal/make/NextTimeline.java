@@ -9,7 +9,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 
 /**
@@ -33,7 +33,7 @@ final class NextTimeline {
    * @param ordered whether the operator wants restores to use it
    */
   static Timeline of(
-      Member member, Listing listing, Origin now, boolean wentBack, boolean ordered, Instant time)
+      OwnMember member, Listing listing, Origin now, boolean wentBack, boolean ordered, Instant at)
       throws E2dException {
     Optional<Entry> newest = listing.newest();
     if (newest.isEmpty()) {
@@ -52,24 +52,24 @@ final class NextTimeline {
     if (member.marker().filter(m -> wasRestoredFrom(listing, newest.get(), now, m)).isPresent()) {
       return current.next(newest.get().origin().clusterId());
     }
-    if (ordered || current.beside() || takesOver(listing, newest.get(), now, time)) {
+    if (ordered || current.beside() || takesOver(listing, newest.get(), now, at)) {
       return current.next(0);
     }
     return own.map(e -> e.origin().timeline()).filter(Timeline::beside).orElse(current.asBeside());
   }
 
-  private static boolean takesOver(Listing listing, Entry newest, Origin now, Instant time) {
+  private static boolean takesOver(Listing listing, Entry newest, Origin now, Instant at) {
     return newest.origin().clusterId() == 0
         || listing.isReplacedByCopyOf(now.clusterId())
-        || isAlone(listing, newest, now, time);
+        || isAlone(listing, newest, now, at);
   }
 
   /**
    * Whether only this cluster still makes backups. A time in the future comes from a wrong clock.
    */
-  private static boolean isAlone(Listing listing, Entry newest, Origin now, Instant time) {
-    Instant since = time.minus(SILENCE);
-    return (newest.time().isBefore(since) || newest.time().isAfter(time))
+  private static boolean isAlone(Listing listing, Entry newest, Origin now, Instant at) {
+    Instant since = at.minus(SILENCE);
+    return (newest.time().isBefore(since) || newest.time().isAfter(at))
         && listing.entries().stream()
             .anyMatch(e -> e.origin().clusterId() == now.clusterId() && e.time().isBefore(since));
   }

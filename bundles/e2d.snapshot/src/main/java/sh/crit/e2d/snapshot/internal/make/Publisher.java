@@ -13,7 +13,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.storage.Condition;
@@ -34,7 +34,7 @@ final class Publisher {
   private static final int MOST_KEPT = 5;
 
   private final BackupReader reader;
-  private final Member member;
+  private final OwnMember member;
   private final InstantSource clock;
 
   /** The last object that was not replaced, so that it is not read each time. */
@@ -47,7 +47,7 @@ final class Publisher {
    */
   private record Obstacle(StoredObject object, Optional<Report> report, String why) {}
 
-  Publisher(BackupReader reader, Member member, InstantSource clock) {
+  Publisher(BackupReader reader, OwnMember member, InstantSource clock) {
     this.reader = reader;
     this.member = member;
     this.clock = clock;

@@ -81,7 +81,7 @@ public final class Backup {
           new DatabaseStream(rules(order), new BackgroundDigest(cipher.sha256()), sealed);
       database.copy(in, watch, in, out);
       // Before any trailer is written, because unproven data must not look complete.
-      Database proven = database.end();
+      DbDigest proven = database.end();
       sealed.finish();
       packed.finish();
       watch.moved(in.count(), out.count());

@@ -24,7 +24,7 @@ final class DatabaseStream {
   private final OutputStream to;
   private final MessageDigest digest;
   private final FirstPage firstPage = new FirstPage();
-  private final byte[] held = new byte[Database.HASH_BYTES];
+  private final byte[] held = new byte[DbDigest.HASH_BYTES];
   private int holding;
   private long passed;
   private byte[] passedOn = new byte[0];
@@ -56,11 +56,11 @@ final class DatabaseStream {
 
   /** Returns the size of the database in a snapshot, which may end with etcd's hash. */
   static long withoutHash(long snapshotBytes) {
-    return hasHash(snapshotBytes) ? snapshotBytes - Database.HASH_BYTES : snapshotBytes;
+    return hasHash(snapshotBytes) ? snapshotBytes - DbDigest.HASH_BYTES : snapshotBytes;
   }
 
   private static boolean hasHash(long snapshotBytes) {
-    return snapshotBytes % PAGE_UNIT == Database.HASH_BYTES;
+    return snapshotBytes % PAGE_UNIT == DbDigest.HASH_BYTES;
   }
 
   /**
@@ -94,7 +94,7 @@ final class DatabaseStream {
   }
 
   private void write(byte[] bytes, int offset, int length) throws IOException {
-    int ready = holding + length - Database.HASH_BYTES;
+    int ready = holding + length - DbDigest.HASH_BYTES;
     if (ready <= 0) {
       hold(bytes, offset, length);
       return;
@@ -109,7 +109,7 @@ final class DatabaseStream {
   }
 
   /** Checks the end; returns what was passed on. */
-  Database end() throws IOException {
+  DbDigest end() throws IOException {
     long total = passed + holding;
     if (total < FirstPage.BYTES) {
       throw rules.noDatabase;
@@ -143,7 +143,7 @@ final class DatabaseStream {
       goingOn.update(held, 0, holding);
     }
     passedOn = goingOn.digest();
-    return new Database(passed, Sha256.hex(sum), hashed);
+    return new DbDigest(passed, Sha256.hex(sum), hashed);
   }
 
   /**

@@ -12,7 +12,7 @@ import sh.crit.e2d.spi.crypto.SealFormat;
  * @param keyId the ID of the key
  */
 public record Report(
-    Database database,
+    DbDigest database,
     Stored stored,
     Compression compression,
     Optional<SealFormat> seal,

@@ -106,7 +106,7 @@ public final class Restore {
         plain = opened;
       }
       database.copy(plain, watch, in, out);
-      Database found = database.end();
+      DbDigest found = database.end();
       String sha256 = bare ? database.passedOn() : Sha256.hex(digested.getMessageDigest().digest());
       Stored counted = new Stored(in.count(), sha256);
       requireSame(order, counted);

@@ -23,7 +23,7 @@ import sh.crit.e2d.snapshot.internal.delta.Replayer;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -51,7 +51,7 @@ public final class BackupNode {
   private final Timing timing;
   private final RandomGenerator random;
   private final BooleanSupplier leads;
-  private final Member member;
+  private final OwnMember member;
   private final BackupStatus status;
   private final SnapshotService service;
   private final BackupOffers offers;
@@ -96,7 +96,7 @@ public final class BackupNode {
     Pruner pruner = new Pruner(settings.retention(), points, timing);
     Fetcher fetcher =
         new Fetcher(reader, parts, new Replayer(chunks, parts.cluster(), parts.changes()));
-    member = new Member(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
+    member = new OwnMember(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
     status = new BackupStatus(settings.url(), settings.interval(), timing);
     Path scratch = settings.files().home().resolve("drill");
     tester = new RestoreTester(fetcher, points, parts.restore(), parts.content(), scratch, timing);

@@ -23,7 +23,7 @@ import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
-import sh.crit.e2d.snapshot.internal.pipeline.Database;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.storage.Store;
@@ -216,7 +216,7 @@ public final class BackupOffers implements Backups {
 
   private Fetched read(Store store, Point point, Path to) throws E2dException {
     Consumer<String> progress = line -> LOG.info("restore: {}", line);
-    Database database = fetcher.fetch(store, point, to, SPARE, progress).database();
+    DbDigest database = fetcher.fetch(store, point, to, SPARE, progress).database();
     Optional<E2dException> broken = point.chain().broken();
     if (broken.isPresent() && point.revision() >= point.chain().reach()) {
       status.happened(

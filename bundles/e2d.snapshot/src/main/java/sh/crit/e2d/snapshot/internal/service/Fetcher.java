@@ -118,13 +118,13 @@ final class Fetcher {
    * @param replays whether changes after the backup are included
    */
   void probe(Store store, Entry backup, boolean replays, Path to, int spare) throws E2dException {
-    DiskSpace.cleared(backup, to, spareWith(replays, spare)).demand(backup.stored().bytes());
+    BackupSpace.cleared(backup, to, spareWith(replays, spare)).demand(backup.stored().bytes());
     reader.requireKey(store, backup);
   }
 
   private Report unpack(Store store, Entry backup, Path to, int spare, Consumer<String> progress)
       throws E2dException {
-    DiskSpace room = DiskSpace.of(backup, to, spare);
+    BackupSpace room = BackupSpace.of(backup, to, spare);
     room.demand(backup.stored().bytes());
     return Failures.rereadIfDamaged(
         () -> write(to, sink -> reader.read(store, backup, room.guarded(sink), progress)));

@@ -9,7 +9,7 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 
@@ -30,7 +30,7 @@ final class FollowerBackups {
 
   private final SnapshotService service;
   private final BackupStatus status;
-  private final Member member;
+  private final OwnMember member;
   private final BackupSettings settings;
   private final Timing timing;
 
@@ -46,7 +46,7 @@ final class FollowerBackups {
   FollowerBackups(
       SnapshotService service,
       BackupStatus status,
-      Member member,
+      OwnMember member,
       BackupSettings settings,
       Timing timing) {
     this.service = service;

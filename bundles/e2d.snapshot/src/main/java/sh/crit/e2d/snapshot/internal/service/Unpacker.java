@@ -27,7 +27,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.storage.StoredObject;
@@ -46,13 +46,14 @@ final class Unpacker {
   private final Fetcher fetcher;
   private final Points points;
   private final EtcdRestore restore;
-  private final Member member;
+  private final OwnMember member;
   private final IntSupplier random;
 
   /** Targets in use; other scratch files beside them are remains of killed processes. */
   private final Set<Path> busy = ConcurrentHashMap.newKeySet();
 
-  Unpacker(Fetcher fetcher, Points points, EtcdRestore restore, Member member, IntSupplier random) {
+  Unpacker(
+      Fetcher fetcher, Points points, EtcdRestore restore, OwnMember member, IntSupplier random) {
     this.fetcher = fetcher;
     this.points = points;
     this.restore = restore;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
-import sh.crit.e2d.snapshot.internal.pipeline.Database;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.storage.StoredObject;
@@ -34,7 +34,7 @@ class RetentionTest {
             time,
             new Origin(cluster, revision, 1, 1, "", "", Timeline.FIRST),
             new Report(
-                Database.UNKNOWN,
+                DbDigest.UNKNOWN,
                 new Stored(1, "00"),
                 Compression.NONE,
                 Optional.empty(),

@@ -25,7 +25,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.storage.Store;
@@ -214,8 +214,8 @@ class ChainHarmTest {
     byte[] unencrypted;
     try (InputStream in = Files.newInputStream(last);
         InputStream opened =
-            Snapshots.CIPHER.open(
-                SealFormat.SEALED, Snapshots.KEY.orElseThrow(), last.toString(), in)) {
+            SampleSnapshots.CIPHER.open(
+                SealFormat.SEALED, SampleSnapshots.KEY.orElseThrow(), last.toString(), in)) {
       unencrypted = opened.readAllBytes();
     }
     replace(last, unencrypted);

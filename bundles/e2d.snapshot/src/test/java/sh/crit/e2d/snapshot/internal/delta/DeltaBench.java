@@ -23,9 +23,9 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.service.Stores;
 import sh.crit.e2d.snapshot.internal.service.Timing;
@@ -57,7 +57,7 @@ final class DeltaBench implements AutoCloseable {
     form = new BackupFormat(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE);
     Files.createDirectories(dir.resolve("store"));
     Files.createDirectories(dir.resolve("node"));
-    caKey = Files.copy(Snapshots.KEY.orElseThrow(), dir.resolve("ca.key"));
+    caKey = Files.copy(SampleSnapshots.KEY.orElseThrow(), dir.resolve("ca.key"));
     etcd = new LiveEtcd(Files.createDirectories(dir.resolve("live")));
     client = new EtcdClient(config(EtcdConfig.class));
     restore = new EtcdRestorer(answering(BundleContext.class), config(EtcdConfig.class));
@@ -84,7 +84,7 @@ final class DeltaBench implements AutoCloseable {
             client.content(),
             restore,
             client.changes(),
-            Snapshots.CIPHER,
+            SampleSnapshots.CIPHER,
             () -> true,
             () -> "n1"),
         1,
@@ -151,7 +151,7 @@ final class DeltaBench implements AutoCloseable {
   }
 
   ChunkStore chunks() {
-    return new ChunkStore(Snapshots.CIPHER, Optional.of(caKey), form.encrypted());
+    return new ChunkStore(SampleSnapshots.CIPHER, Optional.of(caKey), form.encrypted());
   }
 
   /** Creates a recorder in its state after a start, with its own cache. */
@@ -166,7 +166,7 @@ final class DeltaBench implements AutoCloseable {
             chunks,
             client.changes(),
             etcd.url,
-            new Member(client, client.content(), etcd.url, () -> "")),
+            new OwnMember(client, client.content(), etcd.url, () -> "")),
         Instant::now,
         () -> backupsWanted++,
         (reach, problem) -> told.add(problem));

@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.etcd.internal.client.Channels;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.testkit.net.FreePorts;
 
@@ -106,7 +106,7 @@ final class LiveEtcd implements AutoCloseable {
 
   /** Returns the content of a scratch etcd, which only accepts this process. */
   static State stateOf(String url) throws E2dException {
-    try (Channels channels = new Channels(PemFiles.NONE)) {
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       return state(
           KVGrpc.newBlockingStub(channels.get(url)).withDeadlineAfter(20, TimeUnit.SECONDS));
     }

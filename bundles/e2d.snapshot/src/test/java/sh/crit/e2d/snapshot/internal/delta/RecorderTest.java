@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -138,7 +138,8 @@ class RecorderTest {
     Recorder recorder = bench.recorder();
     bench.etcd.put("key", "1");
     bench.catchUp(recorder);
-    Files.copy(Snapshots.OTHER_KEY.orElseThrow(), bench.caKey, StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(
+        SampleSnapshots.OTHER_KEY.orElseThrow(), bench.caKey, StandardCopyOption.REPLACE_EXISTING);
     recorder.look();
     for (int i = 0; i < 3; i++) {
       recorder.turn(true);

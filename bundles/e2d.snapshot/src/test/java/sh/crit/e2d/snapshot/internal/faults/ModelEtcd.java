@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -139,10 +139,10 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
         out.writeUTF(key.getKey());
         out.writeUTF(key.getValue());
       }
-      byte[] database = Snapshots.database(PAGES);
+      byte[] database = SampleSnapshots.database(PAGES);
       System.arraycopy(content.toByteArray(), 0, database, CONTENT_AT, content.size());
       ByteBuffer.wrap(database).putLong(TRANSACTION_AT, state.revision());
-      return Snapshots.withHash(database);
+      return SampleSnapshots.withHash(database);
     } catch (Exception e) {
       throw new AssertionError(e);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.spi.snapshot.Backups;
 
@@ -39,7 +39,7 @@ final class Soundness {
       assertFalse(backup.verified().isEmpty(), () -> where + ": " + backup.id());
       assertEquals(
           world.etcd.at(backup.revision()),
-          ModelEtcd.decode(Snapshots.restore(world.bytes(backup.url()))),
+          ModelEtcd.decode(SampleSnapshots.restore(world.bytes(backup.url()))),
           () -> where + ": " + backup.id());
     }
   }

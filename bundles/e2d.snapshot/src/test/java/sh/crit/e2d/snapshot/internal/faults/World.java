@@ -22,9 +22,9 @@ import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
-import sh.crit.e2d.snapshot.internal.member.Member;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.service.Stores;
 import sh.crit.e2d.snapshot.internal.service.Timing;
@@ -107,13 +107,14 @@ final class World {
             url,
             Duration.ofMinutes(5),
             form,
-            Snapshots.KEY,
+            SampleSnapshots.KEY,
             new NodeFiles(dir.resolve("data")),
             FakeEtcd.ENDPOINT,
             Duration.ZERO,
             RetentionPolicy.DEFAULT,
             Duration.ZERO),
-        new BackupNode.Parts(through, etcd, etcd, etcd, etcd, Snapshots.CIPHER, leads, () -> "n1"),
+        new BackupNode.Parts(
+            through, etcd, etcd, etcd, etcd, SampleSnapshots.CIPHER, leads, () -> "n1"),
         2,
         time,
         random);
@@ -138,7 +139,8 @@ final class World {
   }
 
   Recorder recorder(Recorder.Opening opening) {
-    ChunkStore chunks = new ChunkStore(Snapshots.CIPHER, Snapshots.KEY, form.encrypted());
+    ChunkStore chunks =
+        new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, form.encrypted());
     return new Recorder(
         TURN,
         new Recorder.Sources(
@@ -148,7 +150,7 @@ final class World {
             chunks,
             etcd,
             FakeEtcd.ENDPOINT,
-            new Member(etcd, etcd, FakeEtcd.ENDPOINT, () -> "")),
+            new OwnMember(etcd, etcd, FakeEtcd.ENDPOINT, () -> "")),
         timing,
         () -> backupWanted = true,
         (reach, problem) -> {
@@ -192,7 +194,7 @@ final class World {
     BackupFormat go =
         new BackupFormat(
             BackupFormat.Family.E2D, true, new CompressionSettings(Compression.GZIP, 0));
-    byte[] bytes = Snapshots.backup(go, ModelEtcd.encode(etcd.at(etcd.revision)));
+    byte[] bytes = SampleSnapshots.backup(go, ModelEtcd.encode(etcd.at(etcd.revision)));
     store.put("etcd.snapshot", bytes, Condition.NONE);
     return bytes;
   }

@@ -229,5 +229,5 @@ class SnapshotOSGiTest {
   }
 
   private static final SnapshotCipher CIPHER =
-      sh.crit.e2d.snapshot.internal.pipeline.Snapshots.CIPHER;
+      sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots.CIPHER;
 }

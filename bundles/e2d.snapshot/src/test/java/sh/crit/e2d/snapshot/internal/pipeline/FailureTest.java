@@ -27,14 +27,14 @@ import sh.crit.e2d.spi.crypto.SealFormat;
 class FailureTest {
   private static final BackupFormat SEALED =
       new BackupFormat(BackupFormat.Family.OWN, true, new CompressionSettings(Compression.GZIP, 0));
-  private static final String SOURCE = "the snapshot for " + Snapshots.NAME + " ";
+  private static final String SOURCE = "the snapshot for " + SampleSnapshots.NAME + " ";
 
-  private final byte[] database = Snapshots.database(100);
+  private final byte[] database = SampleSnapshots.database(100);
 
   @ParameterizedTest
-  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.Snapshots#forms")
+  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots#forms")
   void anAlteredSnapshotIsRefused(BackupFormat form) throws Exception {
-    byte[] snapshot = Snapshots.withHash(database);
+    byte[] snapshot = SampleSnapshots.withHash(database);
     byte[] flipped = snapshot.clone();
     flipped[70_000] ^= 1;
     assertRefused(form, flipped, "is damaged: etcd's own hash does not match the database");
@@ -49,14 +49,14 @@ class FailureTest {
 
   @Test
   void aSnapshotShorterThanAnnouncedIsRefused() throws Exception {
-    byte[] snapshot = Snapshots.withHash(database);
-    Backup.Order order = Snapshots.order(SEALED, snapshot.length + 4096);
+    byte[] snapshot = SampleSnapshots.withHash(database);
+    Backup.Order order = SampleSnapshots.order(SEALED, snapshot.length + 4096);
 
     E2dException thrown =
         assertThrows(
             E2dException.class,
             () ->
-                new Backup(Snapshots.CIPHER, 2)
+                new Backup(SampleSnapshots.CIPHER, 2)
                     .run(
                         order,
                         new ByteArrayInputStream(snapshot),
@@ -70,20 +70,21 @@ class FailureTest {
 
   @Test
   void aWrongOrMissingKeyIsReportedBeforeAnythingIsWritten() throws Exception {
-    byte[] sealed = Snapshots.backup(SEALED, Snapshots.withHash(database));
+    byte[] sealed = SampleSnapshots.backup(SEALED, SampleSnapshots.withHash(database));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    E2dException wrong = restoreFails(sealed, Snapshots.OTHER_KEY, out);
+    E2dException wrong = restoreFails(sealed, SampleSnapshots.OTHER_KEY, out);
     assertEquals(ErrorCode.WRONG_KEY, wrong.code());
     E2dException missing = restoreFails(sealed, Optional.empty(), out);
     assertEquals(ErrorCode.BAD_CONFIGURATION, missing.code());
-    assertTrue(missing.getMessage().startsWith(Snapshots.NAME + " is encrypted, but no caKey"));
-    E2dException nothing = restoreFails(new byte[0], Snapshots.KEY, out);
+    assertTrue(
+        missing.getMessage().startsWith(SampleSnapshots.NAME + " is encrypted, but no caKey"));
+    E2dException nothing = restoreFails(new byte[0], SampleSnapshots.KEY, out);
     assertEquals(
-        Snapshots.NAME
+        SampleSnapshots.NAME
             + " is empty; store it again, or replace it from a running cluster: e2d snapshot",
         nothing.getMessage());
     E2dException unknown =
-        restoreFails("<Error>".getBytes(StandardCharsets.UTF_8), Snapshots.KEY, out);
+        restoreFails("<Error>".getBytes(StandardCharsets.UTF_8), SampleSnapshots.KEY, out);
     assertEquals(ErrorCode.SNAPSHOT_UNSUPPORTED, unknown.code());
     assertEquals(0, out.size());
   }
@@ -91,33 +92,34 @@ class FailureTest {
   /** As when a copy of the file was interrupted; it has no hash that would show it. */
   @Test
   void aDatabaseThatEndsAfterAWholePageIsTruncated() throws Exception {
-    assertArrayEquals(database, Snapshots.restore(database));
+    assertArrayEquals(database, SampleSnapshots.restore(database));
     byte[] cut = Arrays.copyOf(database, database.length - 4096);
 
-    String message = restoreFails(cut, Snapshots.KEY, new ByteArrayOutputStream()).getMessage();
+    String message =
+        restoreFails(cut, SampleSnapshots.KEY, new ByteArrayOutputStream()).getMessage();
 
     assertTrue(
-        message.startsWith(Snapshots.NAME + " is truncated: its database has more"), message);
+        message.startsWith(SampleSnapshots.NAME + " is truncated: its database has more"), message);
   }
 
   /** That format's only checksum comes last, but the first bytes already reveal a wrong key. */
   @Test
   void inTheGoProgramsFormatAWrongKeyIsReportedAtOnce() throws Exception {
     byte[] sealed =
-        Snapshots.backup(
+        SampleSnapshots.backup(
             new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
-            Snapshots.withHash(database));
+            SampleSnapshots.withHash(database));
     // The first byte of the initialization vector: with it, everything decrypts to other data.
     sealed[SealFormat.E2D.magic().length + 3] ^= 1;
     ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    E2dException thrown = restoreFails(sealed, Snapshots.KEY, out);
+    E2dException thrown = restoreFails(sealed, SampleSnapshots.KEY, out);
 
     assertEquals(
-        Snapshots.NAME
+        SampleSnapshots.NAME
             + " does not decrypt to an etcd database: it was encrypted with another key than"
             + " caKey, the key "
-            + Snapshots.CIPHER.keyId(Snapshots.KEY.orElseThrow())
+            + SampleSnapshots.CIPHER.keyId(SampleSnapshots.KEY.orElseThrow())
             + ", or is damaged; set caKey to the CA key of the cluster that wrote it, or"
             + " move the object away if it is damaged",
         thrown.getMessage());
@@ -126,7 +128,7 @@ class FailureTest {
 
   @Test
   void aStoreThatFailsIsNamed() throws Exception {
-    byte[] snapshot = Snapshots.withHash(database);
+    byte[] snapshot = SampleSnapshots.withHash(database);
     OutputStream full =
         new OutputStream() {
           @Override
@@ -146,13 +148,13 @@ class FailureTest {
             return read();
           }
         };
-    for (BackupFormat form : Snapshots.forms()) {
+    for (BackupFormat form : SampleSnapshots.forms()) {
       E2dException sink =
           assertThrows(
               E2dException.class, () -> backup(form, new ByteArrayInputStream(snapshot), full));
       assertEquals(ErrorCode.STORAGE_UNUSABLE, sink.code());
       assertEquals(
-          Snapshots.NAME + " cannot be written: No space left on device", sink.getMessage());
+          SampleSnapshots.NAME + " cannot be written: No space left on device", sink.getMessage());
       E2dException source =
           assertThrows(
               E2dException.class, () -> backup(form, broken, OutputStream.nullOutputStream()));
@@ -161,9 +163,9 @@ class FailureTest {
   }
 
   @ParameterizedTest
-  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.Snapshots#forms")
+  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots#forms")
   void aCancelledBackupDoesNotLookComplete(BackupFormat form) throws Exception {
-    byte[] snapshot = Snapshots.withHash(database);
+    byte[] snapshot = SampleSnapshots.withHash(database);
     ByteListener watch = (read, written) -> read < 131_072;
     ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -171,47 +173,48 @@ class FailureTest {
         assertThrows(
             E2dException.class,
             () ->
-                new Backup(Snapshots.CIPHER, 2)
+                new Backup(SampleSnapshots.CIPHER, 2)
                     .run(
-                        Snapshots.order(form, snapshot.length),
+                        SampleSnapshots.order(form, snapshot.length),
                         new ByteArrayInputStream(snapshot),
                         out,
                         watch));
 
     assertEquals(ErrorCode.CANCELLED, thrown.code());
     assertEquals(1, thrown.getMessage().lines().count());
-    assertThrows(E2dException.class, () -> Snapshots.restore(out.toByteArray()));
+    assertThrows(E2dException.class, () -> SampleSnapshots.restore(out.toByteArray()));
   }
 
   private void assertRefused(BackupFormat form, byte[] source, String what) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Backup.Order order =
-        new Backup.Order(Snapshots.NAME, form, Snapshots.KEY, OptionalLong.of(source.length));
+        new Backup.Order(
+            SampleSnapshots.NAME, form, SampleSnapshots.KEY, OptionalLong.of(source.length));
     E2dException thrown =
         assertThrows(
             E2dException.class,
             () ->
-                new Backup(Snapshots.CIPHER, 2)
+                new Backup(SampleSnapshots.CIPHER, 2)
                     .run(order, new ByteArrayInputStream(source), out, ByteListener.NONE));
     assertEquals(SOURCE + what, thrown.getMessage());
     if (form.encrypted() || form.packing().compression() != Compression.NONE) {
-      assertThrows(E2dException.class, () -> Snapshots.restore(out.toByteArray()));
+      assertThrows(E2dException.class, () -> SampleSnapshots.restore(out.toByteArray()));
     }
   }
 
   private void backup(BackupFormat form, InputStream source, OutputStream sink)
       throws E2dException {
-    new Backup(Snapshots.CIPHER, 2)
-        .run(Snapshots.order(form, database.length + 32), source, sink, ByteListener.NONE);
+    new Backup(SampleSnapshots.CIPHER, 2)
+        .run(SampleSnapshots.order(form, database.length + 32), source, sink, ByteListener.NONE);
   }
 
   private static E2dException restoreFails(byte[] stored, Optional<Path> key, OutputStream out) {
     return assertThrows(
         E2dException.class,
         () ->
-            new Restore(Snapshots.CIPHER)
+            new Restore(SampleSnapshots.CIPHER)
                 .run(
-                    Restore.Order.of(Snapshots.NAME, key),
+                    Restore.Order.of(SampleSnapshots.NAME, key),
                     new ByteArrayInputStream(stored),
                     out,
                     ByteListener.NONE));

@@ -67,7 +67,7 @@ class ForeignBackupTest {
         "mkdir -p member/snap && mv snapshot.db member/snap/db && tar cz member",
       })
   void isRestored(String command) throws Exception {
-    assertArrayEquals(snapshot, Snapshots.restore(shell(command)));
+    assertArrayEquals(snapshot, SampleSnapshots.restore(shell(command)));
   }
 
   @ParameterizedTest
@@ -83,14 +83,14 @@ class ForeignBackupTest {
     if (endless) {
       assertRefused(archive, "is a zip archive without the sizes of its files");
     } else {
-      assertArrayEquals(snapshot, Snapshots.restore(archive));
+      assertArrayEquals(snapshot, SampleSnapshots.restore(archive));
     }
   }
 
   /** As k3s writes it: sizes and checksum follow the only file. */
   @Test
   void zipByK3sIsRestored() throws Exception {
-    assertArrayEquals(snapshot, Snapshots.restore(zip("on-demand-node-1-1766188800")));
+    assertArrayEquals(snapshot, SampleSnapshots.restore(zip("on-demand-node-1-1766188800")));
   }
 
   /** A damaged or truncated file in an archive is never accepted as a backup. */
@@ -104,7 +104,7 @@ class ForeignBackupTest {
     for (int seed = 0; seed < 150; seed++) {
       byte[] harmed = Harm.to(packed, other, new Random(seed));
       try {
-        assertArrayEquals(snapshot, Snapshots.restore(harmed), "seed " + seed);
+        assertArrayEquals(snapshot, SampleSnapshots.restore(harmed), "seed " + seed);
       } catch (E2dException e) {
         assertTrue(expected.contains(e.code()), e.code() + " " + e.getMessage());
         assertEquals(1, e.getMessage().lines().count(), e.getMessage());
@@ -112,7 +112,8 @@ class ForeignBackupTest {
     }
     E2dException half =
         assertThrows(
-            E2dException.class, () -> Snapshots.restore(Arrays.copyOf(packed, packed.length / 2)));
+            E2dException.class,
+            () -> SampleSnapshots.restore(Arrays.copyOf(packed, packed.length / 2)));
     assertTrue(half.getMessage().contains(" is truncated: it ends within its "), half.getMessage());
   }
 
@@ -158,7 +159,7 @@ class ForeignBackupTest {
   }
 
   private static void assertRefused(byte[] object, String message) {
-    E2dException thrown = assertThrows(E2dException.class, () -> Snapshots.restore(object));
+    E2dException thrown = assertThrows(E2dException.class, () -> SampleSnapshots.restore(object));
     assertEquals(ErrorCode.SNAPSHOT_UNSUPPORTED, thrown.code(), thrown.getMessage());
     assertTrue(thrown.getMessage().contains(message), thrown.getMessage());
     assertEquals(1, thrown.getMessage().lines().count(), thrown.getMessage());
@@ -183,7 +184,7 @@ class ForeignBackupTest {
 
   private static byte[] snapshot(int pages) {
     try {
-      return Snapshots.withHash(Snapshots.database(pages));
+      return SampleSnapshots.withHash(SampleSnapshots.database(pages));
     } catch (Exception e) {
       throw new AssertionError(e);
     }

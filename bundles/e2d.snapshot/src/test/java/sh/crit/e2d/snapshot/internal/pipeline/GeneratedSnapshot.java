@@ -9,7 +9,7 @@ import sh.crit.e2d.files.Sha256;
 /** A snapshot of any size that is generated while it is read: distinct pages, then their hash. */
 final class GeneratedSnapshot extends InputStream {
   private final MessageDigest digest = Sha256.begin();
-  private final byte[] pages = Snapshots.database(256);
+  private final byte[] pages = SampleSnapshots.database(256);
   private long left;
   private long number;
   private byte[] piece = new byte[0];

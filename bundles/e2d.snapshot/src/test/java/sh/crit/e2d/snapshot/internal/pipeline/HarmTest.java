@@ -27,19 +27,20 @@ class HarmTest {
   private static final Set<ErrorCode> EXPECTED =
       Set.of(ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.SNAPSHOT_UNSUPPORTED, ErrorCode.WRONG_KEY);
 
-  private final byte[] database = Snapshots.database(20);
+  private final byte[] database = SampleSnapshots.database(20);
 
   /**
    * A plain database without a hash proves nothing by itself; everything else does. Unused bytes,
    * like the time in a gzip header, may change without harm.
    */
   @ParameterizedTest
-  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.Snapshots#forms")
+  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots#forms")
   void noDamagedObjectIsAccepted(BackupFormat form) throws Exception {
-    byte[] snapshot = Snapshots.withHash(database);
-    byte[] stored = Snapshots.backup(form, snapshot);
-    byte[] other = Snapshots.backup(form, Snapshots.withHash(Snapshots.database(21)));
-    byte[] whole = Snapshots.restore(stored);
+    byte[] snapshot = SampleSnapshots.withHash(database);
+    byte[] stored = SampleSnapshots.backup(form, snapshot);
+    byte[] other =
+        SampleSnapshots.backup(form, SampleSnapshots.withHash(SampleSnapshots.database(21)));
+    byte[] whole = SampleSnapshots.restore(stored);
     boolean proves =
         form.family() == BackupFormat.Family.OWN
             || form.packing().compression() != Compression.NONE
@@ -51,7 +52,7 @@ class HarmTest {
         continue;
       }
       try {
-        byte[] restored = Snapshots.restore(harmed);
+        byte[] restored = SampleSnapshots.restore(harmed);
         if (proves) {
           assertArrayEquals(whole, restored, form + " seed " + seed);
         }
@@ -65,48 +66,50 @@ class HarmTest {
   @Test
   void theSidecarProvesABareDatabase() throws Exception {
     BackupFormat bare = new BackupFormat(BackupFormat.Family.E2D, false, CompressionSettings.NONE);
-    byte[] stored = Snapshots.backup(bare, Snapshots.withHash(database));
+    byte[] stored = SampleSnapshots.backup(bare, SampleSnapshots.withHash(database));
     Report report =
-        new Restore(Snapshots.CIPHER)
+        new Restore(SampleSnapshots.CIPHER)
             .run(
-                Restore.Order.of(Snapshots.NAME, Optional.empty()),
+                Restore.Order.of(SampleSnapshots.NAME, Optional.empty()),
                 new ByteArrayInputStream(stored),
                 OutputStream.nullOutputStream(),
                 ByteListener.NONE);
     Restore.Order order =
         new Restore.Order(
-            Snapshots.NAME,
+            SampleSnapshots.NAME,
             Optional.empty(),
             OptionalLong.of(report.database().bytes()),
             Optional.of(report.stored()));
-    assertArrayEquals(stored, Snapshots.restore(order, stored));
+    assertArrayEquals(stored, SampleSnapshots.restore(order, stored));
     for (int seed = 0; seed < ROUNDS; seed++) {
       byte[] harmed = Harm.to(stored, stored.clone(), new Random(seed));
       if (!Arrays.equals(harmed, stored)) {
         E2dException thrown =
-            assertThrows(E2dException.class, () -> Snapshots.restore(order, harmed));
+            assertThrows(E2dException.class, () -> SampleSnapshots.restore(order, harmed));
         assertClear(thrown, "seed " + seed);
       }
     }
   }
 
   @ParameterizedTest
-  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.Snapshots#forms")
+  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots#forms")
   void anObjectThatUnpacksToMoreThanItShouldIsStopped(BackupFormat form) throws Exception {
-    byte[] stored = Snapshots.backup(form, Snapshots.withHash(Snapshots.database(2000)));
+    byte[] stored =
+        SampleSnapshots.backup(form, SampleSnapshots.withHash(SampleSnapshots.database(2000)));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Restore.Order order =
-        new Restore.Order(Snapshots.NAME, Snapshots.KEY, OptionalLong.of(8192), Optional.empty());
+        new Restore.Order(
+            SampleSnapshots.NAME, SampleSnapshots.KEY, OptionalLong.of(8192), Optional.empty());
 
     E2dException thrown =
         assertThrows(
             E2dException.class,
             () ->
-                new Restore(Snapshots.CIPHER)
+                new Restore(SampleSnapshots.CIPHER)
                     .run(order, new ByteArrayInputStream(stored), out, ByteListener.NONE));
 
     assertEquals(
-        Snapshots.NAME
+        SampleSnapshots.NAME
             + " is damaged: its database should have 8192 bytes and has more; store it again, or"
             + " replace it from a running cluster: e2d snapshot",
         thrown.getMessage());
@@ -115,7 +118,7 @@ class HarmTest {
 
   private static void assertClear(E2dException e, String what) {
     assertTrue(EXPECTED.contains(e.code()), () -> what + ": " + e.code() + " " + e.getMessage());
-    assertTrue(e.getMessage().startsWith(Snapshots.NAME + " "), e.getMessage());
+    assertTrue(e.getMessage().startsWith(SampleSnapshots.NAME + " "), e.getMessage());
     assertEquals(1, e.getMessage().lines().count(), e.getMessage());
   }
 }

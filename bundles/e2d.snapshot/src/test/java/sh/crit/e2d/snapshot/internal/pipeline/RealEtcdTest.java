@@ -43,7 +43,7 @@ class RealEtcdTest {
     run("etcdctl", "--endpoints", client, "put", "greeting", "hello");
     run("etcdctl", "--endpoints", client, "snapshot", "save", snapshot.toString());
     int number = 0;
-    for (BackupFormat form : Snapshots.forms()) {
+    for (BackupFormat form : SampleSnapshots.forms()) {
       Path stored = dir.resolve("stored-" + number);
       Path back = dir.resolve("back-" + number);
       Report report = throughAndBack(form, snapshot, stored, back);
@@ -66,13 +66,20 @@ class RealEtcdTest {
         OutputStream out = Files.newOutputStream(stored)) {
       Backup.Order order =
           new Backup.Order(
-              Snapshots.NAME, form, Snapshots.KEY, OptionalLong.of(Files.size(snapshot)));
-      new Backup(Snapshots.CIPHER, 2).run(order, in, out, ByteListener.NONE);
+              SampleSnapshots.NAME,
+              form,
+              SampleSnapshots.KEY,
+              OptionalLong.of(Files.size(snapshot)));
+      new Backup(SampleSnapshots.CIPHER, 2).run(order, in, out, ByteListener.NONE);
     }
     try (InputStream in = Files.newInputStream(stored);
         OutputStream out = Files.newOutputStream(back)) {
-      return new Restore(Snapshots.CIPHER)
-          .run(Restore.Order.of(Snapshots.NAME, Snapshots.KEY), in, out, ByteListener.NONE);
+      return new Restore(SampleSnapshots.CIPHER)
+          .run(
+              Restore.Order.of(SampleSnapshots.NAME, SampleSnapshots.KEY),
+              in,
+              out,
+              ByteListener.NONE);
     }
   }
 

@@ -22,20 +22,20 @@ import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 
 class RoundTripTest {
-  private final byte[] database = Snapshots.database(100);
+  private final byte[] database = SampleSnapshots.database(100);
 
   @ParameterizedTest
-  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.Snapshots#forms")
+  @MethodSource("sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots#forms")
   void everyFormIsRestored(BackupFormat form) throws Exception {
-    byte[] snapshot = Snapshots.withHash(database);
+    byte[] snapshot = SampleSnapshots.withHash(database);
     ByteArrayOutputStream stored = new ByteArrayOutputStream();
     AtomicLong in = new AtomicLong();
     AtomicLong out = new AtomicLong();
 
     Report written =
-        new Backup(Snapshots.CIPHER, 2)
+        new Backup(SampleSnapshots.CIPHER, 2)
             .run(
-                Snapshots.order(form, snapshot.length),
+                SampleSnapshots.order(form, snapshot.length),
                 new ByteArrayInputStream(snapshot),
                 stored,
                 watch(in, out));
@@ -43,15 +43,15 @@ class RoundTripTest {
     assertEquals(snapshot.length, in.get());
     assertEquals(stored.size(), out.get());
     assertEquals(new Stored(stored.size(), sha256(stored.toByteArray())), written.stored());
-    assertEquals(new Database(database.length, sha256(database), true), written.database());
+    assertEquals(new DbDigest(database.length, sha256(database), true), written.database());
     assertEquals(form.packing().compression(), written.compression());
     ByteArrayOutputStream back = new ByteArrayOutputStream();
     Report read =
-        new Restore(Snapshots.CIPHER)
+        new Restore(SampleSnapshots.CIPHER)
             .run(
                 new Restore.Order(
-                    Snapshots.NAME,
-                    Snapshots.KEY,
+                    SampleSnapshots.NAME,
+                    SampleSnapshots.KEY,
                     OptionalLong.of(database.length),
                     Optional.of(written.stored())),
                 new ByteArrayInputStream(stored.toByteArray()),
@@ -63,7 +63,7 @@ class RoundTripTest {
     assertEquals(back.size(), out.get());
     assertEquals(
         new Report(
-            new Database(database.length, sha256(database), own),
+            new DbDigest(database.length, sha256(database), own),
             written.stored(),
             written.compression(),
             form.seal(),
@@ -75,9 +75,9 @@ class RoundTripTest {
   /** Its raw bytes may have the database's magic number where the database has it. */
   @Test
   void aCompressedDatabaseIsNotTakenForABareOne() throws Exception {
-    byte[] small = Snapshots.database(8);
+    byte[] small = SampleSnapshots.database(8);
     ByteBuffer.wrap(small).order(ByteOrder.LITTLE_ENDIAN).putInt(4, 0xED0CDAED);
-    byte[] snapshot = Snapshots.withHash(small);
+    byte[] snapshot = SampleSnapshots.withHash(small);
     // A frame of zstd with the size of the content, and one block that is not compressed.
     byte[] frame =
         ByteBuffer.allocate(12 + snapshot.length)
@@ -90,25 +90,25 @@ class RoundTripTest {
             .put(snapshot)
             .array();
     Report read =
-        new Restore(Snapshots.CIPHER)
+        new Restore(SampleSnapshots.CIPHER)
             .run(
-                Restore.Order.of(Snapshots.NAME, Snapshots.KEY),
+                Restore.Order.of(SampleSnapshots.NAME, SampleSnapshots.KEY),
                 new ByteArrayInputStream(frame),
                 new ByteArrayOutputStream(),
                 ByteListener.NONE);
 
     assertEquals(new Stored(frame.length, sha256(frame)), read.stored());
-    assertArrayEquals(snapshot, Snapshots.restore(frame));
+    assertArrayEquals(snapshot, SampleSnapshots.restore(frame));
   }
 
   @Test
   void encryptedBackupsAreStoredInGzip() throws Exception {
-    byte[] snapshot = Snapshots.withHash(database);
+    byte[] snapshot = SampleSnapshots.withHash(database);
     BackupFormat form =
         new BackupFormat(
             BackupFormat.Family.OWN, true, new CompressionSettings(Compression.ZSTD, 3));
 
-    byte[] stored = Snapshots.backup(form, snapshot);
+    byte[] stored = SampleSnapshots.backup(form, snapshot);
 
     assertEquals(Compression.GZIP, Compression.of(stored));
     assertEquals(0, form.packing().level());
@@ -117,17 +117,18 @@ class RoundTripTest {
 
   @Test
   void compressionWithoutEncryptionCompresses() throws Exception {
-    byte[] snapshot = Snapshots.withHash(database);
-    for (BackupFormat form : Snapshots.forms()) {
+    byte[] snapshot = SampleSnapshots.withHash(database);
+    for (BackupFormat form : SampleSnapshots.forms()) {
       if (!form.encrypted() && form.packing().compression() != Compression.NONE) {
-        assertTrue(Snapshots.backup(form, snapshot).length < snapshot.length * 0.6, form::toString);
+        assertTrue(
+            SampleSnapshots.backup(form, snapshot).length < snapshot.length * 0.6, form::toString);
       }
     }
   }
 
   @Test
   void aBareDatabaseIsABackupToo() throws Exception {
-    assertArrayEquals(database, Snapshots.restore(database));
+    assertArrayEquals(database, SampleSnapshots.restore(database));
   }
 
   @Test
@@ -144,7 +145,7 @@ class RoundTripTest {
     byte[] swapped = Arrays.copyOf(database, database.length);
     ByteBuffer.wrap(swapped).putInt(16, 0xED0CDAED).putInt(24, 4096).putLong(56, 1);
 
-    assertArrayEquals(swapped, Snapshots.restore(swapped));
+    assertArrayEquals(swapped, SampleSnapshots.restore(swapped));
   }
 
   private static ByteListener watch(AtomicLong in, AtomicLong out) {

@@ -36,8 +36,12 @@ final class SmallHeap {
                   InputStream source = new GeneratedSnapshot(bytes)) {
                 Backup.Order order =
                     new Backup.Order(
-                        Snapshots.NAME, form, Snapshots.KEY, OptionalLong.of(bytes + 32));
-                return new Backup(Snapshots.CIPHER, 2).run(order, source, out, ByteListener.NONE);
+                        SampleSnapshots.NAME,
+                        form,
+                        SampleSnapshots.KEY,
+                        OptionalLong.of(bytes + 32));
+                return new Backup(SampleSnapshots.CIPHER, 2)
+                    .run(order, source, out, ByteListener.NONE);
               }
             });
     new Thread(writing, "backup").start();
@@ -45,9 +49,9 @@ final class SmallHeap {
     try (InputStream in = Channels.newInputStream(pipe.source())) {
       Restore.Order order =
           new Restore.Order(
-              Snapshots.NAME, Snapshots.KEY, OptionalLong.of(bytes), Optional.empty());
+              SampleSnapshots.NAME, SampleSnapshots.KEY, OptionalLong.of(bytes), Optional.empty());
       read =
-          new Restore(Snapshots.CIPHER)
+          new Restore(SampleSnapshots.CIPHER)
               .run(order, in, OutputStream.nullOutputStream(), ByteListener.NONE);
     }
     Report written = writing.get();

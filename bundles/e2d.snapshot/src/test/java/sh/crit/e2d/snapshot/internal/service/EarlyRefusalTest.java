@@ -22,7 +22,7 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
 /** Work that must fail is refused before anything large is read. */
@@ -44,7 +44,7 @@ class EarlyRefusalTest {
     BackupView made = bench.backup(bench.node(), 7);
     Bench away = new Bench(dir.resolve("away"), bench.timing);
 
-    for (Optional<Path> key : List.of(Snapshots.OTHER_KEY, Optional.<Path>empty())) {
+    for (Optional<Path> key : List.of(SampleSnapshots.OTHER_KEY, Optional.<Path>empty())) {
       bench.caKey = key;
       BackupNode node = bench.node();
       node.service().list();
@@ -91,9 +91,9 @@ class EarlyRefusalTest {
 
     assertEquals(ErrorCode.NOT_FOUND, probed(bench, "20260101T100000Z-7-00000001", to));
     assertEquals(ErrorCode.NOT_FOUND, probed(bench, "20260101T100000Z-7-00000001@9", to));
-    bench.caKey = Snapshots.OTHER_KEY;
+    bench.caKey = SampleSnapshots.OTHER_KEY;
     assertEquals(ErrorCode.WRONG_KEY, probed(bench, id, to));
-    bench.caKey = Snapshots.KEY;
+    bench.caKey = SampleSnapshots.KEY;
     bench.faults.failsAt = 0;
     bench.faults.forGood = true;
     assertEquals(ErrorCode.UNREACHABLE, probed(bench, id, to));

@@ -19,7 +19,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.spi.snapshot.Backups;
@@ -73,7 +73,7 @@ class OffersTest {
                 bench.etcd,
                 bench.restore,
                 bench.changes,
-                Snapshots.CIPHER,
+                SampleSnapshots.CIPHER,
                 () -> true,
                 () -> ""),
             1,
@@ -117,9 +117,9 @@ class OffersTest {
     byte[] database = FakeEtcd.database(0xc0, 5, 8);
     Files.write(
         bench.newest(),
-        Snapshots.backup(
+        SampleSnapshots.backup(
             new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
-            Snapshots.withHash(database)));
+            SampleSnapshots.withHash(database)));
     BackupNode node = bench.node();
 
     Backups.Offer offer = node.offers().newest().orElseThrow();
@@ -238,7 +238,7 @@ class OffersTest {
     bench.backup(bench.node(), 7);
     bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     BackupView sealed = bench.backup(bench.node(), 8);
-    bench.caKey = Snapshots.OTHER_KEY;
+    bench.caKey = SampleSnapshots.OTHER_KEY;
     BackupNode node = bench.node();
 
     E2dException thrown =
@@ -256,7 +256,7 @@ class OffersTest {
     bench.backup(bench.node(), 7);
     bench.form = new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE);
     BackupView sealed = bench.backup(bench.node(), 8);
-    bench.caKey = Optional.of(Snapshots.newRsaKey(dir.resolve("other.pem")));
+    bench.caKey = Optional.of(SampleSnapshots.newRsaKey(dir.resolve("other.pem")));
     BackupNode node = bench.node();
 
     E2dException fetched =
@@ -267,7 +267,7 @@ class OffersTest {
     assertEquals(ErrorCode.WRONG_KEY, fetched.code());
     assertTrue(fetched.getMessage().contains(sealed.keyId()), fetched.getMessage());
     assertTrue(
-        fetched.getMessage().contains(Snapshots.CIPHER.keyId(bench.caKey.orElseThrow())),
+        fetched.getMessage().contains(SampleSnapshots.CIPHER.keyId(bench.caKey.orElseThrow())),
         fetched.getMessage());
     assertEquals(ErrorCode.WRONG_KEY, verified.code());
     assertEquals(sealed, node.service().list().get(0), "still verified");
@@ -283,10 +283,10 @@ class OffersTest {
     Bench bench = new Bench(dir);
     Files.write(
         bench.newest(),
-        Snapshots.backup(
+        SampleSnapshots.backup(
             new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
-            Snapshots.withHash(FakeEtcd.database(0xc1, 9, 32))));
-    bench.caKey = Optional.of(Snapshots.newRsaKey(dir.resolve("other.pem")));
+            SampleSnapshots.withHash(FakeEtcd.database(0xc1, 9, 32))));
+    bench.caKey = Optional.of(SampleSnapshots.newRsaKey(dir.resolve("other.pem")));
     BackupNode node = bench.node();
     String id = node.offers().newest().orElseThrow().id();
 
@@ -296,7 +296,7 @@ class OffersTest {
     assertTrue(thrown.getMessage().contains("set caKey"), thrown.getMessage());
     assertTrue(thrown.getMessage().contains("away"), thrown.getMessage());
     assertEquals(id, node.offers().newest().orElseThrow().id());
-    bench.caKey = Snapshots.KEY;
+    bench.caKey = SampleSnapshots.KEY;
     flip(bench.newest());
     BackupNode mended = bench.node();
     String other = mended.offers().newest().orElseThrow().id();

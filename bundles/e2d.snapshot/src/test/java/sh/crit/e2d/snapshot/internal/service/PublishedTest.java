@@ -18,7 +18,7 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 
@@ -56,7 +56,7 @@ class PublishedTest {
   @Test
   void everyFormIsStoredAndReadBack() throws Exception {
     for (boolean saysSize : new boolean[] {true, false}) {
-      for (BackupFormat form : Snapshots.forms()) {
+      for (BackupFormat form : SampleSnapshots.forms()) {
         bench = new Bench(dir.resolve(form.toString().hashCode() + "-" + saysSize));
         bench.form = form;
         bench.etcd.saysSize = saysSize;
@@ -105,7 +105,7 @@ class PublishedTest {
 
   @Test
   void anotherProgramsBackupIsReplacedByOrderAndKeptInTheHistory() throws Exception {
-    byte[] foreign = Snapshots.backup(GO, bench.etcd.snapshotBytes());
+    byte[] foreign = SampleSnapshots.backup(GO, bench.etcd.snapshotBytes());
     Files.write(bench.newest(), foreign);
     BackupNode node = bench.node();
     BackupView made = bench.backup(node, 8);
@@ -172,9 +172,9 @@ class PublishedTest {
   @Test
   void anObjectWithAnotherKeyIsKeptWhenItIsReplacedByOrder() throws Exception {
     BackupFormat sealed = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
-    byte[] foreign = Snapshots.backup(sealed, bench.etcd.snapshotBytes());
+    byte[] foreign = SampleSnapshots.backup(sealed, bench.etcd.snapshotBytes());
     Files.write(bench.newest(), foreign);
-    bench.caKey = Snapshots.OTHER_KEY;
+    bench.caKey = SampleSnapshots.OTHER_KEY;
     BackupNode node = bench.node();
     BackupView made = bench.backup(node, 8);
     assertArrayEquals(foreign, published());

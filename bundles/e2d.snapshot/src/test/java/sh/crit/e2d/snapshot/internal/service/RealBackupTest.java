@@ -22,7 +22,7 @@ import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.CtlEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 import sh.crit.e2d.snapshot.internal.testing.NoChanges;
@@ -43,14 +43,21 @@ class RealBackupTest {
             dir.resolve(name).resolve("etcd.snapshot").toUri().toString(),
             Duration.ofMinutes(5),
             form,
-            Snapshots.KEY,
+            SampleSnapshots.KEY,
             new NodeFiles(dir.resolve("data-" + name)),
             "own",
             Duration.ZERO,
             RetentionPolicy.DEFAULT,
             Duration.ZERO),
         new BackupNode.Parts(
-            stores, parts, parts, parts, new NoChanges(), Snapshots.CIPHER, () -> true, () -> "n1"),
+            stores,
+            parts,
+            parts,
+            parts,
+            new NoChanges(),
+            SampleSnapshots.CIPHER,
+            () -> true,
+            () -> "n1"),
         2,
         new ManualTiming(),
         new Random(3));
@@ -135,7 +142,7 @@ class RealBackupTest {
     try (CtlEtcd etcd = new CtlEtcd(dir.resolve("etcd"), dir, true)) {
       RealParts parts = new RealParts(etcd, dir);
       etcd.ctl("put", "greeting", "hello");
-      for (BackupFormat form : Snapshots.forms()) {
+      for (BackupFormat form : SampleSnapshots.forms()) {
         String name = "f" + form.hashCode();
         BackupNode node = node(parts, form, name);
         BackupView made = node.service().make(false, line -> {});

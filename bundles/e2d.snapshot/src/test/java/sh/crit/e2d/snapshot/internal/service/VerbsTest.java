@@ -23,7 +23,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots.Drill;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
@@ -368,9 +368,9 @@ class VerbsTest {
   @Test
   void aWrongKeyIsReportedAndTheBackupStaysVerified() throws Exception {
     Bench bench = new Bench(dir);
-    bench.form = Snapshots.forms().get(3);
+    bench.form = SampleSnapshots.forms().get(3);
     BackupView made = bench.backup(bench.node(), 7);
-    bench.caKey = Snapshots.OTHER_KEY;
+    bench.caKey = SampleSnapshots.OTHER_KEY;
 
     E2dException thrown =
         assertThrows(E2dException.class, () -> bench.node().service().verify("", line -> {}));

@@ -16,7 +16,7 @@ import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.service.Stores;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -38,7 +38,7 @@ public final class Bench {
   public final Path scratch;
   public BackupFormat form =
       new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
-  public Optional<Path> caKey = Snapshots.KEY;
+  public Optional<Path> caKey = SampleSnapshots.KEY;
   public RetentionPolicy retention = RetentionPolicy.DEFAULT;
   public Duration interval = Duration.ofMinutes(5);
   public Duration drillInterval = Duration.ZERO;
@@ -101,7 +101,7 @@ public final class Bench {
             retention,
             Duration.ZERO),
         new BackupNode.Parts(
-            stores, etcd, etcd, restore, changes, Snapshots.CIPHER, () -> leads, () -> "n1"),
+            stores, etcd, etcd, restore, changes, SampleSnapshots.CIPHER, () -> leads, () -> "n1"),
         2,
         timing,
         new Random(seed++));

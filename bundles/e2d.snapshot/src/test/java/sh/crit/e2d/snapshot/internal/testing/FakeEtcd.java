@@ -16,7 +16,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.snapshot.internal.pipeline.Snapshots;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 
@@ -53,7 +53,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
 
   /** Returns the database at a revision, as in the file. */
   public static byte[] database(long clusterId, long revision, int pages) {
-    byte[] database = Snapshots.database(pages);
+    byte[] database = SampleSnapshots.database(pages);
     ByteBuffer.wrap(database)
         .order(ByteOrder.LITTLE_ENDIAN)
         .putLong(TRANSACTION_AT, revision)
@@ -64,7 +64,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
 
   public byte[] snapshotBytes() {
     try {
-      return Snapshots.withHash(database(clusterId, revision, pages));
+      return SampleSnapshots.withHash(database(clusterId, revision, pages));
     } catch (Exception e) {
       throw new AssertionError(e);
     }

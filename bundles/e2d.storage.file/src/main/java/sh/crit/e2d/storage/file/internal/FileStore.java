@@ -150,7 +150,7 @@ final class FileStore implements Store {
       }
       return Optional.empty();
     } catch (IOException e) {
-      throw Failures.of(file, e);
+      throw FileStoreErrors.of(file, e);
     }
   }
 
@@ -196,7 +196,7 @@ final class FileStore implements Store {
         return;
       }
     } catch (IOException e) {
-      throw Failures.of(directory, e);
+      throw FileStoreErrors.of(directory, e);
     }
     for (Path entry : entries(directory)) {
       String name = root.relativize(entry).toString();
@@ -220,7 +220,7 @@ final class FileStore implements Store {
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException e) {
-      throw Failures.of(directory, e);
+      throw FileStoreErrors.of(directory, e);
     }
   }
 
@@ -237,7 +237,7 @@ final class FileStore implements Store {
         throw e;
       }
     } catch (IOException e) {
-      throw Failures.of(file, e);
+      throw FileStoreErrors.of(file, e);
     }
   }
 
@@ -255,7 +255,7 @@ final class FileStore implements Store {
       in.transferTo(upload.stream());
       return upload.complete(condition);
     } catch (IOException e) {
-      throw Failures.of(file(to), e);
+      throw FileStoreErrors.of(file(to), e);
     }
   }
 
@@ -282,7 +282,7 @@ final class FileStore implements Store {
     } catch (NoSuchFileException e) {
       return;
     } catch (IOException e) {
-      throw Failures.of(file, e);
+      throw FileStoreErrors.of(file, e);
     }
   }
 

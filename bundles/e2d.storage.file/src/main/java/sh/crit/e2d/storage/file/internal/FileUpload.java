@@ -65,7 +65,7 @@ final class FileUpload implements Upload {
               });
       return new FileUpload(store, root, target, part, channel, ended);
     } catch (IOException e) {
-      throw Failures.of(target, e);
+      throw FileStoreErrors.of(target, e);
     }
   }
 
@@ -92,7 +92,7 @@ final class FileUpload implements Upload {
       channel.force(true);
       return StoreLock.holding(root, () -> appear(condition));
     } catch (IOException e) {
-      throw Failures.of(target, e);
+      throw FileStoreErrors.of(target, e);
     } finally {
       close();
     }

@@ -21,10 +21,10 @@ final class AbandonedParts {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedParts.class);
   private static final Duration OLD = Duration.ofDays(1);
 
-  private final Bucket bucket;
+  private final S3Bucket bucket;
   private final Clock clock;
 
-  AbandonedParts(Bucket bucket, Clock clock) {
+  AbandonedParts(S3Bucket bucket, Clock clock) {
     this.bucket = bucket;
     this.clock = clock;
   }

@@ -58,8 +58,8 @@ final class Clients {
     Region region = location.spaces().isPresent() ? ANY : region(settings, shared);
     AwsCredentialsProvider credentials =
         location.spaces().isPresent()
-            ? Credentials.ofSpaces(environment)
-            : Credentials.ofAws(environment, settings.role(), shared, region, http);
+            ? S3Credentials.ofSpaces(environment)
+            : S3Credentials.ofAws(environment, settings.role(), shared, region, http);
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClient(http)
@@ -89,7 +89,7 @@ final class Clients {
     @Override
     public void onExecutionFailure(Context.FailedExecution failed, ExecutionAttributes unused) {
       if (failed.exception() instanceof AwsServiceException answer
-          && Failures.isOfCredentials(answer)) {
+          && S3Errors.isOfCredentials(answer)) {
         shared.forgetCredentials();
       }
     }

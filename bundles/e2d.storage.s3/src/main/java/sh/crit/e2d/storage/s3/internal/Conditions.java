@@ -43,7 +43,7 @@ final class Conditions {
    *     some
    */
   static StoredObject apply(
-      Bucket bucket,
+      S3Bucket bucket,
       String key,
       Condition condition,
       String writer,
@@ -51,7 +51,7 @@ final class Conditions {
       Finish finish)
       throws E2dException {
     if (!condition.equals(Condition.NONE) && !condition.holds(bucket.find(key))) {
-      throw Failures.changed(bucket.location(), key, null);
+      throw S3Errors.changed(bucket.location(), key, null);
     }
     try {
       send(bucket, condition, operation, finish);
@@ -59,7 +59,7 @@ final class Conditions {
       // A request whose answer was lost is repeated, and then finds its own object.
       Optional<StoredObject> own = own(bucket, key, writer, e);
       if (own.isEmpty()) {
-        throw versionWasDeleted(condition, e) ? Failures.changed(bucket.location(), key, e) : e;
+        throw versionWasDeleted(condition, e) ? S3Errors.changed(bucket.location(), key, e) : e;
       }
       return own.get();
     }
@@ -67,14 +67,14 @@ final class Conditions {
   }
 
   private static StoredObject written(
-      Bucket bucket, String key, Condition condition, String writer, String operation)
+      S3Bucket bucket, String key, Condition condition, String writer, String operation)
       throws E2dException {
     HeadObjectResponse there =
         bucket
             .head(key)
             .orElseThrow(
                 () ->
-                    Failures.make(
+                    S3Errors.make(
                         ErrorCode.STORAGE_UNUSABLE,
                         bucket.location(),
                         key,
@@ -84,13 +84,13 @@ final class Conditions {
     // For a copy this is not checked, because some stores keep the metadata of its source.
     if (!condition.equals(Condition.NONE)
         && !operation.equals(COPY)
-        && !writer.equals(there.metadata().getOrDefault(Bucket.WRITER, writer))) {
-      throw Failures.changed(bucket.location(), key, null);
+        && !writer.equals(there.metadata().getOrDefault(S3Bucket.WRITER, writer))) {
+      throw S3Errors.changed(bucket.location(), key, null);
     }
     return bucket.object(key, there);
   }
 
-  private static void send(Bucket bucket, Condition condition, String operation, Finish finish)
+  private static void send(S3Bucket bucket, Condition condition, String operation, Finish finish)
       throws E2dException {
     String none = "no conditions of " + operation + " at " + bucket.location().base();
     if (condition.equals(Condition.NONE) || bucket.shared().isTold(none)) {
@@ -99,7 +99,8 @@ final class Conditions {
     }
     try {
       finish.send(
-          condition.version().map(Bucket::entityTag).orElse(null), condition.absent() ? "*" : null);
+          condition.version().map(S3Bucket::entityTag).orElse(null),
+          condition.absent() ? "*" : null);
     } catch (E2dException e) {
       if (!isUnknown(e)) {
         throw e;
@@ -116,7 +117,7 @@ final class Conditions {
   }
 
   private static Optional<StoredObject> own(
-      Bucket bucket, String key, String writer, E2dException failure) throws E2dException {
+      S3Bucket bucket, String key, String writer, E2dException failure) throws E2dException {
     boolean doubtful =
         failure.code() == ErrorCode.PRECONDITION_FAILED
             || failure.code() == ErrorCode.UNREACHABLE
@@ -126,7 +127,7 @@ final class Conditions {
     }
     try {
       Optional<HeadObjectResponse> head = bucket.head(key);
-      return head.filter(h -> writer.equals(h.metadata().get(Bucket.WRITER)))
+      return head.filter(h -> writer.equals(h.metadata().get(S3Bucket.WRITER)))
           .map(h -> bucket.object(key, h));
     } catch (E2dException e) {
       failure.addSuppressed(e);
@@ -143,6 +144,6 @@ final class Conditions {
   static boolean isUnknown(E2dException e) {
     return e.getCause() instanceof AwsServiceException answer
         && (answer.statusCode() == NOT_IMPLEMENTED
-            || Failures.code(answer).equals("NotImplemented"));
+            || S3Errors.code(answer).equals("NotImplemented"));
   }
 }

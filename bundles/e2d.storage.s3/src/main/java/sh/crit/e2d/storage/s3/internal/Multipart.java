@@ -20,19 +20,19 @@ final class Multipart {
   /** S3's name of the last request. */
   static final String COMPLETE = "CompleteMultipartUpload";
 
-  private final Bucket bucket;
+  private final S3Bucket bucket;
   private final String key;
   private final String id;
   private final List<CompletedPart> parts = new ArrayList<>();
   private final AtomicBoolean over = new AtomicBoolean();
 
-  private Multipart(Bucket bucket, String key, String id) {
+  private Multipart(S3Bucket bucket, String key, String id) {
     this.bucket = bucket;
     this.key = key;
     this.id = id;
   }
 
-  static Multipart begin(Bucket bucket, String key, String writer) throws E2dException {
+  static Multipart begin(S3Bucket bucket, String key, String writer) throws E2dException {
     String id =
         bucket.call(
             key,
@@ -41,7 +41,7 @@ final class Multipart {
                         r ->
                             r.bucket(bucket.name())
                                 .key(key)
-                                .metadata(Map.of(Bucket.WRITER, writer)))
+                                .metadata(Map.of(S3Bucket.WRITER, writer)))
                     .uploadId());
     return new Multipart(bucket, key, id);
   }
@@ -53,7 +53,7 @@ final class Multipart {
 
   void upload(PartBuffer buffer) throws E2dException {
     if (next() > PartSizes.MOST_PARTS) {
-      throw Failures.make(
+      throw S3Errors.make(
           ErrorCode.STORAGE_UNUSABLE,
           bucket.location(),
           key,
@@ -82,7 +82,7 @@ final class Multipart {
         UploadPartCopyRequest.builder()
             .sourceBucket(bucket.name())
             .sourceKey(fromKey)
-            .copySourceIfMatch(Bucket.entityTag(from))
+            .copySourceIfMatch(S3Bucket.entityTag(from))
             .copySourceRange("bytes=" + begin + "-" + (end - 1))
             .destinationBucket(bucket.name())
             .destinationKey(key)

@@ -30,7 +30,7 @@ final class ProgressHttpClient implements SdkHttpClient {
   ProgressHttpClient(Duration timeout, Proxies proxies) {
     this.timeout = timeout;
     this.wrapped =
-        SdkHttp.client(proxies, CONNECT.compareTo(timeout) < 0 ? CONNECT : timeout, timeout);
+        S3HttpService.client(proxies, CONNECT.compareTo(timeout) < 0 ? CONNECT : timeout, timeout);
     this.watch =
         Executors.newSingleThreadScheduledExecutor(
             r -> {

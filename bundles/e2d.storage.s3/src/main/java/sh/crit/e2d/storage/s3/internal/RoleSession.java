@@ -104,11 +104,11 @@ final class RoleSession implements AwsCredentialsProvider {
       }
       return true;
     } catch (StsException e) {
-      throw OF_THE_ASKER.contains(Failures.code(e)) ? e : refused(e);
-    } catch (Credentials.Missing e) {
+      throw OF_THE_ASKER.contains(S3Errors.code(e)) ? e : refused(e);
+    } catch (S3Credentials.Missing e) {
       throw e;
     } catch (SdkClientException e) {
-      throw new Credentials.Unreachable("Amazon's STS", e);
+      throw new S3Credentials.Unreachable("Amazon's STS", e);
     }
   }
 
@@ -130,7 +130,7 @@ final class RoleSession implements AwsCredentialsProvider {
     try {
       assume(arn);
     } catch (StsException e) {
-      if (e.statusCode() != 403 || OF_THE_ASKER.contains(Failures.code(e))) {
+      if (e.statusCode() != 403 || OF_THE_ASKER.contains(S3Errors.code(e))) {
         throw e;
       }
       LOG.warn(
@@ -161,14 +161,14 @@ final class RoleSession implements AwsCredentialsProvider {
     lease.renewal = lease.end.minus(BEFORE_THE_END);
   }
 
-  private Credentials.Missing refused(StsException e) {
+  private S3Credentials.Missing refused(StsException e) {
     String which = role.arn().map(arn -> "role " + arn).orElse("the role of the credentials");
-    return new Credentials.Missing(
+    return new S3Credentials.Missing(
         which
             + " cannot be assumed (HTTP "
             + e.statusCode()
             + " "
-            + Failures.code(e)
+            + S3Errors.code(e)
             + "); correct snapshot.s3.roleArn, or allow the caller in the role's trust policy, and"
             + " allow it sts:AssumeRole",
         e);

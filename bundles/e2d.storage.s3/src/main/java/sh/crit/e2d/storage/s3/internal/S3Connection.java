@@ -59,7 +59,7 @@ final class S3Connection {
     } catch (SdkClientException e) {
       // The chain only asks the source that answered first, but others may have credentials now. An
       // unreachable source is not replaced by another one, which may have fewer permissions.
-      if (!Failures.isOfNetwork(e)) {
+      if (!S3Errors.isOfNetwork(e)) {
         forget(asked);
       }
       throw e;
@@ -124,7 +124,7 @@ final class S3Connection {
    * @return whether the region has changed, so that the request should be repeated
    */
   boolean learnsRegion(AwsServiceException refusal, Region before, Region otherwise) {
-    if (!OF_REGION.contains(Failures.code(refusal))) {
+    if (!OF_REGION.contains(S3Errors.code(refusal))) {
       return false;
     }
     Matcher named =

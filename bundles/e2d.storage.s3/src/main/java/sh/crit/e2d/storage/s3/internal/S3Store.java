@@ -28,7 +28,7 @@ final class S3Store implements Store {
   private final Location location;
   private final S3Settings settings;
   private final LazyClient client;
-  private final Bucket bucket;
+  private final S3Bucket bucket;
   private final AbandonedParts abandoned;
   private final Set<S3Upload> uploads = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
@@ -38,7 +38,7 @@ final class S3Store implements Store {
     this.location = location;
     this.settings = settings;
     this.client = client;
-    this.bucket = new Bucket(location, client, shared);
+    this.bucket = new S3Bucket(location, client, shared);
     this.abandoned = new AbandonedParts(bucket, clock);
   }
 
@@ -75,7 +75,7 @@ final class S3Store implements Store {
   private String key(String name) throws E2dException {
     String key = location.key(name);
     if (closed) {
-      throw Failures.make(ErrorCode.FAILED, location, key, "the store is closed", null);
+      throw S3Errors.make(ErrorCode.FAILED, location, key, "the store is closed", null);
     }
     return key;
   }
@@ -101,14 +101,14 @@ final class S3Store implements Store {
         found.size(),
         // A list has more precise times than the answer that find uses.
         found.lastModified().truncatedTo(ChronoUnit.SECONDS),
-        Bucket.version(found.eTag(), found.lastModified()));
+        S3Bucket.version(found.eTag(), found.lastModified()));
   }
 
   @Override
   public InputStream read(String name, long offset) throws E2dException {
     String key = key(name);
     try {
-      return ResumingStream.open(bucket, key, offset);
+      return S3ObjectStream.open(bucket, key, offset);
     } catch (E2dException e) {
       // No bytes follow the last one, and S3 refuses an empty range.
       if (e.getCause() instanceof AwsServiceException answer
@@ -137,7 +137,7 @@ final class S3Store implements Store {
 
   @Override
   public StoredObject copy(String from, String to, Condition condition) throws E2dException {
-    return new Copier(bucket, settings).copy(key(from), key(to), condition);
+    return new ObjectCopier(bucket, settings).copy(key(from), key(to), condition);
   }
 
   @Override

@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  * whole.
  */
 final class S3Upload implements Upload {
-  private final Bucket bucket;
+  private final S3Bucket bucket;
   private final String key;
   private final PartSizes sizes;
   private final Consumer<S3Upload> ended;
@@ -28,7 +28,7 @@ final class S3Upload implements Upload {
   private E2dException failure;
   private volatile boolean closed;
 
-  S3Upload(Bucket bucket, String key, PartSizes sizes, Consumer<S3Upload> ended) {
+  S3Upload(S3Bucket bucket, String key, PartSizes sizes, Consumer<S3Upload> ended) {
     this.bucket = bucket;
     this.key = key;
     this.sizes = sizes;
@@ -76,7 +76,7 @@ final class S3Upload implements Upload {
       throw failure;
     }
     if (closed) {
-      throw Failures.make(ErrorCode.FAILED, bucket.location(), key, "the upload was aborted", null);
+      throw S3Errors.make(ErrorCode.FAILED, bucket.location(), key, "the upload was aborted", null);
     }
   }
 
@@ -110,7 +110,7 @@ final class S3Upload implements Upload {
             .bucket(bucket.name())
             .key(key)
             .contentMD5(buffer.md5())
-            .metadata(Map.of(Bucket.WRITER, writer))
+            .metadata(Map.of(S3Bucket.WRITER, writer))
             .ifMatch(match)
             .ifNoneMatch(noneMatch)
             .build();

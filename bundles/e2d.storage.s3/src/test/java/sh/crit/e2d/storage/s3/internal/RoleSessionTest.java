@@ -42,7 +42,7 @@ class RoleSessionTest {
       now = now.plus(Duration.ofMinutes(14));
       assertEquals("AKAssumeRole", session.resolveCredentials().accessKeyId());
       now = now.plus(Duration.ofMinutes(2));
-      assertThrows(Credentials.Missing.class, session::resolveCredentials);
+      assertThrows(S3Credentials.Missing.class, session::resolveCredentials);
     }
   }
 

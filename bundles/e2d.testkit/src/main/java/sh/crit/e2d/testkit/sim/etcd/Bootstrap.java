@@ -62,7 +62,10 @@ final class Bootstrap {
     }
     return create(
         new MemberData(
-            clusterId(listedMembers), own.get().id(), launch.name(), Membership.of(listedMembers)));
+            clusterId(listedMembers),
+            own.get().id(),
+            launch.name(),
+            RaftMembership.of(listedMembers)));
   }
 
   private static boolean ran(ListedMember listed) {
@@ -87,7 +90,7 @@ final class Bootstrap {
     if (peer.isEmpty()) {
       return refuse(EtcdExit.Reason.CRASHED, "cannot fetch cluster info from peer urls");
     }
-    Membership there = peer.get().raft().membership();
+    RaftMembership there = peer.get().raft().membership();
     List<String> listed =
         there.listedMembers().stream().map(ListedMember::peerUrl).sorted().toList();
     List<String> remoteMembers =
@@ -109,7 +112,7 @@ final class Bootstrap {
         .findFirst();
   }
 
-  private Optional<Membership> remote() {
+  private Optional<RaftMembership> remote() {
     return remoteServer().map(s -> s.raft().membership());
   }
 

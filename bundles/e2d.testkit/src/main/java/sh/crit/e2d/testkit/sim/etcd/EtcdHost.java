@@ -73,7 +73,8 @@ public final class EtcdHost {
             .orElseThrow()
             .id();
     MemberData data =
-        new MemberData(Bootstrap.clusterId(listedMembers), own, name, Membership.of(listedMembers));
+        new MemberData(
+            Bootstrap.clusterId(listedMembers), own, name, RaftMembership.of(listedMembers));
     data.fillFromBackup();
     disk.write(data);
     net.listener.created(node, data);

@@ -9,7 +9,7 @@ public interface EtcdListener {
   void elected(int node, MemberData data);
 
   /** A member applies a committed entry. */
-  void applied(int node, MemberData data, int index, Entry entry);
+  void applied(int node, MemberData data, int index, RaftEntry entry);
 
   /** A client's write was acknowledged. */
   void acknowledged(MemberData leader, int index);

@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import sh.crit.e2d.testkit.sim.Network;
-import sh.crit.e2d.testkit.sim.Network.Channel;
+import sh.crit.e2d.testkit.sim.SimNetwork;
+import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.World;
 
 /** All machines that may run an etcd, and the traffic between them. */
 public final class EtcdNet {
   final World world;
-  final Network network;
+  final SimNetwork network;
   final EtcdListener listener;
   private final List<EtcdHost> hosts = new ArrayList<>();
   private Deque<Runnable> atOnce;
 
-  public EtcdNet(World world, Network network, EtcdListener listener) {
+  public EtcdNet(World world, SimNetwork network, EtcdListener listener) {
     this.world = world;
     this.network = network;
     this.listener = listener;
@@ -78,7 +78,7 @@ public final class EtcdNet {
         .findFirst();
   }
 
-  void send(EtcdServer from, String peerUrl, long to, Message message) {
+  void send(EtcdServer from, String peerUrl, long to, RaftMessage message) {
     Optional<EtcdHost> host = byPeerUrl(peerUrl);
     if (host.flatMap(EtcdHost::booted).filter(s -> s.memberId() == to).isEmpty()) {
       host =
@@ -92,7 +92,7 @@ public final class EtcdNet {
     deliver(from, host.get(), to, message);
   }
 
-  private void deliver(EtcdServer from, EtcdHost host, long to, Message message) {
+  private void deliver(EtcdServer from, EtcdHost host, long to, RaftMessage message) {
     Runnable delivery = () -> host.booted().ifPresent(s -> s.receive(from, to, message));
     if (atOnce == null) {
       network.send(Channel.PEER, from.node(), host.node(), delivery);

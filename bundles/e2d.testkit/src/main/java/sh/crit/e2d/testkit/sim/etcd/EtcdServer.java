@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.testkit.sim.Network.Channel;
+import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.World;
 
 /** One run of etcd, from its start to its exit. */
@@ -84,7 +84,8 @@ public final class EtcdServer implements Raft.Outside {
         .ifPresent(
             l ->
                 l.raft.append(
-                    new Change.Publish(data.memberId, launch.name(), host.clientUrl(), nonce)));
+                    new RaftCommand.Publish(
+                        data.memberId, launch.name(), host.clientUrl(), nonce)));
   }
 
   /** Returns the leader, if this member knows and can reach one that is still the leader. */
@@ -132,7 +133,7 @@ public final class EtcdServer implements Raft.Outside {
                     net.network.upSince(Channel.PEER, node(), s.node())));
   }
 
-  void receive(EtcdServer from, long to, Message message) {
+  void receive(EtcdServer from, long to, RaftMessage message) {
     if (from.clusterId() != clusterId()) {
       return;
     }
@@ -152,7 +153,7 @@ public final class EtcdServer implements Raft.Outside {
   }
 
   @Override
-  public void send(long to, Message message) {
+  public void send(long to, RaftMessage message) {
     raft.membership()
         .listed(to)
         .map(ListedMember::peerUrl)
@@ -161,11 +162,13 @@ public final class EtcdServer implements Raft.Outside {
   }
 
   @Override
-  public void applied(int index, Entry entry) {
+  public void applied(int index, RaftEntry entry) {
     net.listener.applied(node(), data, index, entry);
-    if (entry.change() instanceof Change.Publish p && p.nonce() == nonce && p.id() == memberId()) {
+    if (entry.change() instanceof RaftCommand.Publish p
+        && p.nonce() == nonce
+        && p.id() == memberId()) {
       published = true;
-    } else if (entry.change() instanceof Change.Remove r && r.id() == memberId()) {
+    } else if (entry.change() instanceof RaftCommand.Remove r && r.id() == memberId()) {
       // The others must learn of it first, and only a leader can tell them.
       world.after(REMOVAL_NOTICE, this::removed);
     }

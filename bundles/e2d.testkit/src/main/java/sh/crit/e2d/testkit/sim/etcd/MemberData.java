@@ -14,22 +14,22 @@ public final class MemberData {
   final long clusterId;
   final long memberId;
   final String name;
-  final List<Entry> log = new ArrayList<>();
+  final List<RaftEntry> log = new ArrayList<>();
 
   /** The founders; null for a joining member that has not heard from its leader yet. */
-  Membership base;
+  RaftMembership base;
 
   long term;
   long vote;
   int commit;
 
   private int commitOnDisk;
-  private Membership written = Membership.of(List.of());
-  private Membership beforeKept = Membership.of(List.of());
+  private RaftMembership written = RaftMembership.of(List.of());
+  private RaftMembership beforeKept = RaftMembership.of(List.of());
   private int revision;
   private boolean restored;
 
-  MemberData(long clusterId, long memberId, String name, Membership base) {
+  MemberData(long clusterId, long memberId, String name, RaftMembership base) {
     this.clusterId = clusterId;
     this.memberId = memberId;
     this.name = name;
@@ -64,7 +64,7 @@ public final class MemberData {
   /**
    * Returns the founders, unless this is a joining member that has not heard from its leader yet.
    */
-  public Optional<Membership> founders() {
+  public Optional<RaftMembership> founders() {
     return Optional.ofNullable(base);
   }
 
@@ -86,7 +86,7 @@ public final class MemberData {
   }
 
   /** Whether the log has this entry at this index. */
-  public boolean holds(int index, Entry entry) {
+  public boolean holds(int index, RaftEntry entry) {
     return index <= log.size() && log.get(index - 1).isSame(entry);
   }
 
@@ -99,12 +99,12 @@ public final class MemberData {
   }
 
   /** Returns the membership after all entries that it knows to be committed. */
-  public Membership membership() {
+  public RaftMembership membership() {
     if (base == null) {
-      return Membership.of(List.of());
+      return RaftMembership.of(List.of());
     }
-    Membership all = base;
-    for (Entry entry : log.subList(0, commit)) {
+    RaftMembership all = base;
+    for (RaftEntry entry : log.subList(0, commit)) {
       all = all.apply(entry.change());
     }
     return all;
@@ -131,7 +131,7 @@ public final class MemberData {
   }
 
   /** Returns the commit index before the whole log was last marked as committed. */
-  public Membership beforeKept() {
+  public RaftMembership beforeKept() {
     return beforeKept;
   }
 
@@ -141,7 +141,7 @@ public final class MemberData {
    */
   public int keepable() {
     int end = commit;
-    while (end < lastIndex() && !log.get(end).change().equals(new Change.Remove(memberId))) {
+    while (end < lastIndex() && !log.get(end).change().equals(new RaftCommand.Remove(memberId))) {
       end++;
     }
     return end;
@@ -152,19 +152,19 @@ public final class MemberData {
    * and removes all other members. It is not yet recorded that these removals are committed.
    */
   void forceNew() {
-    List<Entry> decided = new ArrayList<>(log.subList(0, commit));
+    List<RaftEntry> decided = new ArrayList<>(log.subList(0, commit));
     log.clear();
     log.addAll(decided);
     for (ListedMember listed : membership().listedMembers()) {
       if (listed.id() != memberId) {
-        log.add(new Entry(term, new Change.Remove(listed.id())));
+        log.add(new RaftEntry(term, new RaftCommand.Remove(listed.id())));
       }
     }
     commit = lastIndex();
   }
 
   /** Returns a copy of the log. */
-  public List<Entry> entries() {
+  public List<RaftEntry> entries() {
     return List.copyOf(log);
   }
 
@@ -179,7 +179,7 @@ public final class MemberData {
   }
 
   /** Writes the database. */
-  void flush(Membership applied) {
+  void flush(RaftMembership applied) {
     written = applied;
     revision = commit;
   }

@@ -16,10 +16,10 @@ final class Raft {
 
   /** The services that the consensus needs from its server. */
   interface Outside {
-    void send(long to, Message message);
+    void send(long to, RaftMessage message);
 
     /** Applies an entry, which may end the server. */
-    void applied(int index, Entry entry);
+    void applied(int index, RaftEntry entry);
 
     void elected();
 
@@ -38,7 +38,7 @@ final class Raft {
   private final Outside outside;
   private final SortedSet<Long> votes = new TreeSet<>();
   private final Replication replication;
-  private Membership membership;
+  private RaftMembership membership;
   private Role role = Role.FOLLOWER;
   private long leader;
   private long electionAt;
@@ -63,7 +63,7 @@ final class Raft {
     return leader;
   }
 
-  Membership membership() {
+  RaftMembership membership() {
     return membership;
   }
 
@@ -110,7 +110,8 @@ final class Raft {
       return;
     }
     long term = pre ? data.term + 1 : data.term;
-    Message ask = new Message.Vote(term, pre, data.lastIndex(), data.termAt(data.lastIndex()));
+    RaftMessage ask =
+        new RaftMessage.Vote(term, pre, data.lastIndex(), data.termAt(data.lastIndex()));
     for (ListedMember listed : membership.listedMembers()) {
       if (!listed.learner() && listed.id() != data.memberId) {
         outside.send(listed.id(), ask);
@@ -137,7 +138,7 @@ final class Raft {
     // A pending membership change must be applied before the next one.
     pendingMembership = data.lastIndex();
     outside.elected();
-    append(new Change.Nothing());
+    append(new RaftCommand.Nothing());
   }
 
   private void follow(long term, long of) {
@@ -164,8 +165,8 @@ final class Raft {
   }
 
   /** Appends to this leader's log and replicates; returns the index. */
-  int append(Change change) {
-    data.log.add(new Entry(data.term, change));
+  int append(RaftCommand change) {
+    data.log.add(new RaftEntry(data.term, change));
     int index = data.lastIndex();
     if (change.membership()) {
       pendingMembership = index;
@@ -179,20 +180,20 @@ final class Raft {
     return index;
   }
 
-  void receive(long from, Message message) {
-    if (message instanceof Message.Vote && isLed()) {
+  void receive(long from, RaftMessage message) {
+    if (message instanceof RaftMessage.Vote && isLed()) {
       return;
     }
     if (message.term() > data.term && !isHypothetical(message)) {
-      follow(message.term(), message instanceof Message.Append ? from : 0);
+      follow(message.term(), message instanceof RaftMessage.Append ? from : 0);
     }
-    if (message instanceof Message.Vote vote) {
+    if (message instanceof RaftMessage.Vote vote) {
       onVote(from, vote);
-    } else if (message instanceof Message.VoteReply reply) {
+    } else if (message instanceof RaftMessage.VoteReply reply) {
       onVoteReply(from, reply);
-    } else if (message instanceof Message.Append append) {
+    } else if (message instanceof RaftMessage.Append append) {
       onAppend(from, append);
-    } else if (message instanceof Message.AppendReply reply) {
+    } else if (message instanceof RaftMessage.AppendReply reply) {
       onAppendReply(from, reply);
     }
   }
@@ -202,12 +203,12 @@ final class Raft {
     return role == Role.LEADER || (leader != 0 && world.now() - heardAt < ELECTION);
   }
 
-  private static boolean isHypothetical(Message message) {
-    return (message instanceof Message.Vote vote && vote.pre())
-        || (message instanceof Message.VoteReply reply && reply.pre() && reply.granted());
+  private static boolean isHypothetical(RaftMessage message) {
+    return (message instanceof RaftMessage.Vote vote && vote.pre())
+        || (message instanceof RaftMessage.VoteReply reply && reply.pre() && reply.granted());
   }
 
-  private void onVote(long from, Message.Vote vote) {
+  private void onVote(long from, RaftMessage.Vote vote) {
     long lastTerm = data.termAt(data.lastIndex());
     boolean fresh =
         vote.lastTerm() > lastTerm
@@ -224,10 +225,10 @@ final class Raft {
       }
     }
     long term = granted ? vote.term() : data.term;
-    outside.send(from, new Message.VoteReply(term, vote.pre(), granted));
+    outside.send(from, new RaftMessage.VoteReply(term, vote.pre(), granted));
   }
 
-  private void onVoteReply(long from, Message.VoteReply reply) {
+  private void onVoteReply(long from, RaftMessage.VoteReply reply) {
     boolean pre = role == Role.PRE_CANDIDATE && reply.pre() && reply.term() == data.term + 1;
     boolean real = role == Role.CANDIDATE && !reply.pre() && reply.term() == data.term;
     if (reply.granted() && (pre || real)) {
@@ -235,9 +236,9 @@ final class Raft {
     }
   }
 
-  private void onAppend(long from, Message.Append append) {
+  private void onAppend(long from, RaftMessage.Append append) {
     if (append.term() < data.term) {
-      outside.send(from, new Message.AppendReply(data.term, false, data.lastIndex()));
+      outside.send(from, new RaftMessage.AppendReply(data.term, false, data.lastIndex()));
       return;
     }
     role = Role.FOLLOWER;
@@ -251,7 +252,7 @@ final class Raft {
     int previous = append.previous();
     if (previous > data.lastIndex() || data.termAt(previous) != append.previousTerm()) {
       int guess = Math.min(data.lastIndex(), previous - 1);
-      outside.send(from, new Message.AppendReply(data.term, false, guess));
+      outside.send(from, new RaftMessage.AppendReply(data.term, false, guess));
       return;
     }
     store(previous, append.entries());
@@ -261,15 +262,15 @@ final class Raft {
       if (!append.entries().isEmpty()) {
         data.sync();
       }
-      outside.send(from, new Message.AppendReply(data.term, true, matching));
+      outside.send(from, new RaftMessage.AppendReply(data.term, true, matching));
     }
   }
 
-  private void store(int previous, List<Entry> entries) {
+  private void store(int previous, List<RaftEntry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       int index = previous + 1 + i;
       if (index <= data.lastIndex() && data.termAt(index) != entries.get(i).term()) {
-        List<Entry> kept = new ArrayList<>(data.log.subList(0, index - 1));
+        List<RaftEntry> kept = new ArrayList<>(data.log.subList(0, index - 1));
         data.log.clear();
         data.log.addAll(kept);
         data.commit = Math.min(data.commit, data.lastIndex());
@@ -280,7 +281,7 @@ final class Raft {
     }
   }
 
-  private void onAppendReply(long from, Message.AppendReply reply) {
+  private void onAppendReply(long from, RaftMessage.AppendReply reply) {
     if (role != Role.LEADER || reply.term() != data.term) {
       return;
     }
@@ -300,7 +301,7 @@ final class Raft {
   private void commit(int index) {
     while (data.commit < index && !outside.stopped()) {
       data.commit++;
-      Entry entry = data.log.get(data.commit - 1);
+      RaftEntry entry = data.log.get(data.commit - 1);
       membership = membership.apply(entry.change());
       if (role == Role.LEADER) {
         replication.follow(entry.change());

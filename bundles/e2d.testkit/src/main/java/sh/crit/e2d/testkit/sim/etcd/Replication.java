@@ -30,7 +30,7 @@ final class Replication {
     this.outside = outside;
   }
 
-  void begin(Membership membership) {
+  void begin(RaftMembership membership) {
     others.clear();
     membership.listedMembers().forEach(s -> add(s.id()));
   }
@@ -42,15 +42,15 @@ final class Replication {
   }
 
   /** Updates the members after an applied membership change. */
-  void follow(Change change) {
-    if (change instanceof Change.Add added) {
+  void follow(RaftCommand change) {
+    if (change instanceof RaftCommand.Add added) {
       add(added.learner().id());
-    } else if (change instanceof Change.Remove removed) {
+    } else if (change instanceof RaftCommand.Remove removed) {
       others.remove(removed.id());
     }
   }
 
-  boolean quorumHeard(Membership membership, long withinNanos) {
+  boolean quorumHeard(RaftMembership membership, long withinNanos) {
     int heard = 0;
     for (ListedMember listed : membership.listedMembers()) {
       Progress progress = others.get(listed.id());
@@ -63,7 +63,7 @@ final class Replication {
     return heard >= membership.quorum();
   }
 
-  void broadcast(Membership membership) {
+  void broadcast(RaftMembership membership) {
     for (ListedMember listed : membership.listedMembers()) {
       if (listed.id() != data.memberId) {
         sendTo(listed.id());
@@ -77,18 +77,18 @@ final class Replication {
       return;
     }
     int previous = progress.next - 1;
-    List<Entry> entries =
+    List<RaftEntry> entries =
         previous == data.lastIndex()
             ? List.of()
             : new ArrayList<>(data.log.subList(previous, data.lastIndex()));
     outside.send(
         id,
-        new Message.Append(
+        new RaftMessage.Append(
             data.term, data.base, previous, data.termAt(previous), entries, data.commit));
   }
 
   /** Handles an answer; returns whether there is more to send. */
-  boolean heard(long from, Message.AppendReply reply) {
+  boolean heard(long from, RaftMessage.AppendReply reply) {
     Progress progress = others.get(from);
     if (progress == null) {
       return false;
@@ -106,7 +106,7 @@ final class Replication {
   }
 
   /** Returns the highest index of this term that a majority has. */
-  int committable(Membership membership) {
+  int committable(RaftMembership membership) {
     for (int index = data.lastIndex(); index > data.commit; index--) {
       if (data.termAt(index) == data.term && holders(membership, index) >= membership.quorum()) {
         return index;
@@ -115,7 +115,7 @@ final class Replication {
     return data.commit;
   }
 
-  private int holders(Membership membership, int index) {
+  private int holders(RaftMembership membership, int index) {
     int holders = 0;
     for (ListedMember listed : membership.listedMembers()) {
       Progress progress = others.get(listed.id());

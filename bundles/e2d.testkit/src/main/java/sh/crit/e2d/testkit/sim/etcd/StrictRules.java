@@ -12,72 +12,73 @@ final class StrictRules {
   private StrictRules() {}
 
   static void mayAdd(EtcdServer asked, String peerUrl) throws E2dException {
-    Membership membership = asked.raft().membership();
+    RaftMembership membership = asked.raft().membership();
     if (connected(asked, voters(membership)) < membership.voters()) {
-      throw EtcdClient.failure(ErrorCode.REFUSED_FOR_NOW, "etcdserver: unhealthy cluster");
+      throw SimEtcdClient.failure(ErrorCode.REFUSED_FOR_NOW, "etcdserver: unhealthy cluster");
     }
     mustBeFree(membership, peerUrl, 0);
     if (membership.listedMembers().stream().anyMatch(ListedMember::learner)) {
-      throw EtcdClient.failure(
+      throw SimEtcdClient.failure(
           ErrorCode.REFUSED_FOR_NOW, "etcdserver: too many learner members in cluster");
     }
   }
 
   static void mayReaddress(EtcdServer asked, long id, String peerUrl) throws E2dException {
-    Membership membership = asked.raft().membership();
+    RaftMembership membership = asked.raft().membership();
     if (membership.listed(id).isEmpty()) {
-      throw EtcdClient.failure(ErrorCode.NOT_FOUND, "etcdserver: member not found");
+      throw SimEtcdClient.failure(ErrorCode.NOT_FOUND, "etcdserver: member not found");
     }
     mustBeFree(membership, peerUrl, id);
   }
 
-  private static void mustBeFree(Membership membership, String peerUrl, long exceptId)
+  private static void mustBeFree(RaftMembership membership, String peerUrl, long exceptId)
       throws E2dException {
     if (membership.listedMembers().stream()
         .anyMatch(s -> s.id() != exceptId && s.peerUrl().equals(peerUrl))) {
-      throw EtcdClient.failure(ErrorCode.FAILED, "etcdserver: Peer URLs already exists");
+      throw SimEtcdClient.failure(ErrorCode.FAILED, "etcdserver: Peer URLs already exists");
     }
   }
 
   static void mayPromote(EtcdServer leader, long id) throws E2dException {
     Optional<ListedMember> listed = leader.raft().membership().listed(id);
     if (listed.isEmpty()) {
-      throw EtcdClient.failure(ErrorCode.NOT_FOUND, "etcdserver: member not found");
+      throw SimEtcdClient.failure(ErrorCode.NOT_FOUND, "etcdserver: member not found");
     }
     if (!listed.get().learner()) {
-      throw EtcdClient.failure(ErrorCode.FAILED, "etcdserver: can only promote a learner member");
+      throw SimEtcdClient.failure(
+          ErrorCode.FAILED, "etcdserver: can only promote a learner member");
     }
     if (!leader.raft().replication().inSync(id)) {
-      throw EtcdClient.failure(
+      throw SimEtcdClient.failure(
           ErrorCode.REFUSED_FOR_NOW,
           "etcdserver: can only promote a learner member which is in sync with leader");
     }
   }
 
   static void mayRemove(EtcdServer asked, long id) throws E2dException {
-    Membership membership = asked.raft().membership();
+    RaftMembership membership = asked.raft().membership();
     ListedMember listed =
         membership
             .listed(id)
             .orElseThrow(
-                () -> EtcdClient.failure(ErrorCode.NOT_FOUND, "etcdserver: member not found"));
+                () -> SimEtcdClient.failure(ErrorCode.NOT_FOUND, "etcdserver: member not found"));
     if (listed.learner()) {
       return;
     }
     List<ListedMember> rest = voters(membership).stream().filter(s -> s.id() != id).toList();
     long named = rest.stream().filter(s -> !s.name().isEmpty()).count();
     if (rest.isEmpty() || named < rest.size() / 2 + 1) {
-      throw EtcdClient.failure(
+      throw SimEtcdClient.failure(
           ErrorCode.REFUSED_FOR_NOW, "etcdserver: re-configuration failed: not enough members");
     }
     boolean down = id != asked.memberId() && asked.connectedSince(listed).isEmpty();
     int active = connected(asked, voters(membership));
     if (!down && active - 1 < 1 + (membership.voters() - 1) / 2) {
-      throw EtcdClient.failure(ErrorCode.REFUSED_FOR_NOW, "etcdserver: unhealthy cluster");
+      throw SimEtcdClient.failure(ErrorCode.REFUSED_FOR_NOW, "etcdserver: unhealthy cluster");
     }
   }
 
-  private static List<ListedMember> voters(Membership membership) {
+  private static List<ListedMember> voters(RaftMembership membership) {
     return membership.listedMembers().stream().filter(s -> !s.learner()).toList();
   }
 

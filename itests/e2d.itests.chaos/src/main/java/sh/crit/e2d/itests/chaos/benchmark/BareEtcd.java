@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Endpoint;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 import sh.crit.e2d.itests.chaos.net.Host;
 
 /** etcd without e2d, started with the flags that the appliance would use. */
@@ -17,7 +17,7 @@ final class BareEtcd implements AutoCloseable {
   private final Path dir;
   private final Host host;
   private final String cluster;
-  private final Endpoint endpoint;
+  private final EtcdConnection endpoint;
   private Process process;
 
   private BareEtcd(Path binary, Path dir, Host host, String cluster) {
@@ -25,7 +25,7 @@ final class BareEtcd implements AutoCloseable {
     this.dir = dir;
     this.host = host;
     this.cluster = cluster;
-    this.endpoint = new Endpoint(host.address(), 2379);
+    this.endpoint = new EtcdConnection(host.address(), 2379);
   }
 
   /** Starts a cluster on these hosts. */
@@ -42,7 +42,7 @@ final class BareEtcd implements AutoCloseable {
     return members;
   }
 
-  Endpoint endpoint() {
+  EtcdConnection endpoint() {
     return endpoint;
   }
 

@@ -12,9 +12,9 @@ import java.util.logging.Logger;
 import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Trees;
 import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
-import sh.crit.e2d.itests.chaos.cluster.Cluster;
-import sh.crit.e2d.itests.chaos.cluster.Endpoint;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 import sh.crit.e2d.itests.chaos.history.History;
 import sh.crit.e2d.itests.chaos.history.Load;
 import sh.crit.e2d.itests.chaos.net.Host;
@@ -51,18 +51,18 @@ public final class Failover {
 
   private void run(Path home, Path dir) {
     Network network = new Network();
-    try (Cluster cluster =
-        new Cluster(network, home, dir.resolve("appliances"), 3, 3, MEMBER_TIMEOUT)) {
+    try (ChaosCluster cluster =
+        new ChaosCluster(network, home, dir.resolve("appliances"), 3, 3, MEMBER_TIMEOUT)) {
       List<Host> hosts = List.of(network.join(), network.join(), network.join());
       List<BareEtcd> bare = BareEtcd.cluster(home.resolve("etcd/etcd"), dir.resolve("bare"), hosts);
       try {
-        cluster.nodes().forEach(Appliance::run);
+        cluster.nodes().forEach(ChaosNode::run);
         cluster.awaitWhole(cluster.nodes());
         leaders(
             subject("bare etcd", bare),
             new Subject(
                 "appliance",
-                cluster.nodes().stream().map(Appliance::endpoint).toList(),
+                cluster.nodes().stream().map(ChaosNode::endpoint).toList(),
                 n -> cluster.nodes().get(n).killEtcd(),
                 n -> {}));
       } finally {
@@ -74,7 +74,7 @@ public final class Failover {
   }
 
   private static Subject subject(String name, List<BareEtcd> members) {
-    List<Endpoint> endpoints = members.stream().map(BareEtcd::endpoint).toList();
+    List<EtcdConnection> endpoints = members.stream().map(BareEtcd::endpoint).toList();
     return new Subject(name, endpoints, n -> members.get(n).kill(), n -> members.get(n).start());
   }
 
@@ -108,10 +108,10 @@ public final class Failover {
     }
   }
 
-  private void wiped(Cluster cluster) {
+  private void wiped(ChaosCluster cluster) {
     List<Long> times = new ArrayList<>();
     for (int i = 0; i < rounds; i++) {
-      Appliance node = cluster.nodes().get(i % cluster.nodes().size());
+      ChaosNode node = cluster.nodes().get(i % cluster.nodes().size());
       node.powerOff();
       node.wipe();
       node.run();

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Endpoint;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 
 /**
  * A cluster whose leader can be killed.
@@ -18,7 +18,7 @@ import sh.crit.e2d.itests.chaos.cluster.Endpoint;
  * @param kill ends the etcd of a member by its number
  * @param restore what the operator must do afterwards
  */
-record Subject(String name, List<Endpoint> endpoints, IntConsumer kill, IntConsumer restore) {
+record Subject(String name, List<EtcdConnection> endpoints, IntConsumer kill, IntConsumer restore) {
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   void awaitWhole() {

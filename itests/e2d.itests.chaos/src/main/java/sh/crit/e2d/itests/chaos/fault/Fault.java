@@ -2,8 +2,8 @@ package sh.crit.e2d.itests.chaos.fault;
 
 import java.util.List;
 import java.util.Random;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
-import sh.crit.e2d.itests.chaos.cluster.Cluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 
 /**
  * A temporary fault.
@@ -18,19 +18,19 @@ public interface Fault {
   void end();
 
   /** Selects the target of a fault. */
-  record Scene(Cluster cluster, List<Appliance> nodes, Random random, boolean delays) {
+  record Scene(ChaosCluster cluster, List<ChaosNode> nodes, Random random, boolean delays) {
     /** Returns one node, the leader every other time. */
-    Appliance victim() {
+    ChaosNode victim() {
       return random.nextBoolean()
           ? cluster.leader().filter(nodes::contains).orElseGet(this::any)
           : any();
     }
 
-    private Appliance any() {
+    private ChaosNode any() {
       return nodes.get(random.nextInt(nodes.size()));
     }
 
-    List<Appliance> without(List<Appliance> some) {
+    List<ChaosNode> without(List<ChaosNode> some) {
       return nodes.stream().filter(n -> !some.contains(n)).toList();
     }
   }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.net.Network;
 
 /** A node whose link fails and recovers repeatedly. */
@@ -13,7 +13,7 @@ final class Flapping implements Fault {
   private static final long END_SECONDS = 30;
 
   private final Scene scene;
-  private final Appliance victim;
+  private final ChaosNode victim;
   private final ScheduledExecutorService hand = Executors.newSingleThreadScheduledExecutor();
   private boolean up = true;
 
@@ -30,8 +30,8 @@ final class Flapping implements Fault {
 
   private void turn() {
     if (up) {
-      List<Appliance> self = List.of(victim);
-      Network.part(Faults.hosts(self), Faults.hosts(scene.without(self)));
+      List<ChaosNode> self = List.of(victim);
+      Network.part(FaultCatalog.hosts(self), FaultCatalog.hosts(scene.without(self)));
     } else {
       scene.cluster().network().heal();
     }

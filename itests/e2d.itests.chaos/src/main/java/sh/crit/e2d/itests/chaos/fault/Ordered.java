@@ -2,7 +2,7 @@ package sh.crit.e2d.itests.chaos.fault;
 
 import java.util.Optional;
 import java.util.function.Supplier;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 
 /**
  * Orders of an operator at bad moments, through the commands of the package. A refused order is
@@ -26,7 +26,7 @@ final class Ordered {
 
   /** Its etcd is killed while the node is paused, so that it is not restarted. */
   static Fault pause(Fault.Scene scene) {
-    Appliance victim = scene.victim();
+    ChaosNode victim = scene.victim();
     return new Order(
         victim.name() + " paused, then etcd killed",
         () -> {
@@ -39,8 +39,8 @@ final class Ordered {
 
   /** It returns as another member, while a further one is killed. */
   static Fault leave(Fault.Scene scene) {
-    Appliance victim = scene.victim();
-    Appliance killed = Combined.another(scene, victim);
+    ChaosNode victim = scene.victim();
+    ChaosNode killed = Combined.another(scene, victim);
     return new Order(
         victim.name() + " leaves, " + killed.name() + " etcd killed",
         () -> {
@@ -53,8 +53,8 @@ final class Ordered {
 
   /** The removed node is suspended, and must find out later. */
   static Fault remove(Fault.Scene scene) {
-    Appliance victim = scene.victim();
-    Appliance other = Combined.another(scene, victim);
+    ChaosNode victim = scene.victim();
+    ChaosNode other = Combined.another(scene, victim);
     Optional<ProcessHandle> sleeper = victim.jvm();
     return new Order(
         victim.name() + " frozen and removed",
@@ -67,8 +67,8 @@ final class Ordered {
 
   /** One of the voters that could take over has just been killed. */
   static Fault moveLeader(Fault.Scene scene) {
-    Appliance leader = scene.cluster().leader().orElseGet(scene::victim);
-    Appliance killed = Combined.another(scene, leader);
+    ChaosNode leader = scene.cluster().leader().orElseGet(scene::victim);
+    ChaosNode killed = Combined.another(scene, leader);
     return new Order(
         leader.name() + " not to lead, " + killed.name() + " killed",
         () -> {
@@ -80,8 +80,8 @@ final class Ordered {
 
   /** Defragments all remaining members, while one is missing. */
   static Fault defrag(Fault.Scene scene) {
-    Appliance killed = scene.victim();
-    Appliance other = Combined.another(scene, killed);
+    ChaosNode killed = scene.victim();
+    ChaosNode other = Combined.another(scene, killed);
     return new Order(
         killed.name() + " killed, others defragmented",
         () -> {

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import sh.crit.e2d.itests.chaos.cluster.Endpoint;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 
 /** Checks after all faults that every member has all acknowledged writes. */
 public final class Audit {
@@ -26,12 +26,12 @@ public final class Audit {
    *
    * @return how many acknowledged writes are missing on some member
    */
-  public static long of(History history, List<Endpoint> members) {
+  public static long of(History history, List<EtcdConnection> members) {
     List<Ack> acks = history.acks();
     long revision = members.get(0).get("audit", DEADLINE).getHeader().getRevision();
     TreeSet<String> lost = new TreeSet<>();
     TreeSet<Integer> hashes = new TreeSet<>();
-    for (Endpoint member : members) {
+    for (EtcdConnection member : members) {
       Map<String, Long> held = read(member, revision);
       for (Ack ack : acks) {
         Long at = held.get(ack.key());
@@ -55,12 +55,12 @@ public final class Audit {
    *
    * @param safe how many of the first acknowledged writes that copy certainly had
    */
-  public static void afterLoss(History history, Endpoint member, long safe) {
+  public static void afterLoss(History history, EtcdConnection member, long safe) {
     long revision = member.get("audit", DEADLINE).getHeader().getRevision();
     history.resume(read(member, revision), safe);
   }
 
-  private static Map<String, Long> read(Endpoint member, long revision) {
+  private static Map<String, Long> read(EtcdConnection member, long revision) {
     Map<String, Long> held = new HashMap<>();
     ByteString from = FIRST;
     while (true) {

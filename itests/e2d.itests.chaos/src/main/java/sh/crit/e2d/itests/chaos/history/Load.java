@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.itests.chaos.cluster.Endpoint;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 
 /** Clients that write and read continuously. Each switches to the next member when one fails. */
 public final class Load implements AutoCloseable {
@@ -19,7 +19,7 @@ public final class Load implements AutoCloseable {
   private static final long END_SECONDS = 30;
 
   private final History history;
-  private final List<Endpoint> endpoints;
+  private final List<EtcdConnection> endpoints;
   private final Duration deadline;
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(WRITERS + READERS);
@@ -30,7 +30,7 @@ public final class Load implements AutoCloseable {
    * @param pause between two requests of a client
    * @param deadline of a request
    */
-  public Load(History history, List<Endpoint> endpoints, Duration pause, Duration deadline) {
+  public Load(History history, List<EtcdConnection> endpoints, Duration pause, Duration deadline) {
     this.history = history;
     this.endpoints = endpoints;
     this.deadline = deadline;
@@ -108,7 +108,7 @@ public final class Load implements AutoCloseable {
     }
   }
 
-  private Endpoint endpoint(int number) {
+  private EtcdConnection endpoint(int number) {
     return endpoints.get(Math.floorMod(number, endpoints.size()));
   }
 

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
-import sh.crit.e2d.itests.chaos.cluster.Cluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.history.Audit;
 
 /** Longer sequences of faults, each with a name. */
@@ -53,7 +53,7 @@ final class Scenarios {
 
   /** Each node is stopped and started through the commands of the package, one after the other. */
   private static void rollingRestart(Trial trial) {
-    for (Appliance node : trial.active()) {
+    for (ChaosNode node : trial.active()) {
       trial.step(
           "rolling-restart",
           node.name() + " stopped and started",
@@ -65,7 +65,7 @@ final class Scenarios {
   }
 
   private static void resetEach(Trial trial) {
-    for (Appliance node : trial.active()) {
+    for (ChaosNode node : trial.active()) {
       trial.step(
           "reset-each",
           node.name() + " killed, wiped and started",
@@ -79,17 +79,17 @@ final class Scenarios {
 
   /** All nodes go down, and just a majority returns; the others start much later. */
   private static void majorityReturns(Trial trial) {
-    List<Appliance> all = trial.active();
-    List<Appliance> majority = all.subList(0, all.size() / 2 + 1);
+    List<ChaosNode> all = trial.active();
+    List<ChaosNode> majority = all.subList(0, all.size() / 2 + 1);
     trial.step(
         "majority-returns",
         "all killed, " + majority.size() + " started, the others once those serve",
         () -> {
-          all.forEach(Appliance::powerOff);
+          all.forEach(ChaosNode::powerOff);
           long before = trial.history().acknowledged();
-          majority.forEach(Appliance::run);
+          majority.forEach(ChaosNode::run);
           Waits.until("the majority to serve", () -> trial.history().acknowledged() > before);
-          all.forEach(Appliance::run);
+          all.forEach(ChaosNode::run);
         });
   }
 
@@ -97,16 +97,16 @@ final class Scenarios {
    * As many nodes as a cluster can lose stay away until they are removed as members, then return.
    */
   private static void minorityDies(Trial trial) {
-    List<Appliance> all = trial.active();
-    List<Appliance> rest = all.subList(0, all.size() / 2 + 1);
-    List<Appliance> dead = all.subList(rest.size(), all.size());
+    List<ChaosNode> all = trial.active();
+    List<ChaosNode> rest = all.subList(0, all.size() / 2 + 1);
+    List<ChaosNode> dead = all.subList(rest.size(), all.size());
     trial.step(
         "minority-dies",
         dead.size() + " killed until removed, then started",
         () -> {
-          dead.forEach(Appliance::powerOff);
+          dead.forEach(ChaosNode::powerOff);
           trial.cluster().awaitWhole(rest);
-          dead.forEach(Appliance::run);
+          dead.forEach(ChaosNode::run);
         });
   }
 
@@ -115,10 +115,10 @@ final class Scenarios {
    * Writes that only they had are lost. All others must exist, in one cluster.
    */
   private static void majorityLosesData(Trial trial) {
-    List<Appliance> all = new ArrayList<>(trial.active());
+    List<ChaosNode> all = new ArrayList<>(trial.active());
     Collections.shuffle(all, trial.random());
-    List<Appliance> left = all.subList(0, (all.size() - 1) / 2);
-    List<Appliance> dead = all.subList(left.size(), all.size());
+    List<ChaosNode> left = all.subList(0, (all.size() - 1) / 2);
+    List<ChaosNode> dead = all.subList(left.size(), all.size());
     AtomicLong safe = new AtomicLong();
     trial.step(
         MAJORITY_LOSES_DATA,
@@ -126,22 +126,22 @@ final class Scenarios {
         () -> {
           safe.set(trial.history().acknowledged());
           Waits.pass(ON_ALL_DISKS);
-          left.forEach(Appliance::powerOff);
+          left.forEach(ChaosNode::powerOff);
           Waits.pass(WITHOUT_THEM);
-          dead.forEach(Appliance::powerOff);
+          dead.forEach(ChaosNode::powerOff);
           Waits.pass(UNTIL_ALL_HEARD);
           trial.history().interrupt();
-          dead.forEach(Appliance::wipe);
-          all.forEach(Appliance::run);
+          dead.forEach(ChaosNode::wipe);
+          all.forEach(ChaosNode::run);
         });
     Audit.afterLoss(trial.history(), all.get(0).endpoint(), safe.get());
   }
 
   /** As by new leases of DHCP: first on one node, then on all, then after a power failure. */
   private static void newAddresses(Trial trial) {
-    List<Appliance> all = trial.active();
-    Cluster cluster = trial.cluster();
-    Appliance one = all.get(0);
+    List<ChaosNode> all = trial.active();
+    ChaosCluster cluster = trial.cluster();
+    ChaosNode one = all.get(0);
     trial.step(
         "new-address",
         one.name() + " gets another address",
@@ -157,13 +157,13 @@ final class Scenarios {
         "shuffled-addresses",
         "all killed, and started with the address of the next one",
         () -> {
-          all.forEach(Appliance::powerOff);
-          Map<Appliance, String> next = new HashMap<>();
+          all.forEach(ChaosNode::powerOff);
+          Map<ChaosNode, String> next = new HashMap<>();
           for (int i = 0; i < all.size(); i++) {
             next.put(all.get(i), all.get((i + 1) % all.size()).host().address());
           }
           cluster.readdress(next);
-          all.forEach(Appliance::run);
+          all.forEach(ChaosNode::run);
         });
   }
 
@@ -185,7 +185,7 @@ final class Scenarios {
         "requiredClusterSize " + size,
         () -> {
           trial.resize(size);
-          trial.active().forEach(Appliance::run);
+          trial.active().forEach(ChaosNode::run);
         });
   }
 }

@@ -15,10 +15,10 @@ final class Summary {
 
   private Summary() {}
 
-  static void print(PrintStream out, List<Entry> entries, History history, long lost) {
-    Map<String, List<Entry>> byName =
+  static void print(PrintStream out, List<ReportLine> entries, History history, long lost) {
+    Map<String, List<ReportLine>> byName =
         entries.stream()
-            .collect(Collectors.groupingBy(Entry::name, TreeMap::new, Collectors.toList()));
+            .collect(Collectors.groupingBy(ReportLine::name, TreeMap::new, Collectors.toList()));
     out.printf("%n%-20s %6s %17s %17s%n", "fault", "times", "whole s, longest", "gap s, longest");
     byName.forEach(
         (name, some) ->
@@ -26,8 +26,8 @@ final class Summary {
                 "%-20s %6d %17.1f %17.1f%n",
                 name,
                 some.size(),
-                Trial.seconds(longest(some.stream().map(Entry::whole).toList())),
-                Trial.seconds(longest(some.stream().map(Entry::gap).toList()))));
+                Trial.seconds(longest(some.stream().map(ReportLine::whole).toList())),
+                Trial.seconds(longest(some.stream().map(ReportLine::gap).toList()))));
     out.printf(
         "%nfaults %d; writes acknowledged %d, without an answer %d, lost %d; only on a"
             + " lost majority's disks %d; reads checked %d; longest time without an acknowledged"
@@ -38,7 +38,7 @@ final class Summary {
         lost,
         history.givenUp(),
         history.readsChecked(),
-        Trial.seconds(longest(entries.stream().map(Entry::gap).toList())));
+        Trial.seconds(longest(entries.stream().map(ReportLine::gap).toList())));
     List<String> violations = history.violations();
     out.printf("violations %d%n", violations.size());
     violations.stream().limit(SHOWN).forEach(v -> out.println("  " + v));

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Appliance;
-import sh.crit.e2d.itests.chaos.cluster.Cluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.fault.Fault;
-import sh.crit.e2d.itests.chaos.fault.Faults;
+import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
 import sh.crit.e2d.itests.chaos.history.Audit;
 import sh.crit.e2d.itests.chaos.history.History;
 import sh.crit.e2d.itests.chaos.history.Load;
@@ -30,10 +30,10 @@ final class Trial implements AutoCloseable {
   private final Random random;
   private final int longest;
   private final PrintStream out;
-  private final Cluster cluster;
+  private final ChaosCluster cluster;
   private final History history = new History();
   private final Load load;
-  private final List<Entry> entries = new ArrayList<>();
+  private final List<ReportLine> entries = new ArrayList<>();
   private int size;
 
   /**
@@ -54,15 +54,15 @@ final class Trial implements AutoCloseable {
     this.longest = longest;
     this.out = out;
     this.size = size;
-    this.cluster = new Cluster(network, home, dir, machines, size, MEMBER_TIMEOUT);
+    this.cluster = new ChaosCluster(network, home, dir, machines, size, MEMBER_TIMEOUT);
     Load clients = null;
     try {
-      active().forEach(Appliance::run);
+      active().forEach(ChaosNode::run);
       Duration formed = cluster.awaitWhole(active());
       out.printf("%d nodes, whole after %.1f s%n", size, seconds(formed));
       clients =
           new Load(
-              history, cluster.nodes().stream().map(Appliance::endpoint).toList(), PAUSE, DEADLINE);
+              history, cluster.nodes().stream().map(ChaosNode::endpoint).toList(), PAUSE, DEADLINE);
       Waits.until("the first write", () -> history.acknowledged() > 0);
     } catch (IllegalStateException e) {
       if (clients != null) {
@@ -75,12 +75,12 @@ final class Trial implements AutoCloseable {
     out.printf("%-20s %-52s %9s %9s%n", "fault", "what", "whole s", "gap s");
   }
 
-  Cluster cluster() {
+  ChaosCluster cluster() {
     return cluster;
   }
 
   /** Returns the nodes that should currently be members. */
-  List<Appliance> active() {
+  List<ChaosNode> active() {
     return cluster.first(size);
   }
 
@@ -91,7 +91,7 @@ final class Trial implements AutoCloseable {
 
   /** Injects one fault for a random time, and ends it. */
   void suffer(String name) {
-    Fault fault = Faults.make(name, new Fault.Scene(cluster, active(), random, delays));
+    Fault fault = FaultCatalog.make(name, new Fault.Scene(cluster, active(), random, delays));
     String what;
     Duration lasts = BRIEF.plusSeconds(random.nextInt(longest - (int) BRIEF.toSeconds() + 1));
     history.longestGap();
@@ -117,18 +117,18 @@ final class Trial implements AutoCloseable {
     cluster.resize(newSize);
     Duration time =
         Waits.until("only " + newSize + " voters", () -> cluster.voting().size() == newSize);
-    note(new Entry("shrink", "requiredClusterSize " + newSize, time, history.longestGap()));
+    note(new ReportLine("shrink", "requiredClusterSize " + newSize, time, history.longestGap()));
   }
 
   private void measured(String name, String what) {
     Duration whole = cluster.awaitWhole(active());
     long before = history.acknowledged();
     Waits.until("a write", () -> history.acknowledged() > before);
-    note(new Entry(name, what, whole, history.longestGap()));
+    note(new ReportLine(name, what, whole, history.longestGap()));
     Waits.pass(CALM);
   }
 
-  private void note(Entry entry) {
+  private void note(ReportLine entry) {
     entries.add(entry);
     out.printf(
         "%-20s %-52s %9.1f %9.1f%n",
@@ -142,8 +142,8 @@ final class Trial implements AutoCloseable {
    */
   boolean verdict() {
     load.close();
-    List<Appliance> voters = cluster.voting();
-    long lost = Audit.of(history, voters.stream().map(Appliance::endpoint).toList());
+    List<ChaosNode> voters = cluster.voting();
+    long lost = Audit.of(history, voters.stream().map(ChaosNode::endpoint).toList());
     Summary.print(out, entries, history, lost);
     return history.violations().isEmpty();
   }

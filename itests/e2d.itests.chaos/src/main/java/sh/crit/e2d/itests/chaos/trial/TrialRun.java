@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import sh.crit.e2d.itests.chaos.fault.Faults;
+import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
 import sh.crit.e2d.itests.chaos.net.Family;
 import sh.crit.e2d.itests.chaos.net.Network;
 
@@ -36,14 +36,14 @@ public final class TrialRun {
 
   /** Returns the names that {@link #inOrder} accepts. */
   public static List<String> names() {
-    List<String> names = new ArrayList<>(Faults.names());
+    List<String> names = new ArrayList<>(FaultCatalog.names());
     names.addAll(Scenarios.names());
     return names;
   }
 
   /** The faults for random choices: those that one node or all can have at any time. */
   public static List<String> anyTime() {
-    List<String> names = new ArrayList<>(Faults.names());
+    List<String> names = new ArrayList<>(FaultCatalog.names());
     names.add(Scenarios.MAJORITY_LOSES_DATA);
     return names;
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Endpoint;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** Audits a real etcd whose keys were altered. */
@@ -26,7 +26,7 @@ class AuditTest {
   @TempDir Path dir;
   private final History history = new History();
   private Process etcd;
-  private Endpoint endpoint;
+  private EtcdConnection endpoint;
   private String url;
 
   @BeforeEach
@@ -53,7 +53,7 @@ class AuditTest {
             .redirectErrorStream(true)
             .redirectOutput(dir.resolve("etcd.log").toFile())
             .start();
-    endpoint = new Endpoint("127.0.0.1", client);
+    endpoint = new EtcdConnection("127.0.0.1", client);
     Waits.until("etcd to serve", this::serves);
     for (int i = 0; i < KEYS; i++) {
       String key = "chaos/0/%08d".formatted(i);

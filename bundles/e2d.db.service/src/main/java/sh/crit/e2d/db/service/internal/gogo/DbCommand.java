@@ -31,7 +31,7 @@ abstract class DbCommand implements Function {
 
   @Override
   public final Object execute(CommandSession session, List<Object> given) throws CommandFailure {
-    Arguments arguments = Arguments.of(usage, words, given);
+    CommandArguments arguments = CommandArguments.of(usage, words, given);
     try (E2db db = E2db.connect(arguments.namespace().map(config::withNamespace).orElse(config))) {
       return answer(db, arguments);
     } catch (E2dbException e) {
@@ -43,11 +43,11 @@ abstract class DbCommand implements Function {
   }
 
   final BadUsage wrong(String what) {
-    return Arguments.wrong(usage, what);
+    return CommandArguments.wrong(usage, what);
   }
 
   /** Returns the text to print. */
-  abstract String answer(E2db db, Arguments arguments) throws CommandFailure;
+  abstract String answer(E2db db, CommandArguments arguments) throws CommandFailure;
 
   /**
    * Wrong arguments. The shell recognises this type, and uses the exit code for it. Gogo prints

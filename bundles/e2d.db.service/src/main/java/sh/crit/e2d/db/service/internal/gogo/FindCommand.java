@@ -29,7 +29,7 @@ public final class FindCommand extends DbCommand {
   }
 
   @Override
-  String answer(E2db db, Arguments arguments) {
+  String answer(E2db db, CommandArguments arguments) {
     List<String> words = arguments.words();
     Map<String, String> values = new LinkedHashMap<>();
     for (String word : words.subList(1, words.size())) {

@@ -27,7 +27,7 @@ public final class GetCommand extends DbCommand {
   }
 
   @Override
-  String answer(E2db db, Arguments arguments) throws CommandFailure {
+  String answer(E2db db, CommandArguments arguments) throws CommandFailure {
     List<String> words = arguments.words();
     String[] key = words.subList(1, words.size()).toArray(String[]::new);
     return db.documents(words.get(0))

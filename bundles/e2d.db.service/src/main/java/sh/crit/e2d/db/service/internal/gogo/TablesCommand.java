@@ -35,7 +35,7 @@ public final class TablesCommand extends DbCommand {
   }
 
   @Override
-  String answer(E2db db, Arguments arguments) {
+  String answer(E2db db, CommandArguments arguments) {
     if (!arguments.words().isEmpty()) {
       throw wrong("unknown argument '" + arguments.words().get(0) + "'");
     }

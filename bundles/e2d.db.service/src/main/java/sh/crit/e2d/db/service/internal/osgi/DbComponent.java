@@ -17,7 +17,7 @@ import sh.crit.e2d.db.E2dbTable;
 import sh.crit.e2d.db.TableInfo;
 import sh.crit.e2d.db.TableOptions;
 import sh.crit.e2d.db.Transaction;
-import sh.crit.e2d.db.internal.Database;
+import sh.crit.e2d.db.internal.DefaultE2db;
 import sh.crit.e2d.db.lock.Locks;
 
 /**
@@ -29,14 +29,14 @@ import sh.crit.e2d.db.lock.Locks;
     configurationPid = "sh.crit.e2d.db",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class DbComponent implements E2db {
-  private final Database database;
+  private final DefaultE2db database;
   private final Optional<ClusterRecorder> recorder;
 
   /** Connects when first used. */
   @Activate
   public DbComponent(DbConfig config, BundleContext context) {
     E2dbConfig settings = settings(config);
-    this.database = Database.connect(settings);
+    this.database = DefaultE2db.connect(settings);
     this.recorder =
         isInAppliance() ? Optional.of(new ClusterRecorder(settings, context)) : Optional.empty();
   }

@@ -51,8 +51,8 @@ public final class BoltFile implements AutoCloseable {
   }
 
   /** Returns the root bucket, which contains the named buckets. */
-  public Bucket root() throws IOException, CorruptDataException {
-    return new Bucket(this, page(meta.rootPage()));
+  public BoltBucket root() throws IOException, CorruptDataException {
+    return new BoltBucket(this, page(meta.rootPage()));
   }
 
   private Meta newestMeta() throws IOException, CorruptDataException {
@@ -104,12 +104,12 @@ public final class BoltFile implements AutoCloseable {
   }
 
   /** Returns the page with this number after a check of its header. */
-  Page page(long number) throws IOException, CorruptDataException {
+  BoltPage page(long number) throws IOException, CorruptDataException {
     if (number < 2 || number >= meta.pages()) {
       throw corrupt("refers to page " + Long.toUnsignedString(number) + " which does not exist");
     }
     long base = number * meta.pageSize();
-    ByteBuffer header = read(base, Page.HEADER);
+    ByteBuffer header = read(base, BoltPage.HEADER);
     if (header.getLong(0) != number) {
       throw corrupt("page " + number + " has another page's number");
     }
@@ -117,7 +117,7 @@ public final class BoltFile implements AutoCloseable {
     if (overflow >= meta.pages() - number) {
       throw corrupt("page " + number + " reaches beyond the end of the database");
     }
-    return Page.of(this, base, base + (overflow + 1) * meta.pageSize());
+    return BoltPage.of(this, base, base + (overflow + 1) * meta.pageSize());
   }
 
   /**

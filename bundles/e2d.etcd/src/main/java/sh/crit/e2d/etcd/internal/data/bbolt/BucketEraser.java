@@ -25,7 +25,7 @@ public final class BucketEraser {
       throws IOException, CorruptDataException {
     long header;
     try (BoltFile file = BoltFile.open(database)) {
-      Optional<Bucket> found = file.root().bucket(bucket);
+      Optional<BoltBucket> found = file.root().bucket(bucket);
       if (found.isEmpty() || found.get().lastKey().isEmpty()) {
         return false;
       }
@@ -33,8 +33,8 @@ public final class BucketEraser {
     }
     try (FileChannel channel = FileChannel.open(database, StandardOpenOption.WRITE)) {
       ByteBuffer leafWithoutElements = ByteBuffer.allocate(2 * Short.BYTES);
-      leafWithoutElements.order(ByteOrder.nativeOrder()).putShort(0, (short) Page.LEAF);
-      long position = header + Page.FLAGS;
+      leafWithoutElements.order(ByteOrder.nativeOrder()).putShort(0, (short) BoltPage.LEAF);
+      long position = header + BoltPage.FLAGS;
       while (leafWithoutElements.hasRemaining()) {
         position += channel.write(leafWithoutElements, position);
       }

@@ -23,21 +23,21 @@ public final class LogReader {
     RollingCrc crc = new RollingCrc();
     LogState state = new LogState(segments.get(0), keep);
     Segment last = segments.get(segments.size() - 1);
-    Frame end = new Frame.End(0);
+    WalFrame end = new WalFrame.End(0);
     for (Segment segment : segments) {
       end = readSegment(segment, crc, segment.equals(last), state);
     }
-    return end instanceof Frame.Torn torn
+    return end instanceof WalFrame.Torn torn
         ? state.summary(last, torn.offset(), crc.value(), true)
-        : state.summary(last, ((Frame.End) end).offset(), crc.value(), false);
+        : state.summary(last, ((WalFrame.End) end).offset(), crc.value(), false);
   }
 
   /** Reads a segment to its end and returns the frame that ends it. */
-  private static Frame readSegment(Segment segment, RollingCrc crc, boolean last, LogState state)
+  private static WalFrame readSegment(Segment segment, RollingCrc crc, boolean last, LogState state)
       throws IOException, CorruptDataException {
     try (SegmentReader reader = new SegmentReader(segment.file(), crc, last)) {
-      Frame frame = reader.next();
-      for (; frame instanceof Frame.Content found; frame = reader.next()) {
+      WalFrame frame = reader.next();
+      for (; frame instanceof WalFrame.Content found; frame = reader.next()) {
         try {
           state.accept(segment, found);
         } catch (MalformedMessageException e) {

@@ -31,7 +31,7 @@ final class LogState {
     this.lastIndex = first.firstIndex() - 1;
   }
 
-  void accept(Segment segment, Frame.Content found)
+  void accept(Segment segment, WalFrame.Content found)
       throws MalformedMessageException, CorruptDataException {
     if (found.type() == RecordHeader.METADATA) {
       acceptMetadata(segment, found);
@@ -47,7 +47,7 @@ final class LogState {
     }
   }
 
-  private void acceptMetadata(Segment segment, Frame.Content found) throws CorruptDataException {
+  private void acceptMetadata(Segment segment, WalFrame.Content found) throws CorruptDataException {
     if (metadata != null && !Arrays.equals(metadata, found.data())) {
       throw corrupt(segment, found, "names another member or cluster than earlier records");
     }
@@ -55,7 +55,7 @@ final class LogState {
   }
 
   /** A leader may replace uncommitted entries: the log then continues from there. */
-  private void acceptEntry(Segment segment, Frame.Content found, LogEntry entry)
+  private void acceptEntry(Segment segment, WalFrame.Content found, LogEntry entry)
       throws CorruptDataException {
     if (entry.index() > Math.max(lastIndex, 0) + 1) {
       throw corrupt(
@@ -119,7 +119,7 @@ final class LogState {
   }
 
   private static CorruptDataException corrupt(
-      Segment segment, Frame.Content found, String problem) {
+      Segment segment, WalFrame.Content found, String problem) {
     return new CorruptDataException(
         segment.file(), "the record at offset " + found.offset() + " " + problem);
   }

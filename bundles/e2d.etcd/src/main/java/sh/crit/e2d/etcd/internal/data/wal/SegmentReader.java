@@ -56,16 +56,16 @@ final class SegmentReader implements AutoCloseable {
   }
 
   /** Returns the next record, or the reason why there is none. */
-  Frame next() throws IOException, CorruptDataException {
+  WalFrame next() throws IOException, CorruptDataException {
     if (position == size) {
-      return new Frame.End(position);
+      return new WalFrame.End(position);
     }
     if (size - position < FRAME) {
       return torn();
     }
     long frame = ByteBuffer.wrap(read(position, FRAME)).order(ByteOrder.LITTLE_ENDIAN).getLong();
     if (frame == 0) {
-      return new Frame.End(position);
+      return new WalFrame.End(position);
     }
     long length = frame & 0x00ff_ffff_ffff_ffffL;
     int padding = frame < 0 ? (int) (frame >>> 56) & 7 : 0;
@@ -82,7 +82,7 @@ final class SegmentReader implements AutoCloseable {
     return record(header.get(), length, padding);
   }
 
-  private Frame beyondTheFile(long length, Optional<RecordHeader> header, long room)
+  private WalFrame beyondTheFile(long length, Optional<RecordHeader> header, long room)
       throws CorruptDataException {
     if (header.isPresent() || room < RecordHeader.LONGEST) {
       return torn();
@@ -90,7 +90,7 @@ final class SegmentReader implements AutoCloseable {
     throw corrupt("claims " + length + " bytes, more than the file has");
   }
 
-  private Frame record(RecordHeader header, long length, int padding)
+  private WalFrame record(RecordHeader header, long length, int padding)
       throws IOException, CorruptDataException {
     long offset = position;
     byte[] data = read(offset + FRAME + header.dataOffset(), (int) header.dataLength());
@@ -105,7 +105,7 @@ final class SegmentReader implements AutoCloseable {
       }
     }
     position += FRAME + length + padding;
-    return new Frame.Content(offset, header.type(), data);
+    return new WalFrame.Content(offset, header.type(), data);
   }
 
   /**
@@ -119,18 +119,18 @@ final class SegmentReader implements AutoCloseable {
     crc.set(next);
   }
 
-  private Frame tornOr(long length, String problem) throws IOException, CorruptDataException {
+  private WalFrame tornOr(long length, String problem) throws IOException, CorruptDataException {
     if (last && hasZeroSector(position + FRAME, length)) {
       return torn();
     }
     throw corrupt(problem);
   }
 
-  private Frame torn() throws CorruptDataException {
+  private WalFrame torn() throws CorruptDataException {
     if (!last) {
       throw corrupt("is incomplete, and later segments follow");
     }
-    return new Frame.Torn(position);
+    return new WalFrame.Torn(position);
   }
 
   private boolean hasZeroSector(long offset, long length) throws IOException {

@@ -68,7 +68,7 @@ class BoltFileTest {
             CorruptDataException.class,
             () -> {
               try (BoltFile file = open(builder)) {
-                Bucket big = file.root().bucket("big").orElseThrow();
+                BoltBucket big = file.root().bucket("big").orElseThrow();
                 big.lastKey();
                 big.forEach((key, value) -> {});
               }
@@ -79,7 +79,7 @@ class BoltFileTest {
   @Test
   void findsKeysThroughBranchesAndSkipsEmptyLeaves() throws Exception {
     try (BoltFile file = open(sound(PAGE))) {
-      Bucket big = file.root().bucket("big").orElseThrow();
+      BoltBucket big = file.root().bucket("big").orElseThrow();
       assertEquals("1", show(big.get("b")));
       assertEquals("2", show(big.get("c")));
       assertEquals("3", show(big.get("m")));
@@ -176,7 +176,7 @@ class BoltFileTest {
     BoltBuilder circle = sound(PAGE).branch(4, children("b", 4));
     assertCorrupt("in circles", circle);
     try (BoltFile file = open(circle)) {
-      Bucket big = file.root().bucket("big").orElseThrow();
+      BoltBucket big = file.root().bucket("big").orElseThrow();
       CorruptDataException e = assertThrows(CorruptDataException.class, () -> big.get("b"));
       assertTrue(e.getMessage().contains("deeper than"), e.getMessage());
     }

@@ -32,7 +32,7 @@ public final class LogBuilder {
 
   /** Writes the record at the start of each segment that continues the checksum. */
   public LogBuilder chain() {
-    return frame(new Message().number(1, 4).number(2, crc & 0xffffffffL).build());
+    return frame(new ProtoMessage().number(1, 4).number(2, crc & 0xffffffffL).build());
   }
 
   /** Continues from the checksum of records that were purged. */
@@ -42,31 +42,33 @@ public final class LogBuilder {
   }
 
   public LogBuilder metadata(long member, long cluster) {
-    return record(1, new Message().number(1, member).number(2, cluster).build());
+    return record(1, new ProtoMessage().number(1, member).number(2, cluster).build());
   }
 
   public LogBuilder entry(long term, long index, String text) {
-    return entry(0, term, index, new Message().text(4, text).build());
+    return entry(0, term, index, new ProtoMessage().text(4, text).build());
   }
 
   public LogBuilder entry(int type, long term, long index, byte[] dataField) {
-    byte[] head = new Message().number(1, type).number(2, term).number(3, index).build();
+    byte[] head = new ProtoMessage().number(1, type).number(2, term).number(3, index).build();
     byte[] entry =
         ByteBuffer.allocate(head.length + dataField.length).put(head).put(dataField).array();
     return record(2, entry);
   }
 
   public LogBuilder state(long term, long commit) {
-    return record(3, new Message().number(1, term).number(2, MEMBER).number(3, commit).build());
+    return record(
+        3, new ProtoMessage().number(1, term).number(2, MEMBER).number(3, commit).build());
   }
 
   public LogBuilder snapshot(long index, long term) {
-    return record(5, new Message().number(1, index).number(2, term).build());
+    return record(5, new ProtoMessage().number(1, index).number(2, term).build());
   }
 
   LogBuilder record(int type, byte[] data) {
     crc = checksum(crc, data);
-    return frame(new Message().number(1, type).number(2, crc & 0xffffffffL).bytes(3, data).build());
+    return frame(
+        new ProtoMessage().number(1, type).number(2, crc & 0xffffffffL).bytes(3, data).build());
   }
 
   private LogBuilder frame(byte[] record) {

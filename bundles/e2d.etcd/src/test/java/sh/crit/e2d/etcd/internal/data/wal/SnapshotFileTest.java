@@ -20,7 +20,7 @@ class SnapshotFileTest {
     byte[] data =
         "{\"members\":…}".repeat(20_000).getBytes(java.nio.charset.StandardCharsets.UTF_8);
     long crc = LogBuilder.checksum(0, data) & 0xffffffffL;
-    return new Message().number(1, crc).bytes(2, data).build();
+    return new ProtoMessage().number(1, crc).bytes(2, data).build();
   }
 
   @Test

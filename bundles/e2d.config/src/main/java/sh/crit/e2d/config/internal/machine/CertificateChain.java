@@ -1,0 +1,138 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.security.GeneralSecurityException;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A way from a certificate to an authority, checked like etcd does it, a Go program. Does not check
+ * the first certificate's names, usages and dates.
+ *
+ * @param certificates the first one, then each that has signed the one before
+ */
+record CertificateChain(List<X509Certificate> certificates) {
+  private static final int MAX_LENGTH = 8;
+  private static final int SIGN_CERTIFICATES = 5;
+  private static final String ANY_USAGE = "2.5.29.37.0";
+  private static final String SERVER_USAGE = "1.3.6.1.5.5.7.3.1";
+  private static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
+
+  /**
+   * All ways from the first certificate to an authority; empty if none has signed it.
+   *
+   * @param others may contain intermediate authorities
+   */
+  static List<CertificateChain> find(
+      X509Certificate first, List<X509Certificate> others, List<X509Certificate> authorities) {
+    List<CertificateChain> found = new ArrayList<>();
+    new CertificateChain(List.of(first)).extend(others, authorities, found);
+    return found;
+  }
+
+  private void extend(
+      List<X509Certificate> others,
+      List<X509Certificate> authorities,
+      List<CertificateChain> found) {
+    X509Certificate last = certificates.get(certificates.size() - 1);
+    if (authorities.contains(last)) {
+      found.add(this);
+    } else if (certificates.size() < MAX_LENGTH) {
+      Stream.concat(authorities.stream(), others.stream())
+          .distinct()
+          .filter(each -> !certificates.contains(each) && signs(each, last))
+          .map(each -> Stream.concat(certificates.stream(), Stream.of(each)).toList())
+          .forEach(longer -> new CertificateChain(longer).extend(others, authorities, found));
+    }
+  }
+
+  private static boolean signs(X509Certificate authority, X509Certificate signed) {
+    if (!authority.getSubjectX500Principal().equals(signed.getIssuerX500Principal())) {
+      return false;
+    }
+    try {
+      signed.verify(authority.getPublicKey());
+      return true;
+    } catch (NoSuchAlgorithmException e) {
+      // A signature that the platform cannot verify is not necessarily wrong.
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Why etcd would not accept this way, to continue a message after the file; empty if it does. */
+  Optional<String> objection(Instant now) {
+    return Stream.iterate(1, below -> below + 1)
+        .limit(certificates.size() - 1L)
+        .flatMap(below -> objection(certificates.get(below), below - 1, now).stream())
+        .findFirst();
+  }
+
+  /** Why a certificate is not one of an authority for nodes, to continue a message; else empty. */
+  static Optional<String> unfit(X509Certificate signer) {
+    boolean[] usage = signer.getKeyUsage();
+    boolean authority = signer.getVersion() < 3 || signer.getBasicConstraints() >= 0;
+    if (!authority || (usage != null && !usage[SIGN_CERTIFICATES])) {
+      return Optional.of(
+          "is not marked as an authority; make that certificate again, with the basic constraint"
+              + " CA:TRUE and the key usage keyCertSign");
+    }
+    List<String> lacking = lackingUsages(signer);
+    return lacking.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "may not sign for use as "
+                + String.join(" and ", lacking)
+                + "; make that authority again without extended key usages, or with serverAuth and"
+                + " clientAuth");
+  }
+
+  private static Optional<String> objection(X509Certificate signer, int below, Instant now) {
+    String by = " is signed by " + signer.getSubjectX500Principal().getName() + ", which ";
+    Optional<String> unfit = unfit(signer);
+    if (unfit.isPresent()) {
+      return unfit.map(by::concat);
+    }
+    if (signer.getVersion() >= 3 && signer.getBasicConstraints() < below) {
+      return Optional.of(
+          by + "allows fewer authorities below it; make it again with a larger path length");
+    }
+    Instant end = signer.getNotAfter().toInstant();
+    return now.isAfter(end)
+        ? Optional.of(
+            by + "has expired on " + end.atOffset(ZoneOffset.UTC).toLocalDate() + "; renew that")
+        : Optional.empty();
+  }
+
+  /**
+   * The usages that a certificate does not allow. Members connect to each other with the peer pair,
+   * and the appliance connects to etcd with the server pair, so both must also be valid for
+   * clients.
+   */
+  static List<String> lackingUsages(X509Certificate certificate) {
+    List<String> allowed;
+    try {
+      allowed = certificate.getExtendedKeyUsage();
+    } catch (CertificateParsingException e) {
+      return List.of("server", "client");
+    }
+    List<String> lacking = new ArrayList<>();
+    // Without a list every usage is allowed.
+    if (allowed != null && !allowed.contains(ANY_USAGE)) {
+      if (!allowed.contains(SERVER_USAGE)) {
+        lacking.add("server");
+      }
+      if (!allowed.contains(CLIENT_USAGE)) {
+        lacking.add("client");
+      }
+    }
+    return lacking;
+  }
+}

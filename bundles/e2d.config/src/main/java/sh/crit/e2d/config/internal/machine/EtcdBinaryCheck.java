@@ -1,0 +1,176 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.files.EtcdTrial;
+import sh.crit.e2d.files.ProgramOutput;
+
+/**
+ * Finds the etcd that would be executed: the configured one, the appliance's own, or the one on
+ * PATH. Runs a configured one to get its version, because a wrong path is a common mistake.
+ */
+public final class EtcdBinaryCheck {
+  private static final String NAME = "etcd";
+  private static final Pattern VERSION = Pattern.compile("etcd Version: \\d{1,4}\\.\\d{1,4}\\.");
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int MOST_BYTES = 4096;
+  private static final int QUOTED = 80;
+
+  private final Optional<Path> e2dHome;
+  private final Map<String, String> environment;
+
+  public EtcdBinaryCheck(Optional<Path> e2dHome, Map<String, String> environment) {
+    this.e2dHome = e2dHome;
+    this.environment = environment;
+  }
+
+  /**
+   * Lets etcd itself check its flags, which it reads before it prints its version. Reports its
+   * complaints.
+   *
+   * @param flags each as {@code name=value}; without flags, etcd is not called
+   */
+  public void checkFlags(
+      Optional<Path> configured, List<String> flags, ValueOrigin origin, Problems problems) {
+    Optional<Path> binary =
+        configured.or(this::own).or(this::onPath).filter(EtcdBinaryCheck::usable);
+    if (flags.isEmpty() || binary.isEmpty()) {
+      return;
+    }
+    List<String> arguments = flags.stream().map(flag -> "--" + flag).toList();
+    noEtcd(binary.get(), arguments)
+        .map(Otherwise::text)
+        .or(() -> refusal(binary.get(), arguments))
+        .ifPresent(
+            what ->
+                problems.error(
+                    origin, binary.get() + " refuses a flag: " + what + "; correct or remove it"));
+  }
+
+  private static Optional<String> refusal(Path binary, List<String> arguments) {
+    try {
+      return EtcdTrial.refusal(binary, arguments);
+    } catch (IOException e) {
+      return Optional.of("does not run: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+
+  /** Reports a problem if there is none. */
+  public void check(Optional<Path> configured, ValueOrigin origin, Problems problems) {
+    if (configured.isEmpty()) {
+      if (own().isEmpty() && onPath().isEmpty()) {
+        problems.error(
+            ErrorCode.ETCD_MISSING,
+            origin,
+            "no etcd is in "
+                + e2dHome.map(home -> home.resolve(NAME).toString()).orElse("the appliance")
+                + " nor on PATH; install one, or set etcd.binary to its path");
+      }
+      return;
+    }
+    Path binary = configured.get();
+    String right = "; write the path of an etcd that this user can execute";
+    if (Files.isDirectory(binary)) {
+      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " is a directory" + right);
+    } else if (Files.notExists(binary)) {
+      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " does not exist" + right);
+    } else if (!Files.isExecutable(binary)) {
+      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " is not executable" + right);
+    } else {
+      noEtcd(binary, List.of())
+          .ifPresent(
+              what ->
+                  problems.error(
+                      ErrorCode.ETCD_MISSING, origin, binary + " " + what.sentence() + right));
+    }
+  }
+
+  /**
+   * The output of a program that did not print the version of an etcd.
+   *
+   * @param text its output in one line, or why it did not run
+   * @param sentence the same, to continue a message after its name
+   */
+  private record Otherwise(String text, String sentence) {
+    static Otherwise of(String sentence) {
+      return new Otherwise(sentence, sentence);
+    }
+  }
+
+  /** The evidence that a file is not etcd; empty if it is. */
+  private static Optional<Otherwise> noEtcd(Path binary, List<String> flags) {
+    List<String> line = new ArrayList<>(List.of(binary.toString()));
+    line.addAll(flags);
+    line.add("--version");
+    try {
+      Process process =
+          new ProcessBuilder(line)
+              .redirectErrorStream(true)
+              .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+              .start();
+      return judge(ProgramOutput.of(process, TIMEOUT, MOST_BYTES));
+    } catch (IOException e) {
+      String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+      return Optional.of(Otherwise.of("does not run: " + reason));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.of(Otherwise.of("was interrupted"));
+    }
+  }
+
+  private static Optional<Otherwise> judge(ProgramOutput said) {
+    if (VERSION.matcher(said.text()).find()) {
+      return Optional.empty();
+    }
+    String line = said.text().lines().filter(l -> !l.isBlank()).findFirst().orElse("");
+    String plain = line.strip().replaceAll("[^\\x20-\\x7e]", "?");
+    String quoted = plain.length() > QUOTED ? plain.substring(0, QUOTED) + "…" : plain;
+    String printed = quoted.isEmpty() ? "printed nothing" : "printed '" + quoted + "'";
+    return Optional.of(
+        new Otherwise(
+            quoted.isEmpty() ? printed : quoted,
+            "is not etcd: called with --version, it "
+                + printed
+                + (said.ended() ? " and ended with code " + said.exitCode() : " and did not end")));
+  }
+
+  private Optional<Path> own() {
+    return e2dHome.map(home -> home.resolve(NAME).resolve(NAME)).filter(EtcdBinaryCheck::usable);
+  }
+
+  private Optional<Path> onPath() {
+    return Arrays.stream(environment.getOrDefault("PATH", "").split(":", -1))
+        .flatMap(directory -> candidate(directory).stream())
+        .filter(EtcdBinaryCheck::usable)
+        .findFirst();
+  }
+
+  /** Ignores invalid entries of PATH, as shells do. */
+  private static Optional<Path> candidate(String directory) {
+    try {
+      return Optional.of(Path.of(directory.isEmpty() ? "." : directory, NAME));
+    } catch (InvalidPathException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean usable(Path file) {
+    return Files.isRegularFile(file) && Files.isExecutable(file);
+  }
+}

@@ -1,0 +1,8 @@
+package sh.crit.e2d.config.internal.values;
+
+/**
+ * The address that other machines are told.
+ *
+ * @param reason why it was chosen among this machine's addresses
+ */
+public record AdvertisedAddress(String address, String reason) {}

@@ -1,0 +1,30 @@
+package sh.crit.e2d.core.internal.engine;
+
+import java.util.concurrent.CompletableFuture;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+/** Describes a failure in one line. */
+final class EngineErrors {
+  private EngineErrors() {}
+
+  static String line(Exception failure) {
+    String message = failure.getMessage();
+    return message == null || message.isBlank()
+        ? failure.getClass().getSimpleName()
+        : message.lines().findFirst().orElse(message);
+  }
+
+  static ErrorCode code(Exception failure) {
+    return failure instanceof E2dException known ? known.code() : ErrorCode.FAILED;
+  }
+
+  /** Completes a result with a failure, or without one if that is null. */
+  static void complete(CompletableFuture<Void> done, Exception failure) {
+    if (failure == null) {
+      done.complete(null);
+    } else {
+      done.completeExceptionally(failure);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package sh.crit.e2d.core.internal.engine;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import sh.crit.e2d.brain.Fact;
+
+/**
+ * Keeps one fact up to date. It asks outside the decision thread, one question at a time, again
+ * after an interval or on request, and drops answers that are outdated. Used on the decision thread
+ * only.
+ *
+ * @param <T> the type of the fact
+ */
+final class FactWatch<T> {
+  private final Scheduler scheduler;
+  private final String source;
+  private final Runnable onNews;
+  private Fact<T> fact;
+  private boolean asking;
+  private boolean again = true;
+  private long generation;
+  private long askedNanos;
+
+  /**
+   * @param onNews called on the decision thread after an answer that differs from the last, or was
+   *     requested by {@link #refresh}
+   */
+  FactWatch(Scheduler scheduler, String source, Runnable onNews) {
+    this.scheduler = scheduler;
+    this.source = source;
+    this.onNews = onNews;
+    this.fact = new Fact.Unknown<>("not checked yet", source, scheduler.nanos());
+  }
+
+  Fact<T> fact() {
+    return fact;
+  }
+
+  /**
+   * Asks if the interval has passed.
+   *
+   * @param interval the current interval since the last question; a shorter one takes effect at
+   *     once
+   */
+  void poll(Duration interval, Callable<T> question) {
+    long now = scheduler.nanos();
+    if (asking || (!again && now - askedNanos < interval.toNanos())) {
+      return;
+    }
+    boolean awaited = again;
+    asking = true;
+    again = false;
+    askedNanos = now;
+    long asked = generation;
+    scheduler.call(source, question, result -> answer(asked, now, result, awaited));
+  }
+
+  /** A fact is dated by its question, so its age is never understated. */
+  private void answer(long asked, long since, Scheduler.Result<T> result, boolean awaited) {
+    asking = false;
+    Fact<T> before = fact;
+    if (asked == generation) {
+      fact =
+          result.ok()
+              ? new Fact.Known<>(result.value(), source, since)
+              : new Fact.Unknown<>(EngineErrors.line(result.failure()), source, since);
+    }
+    if (awaited || again || !fact.saysTheSame(before)) {
+      onNews.run();
+    }
+  }
+
+  /** Makes the next poll ask again. */
+  void refresh() {
+    again = true;
+  }
+
+  /** Forgets the fact and drops the pending answer, because something has changed. */
+  void reset(Fact<T> now) {
+    generation++;
+    fact = now;
+    again = true;
+  }
+}

@@ -1,0 +1,274 @@
+package sh.crit.e2d.core.internal.order;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.core.internal.engine.CompetingNodes;
+import sh.crit.e2d.core.internal.engine.Endpoints;
+import sh.crit.e2d.core.internal.engine.Engine;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.Lineage;
+
+/**
+ * The cluster as an order finds it: read with a quorum now, and each voter asked whether it
+ * answers.
+ */
+final class CurrentCluster {
+  private static final Duration READ = Duration.ofSeconds(5);
+  private static final Duration ANSWER = Duration.ofSeconds(2);
+
+  private final EtcdCluster client;
+  private final ClusterReading reading;
+  private final String node;
+
+  private CurrentCluster(EtcdCluster client, ClusterReading reading, String node) {
+    this.client = client;
+    this.reading = reading;
+    this.node = node;
+  }
+
+  /**
+   * Reads the cluster.
+   *
+   * @throws E2dException NO_QUORUM or UNREACHABLE; no order about a cluster is carried out without
+   *     a quorum
+   */
+  static CurrentCluster read(EtcdCluster client, Engine engine) throws E2dException {
+    List<String> endpoints = engine.snapshot().map(s -> Endpoints.of(s.seen())).orElse(List.of());
+    if (endpoints.isEmpty()) {
+      throw new E2dException(
+          ErrorCode.NO_QUORUM,
+          "order",
+          "",
+          "refused: no etcd member of this cluster is known; nothing was changed");
+    }
+    try {
+      return new CurrentCluster(
+          client,
+          withOwn(client.read(endpoints, READ), engine),
+          engine.snapshot().map(s -> s.seen().self().name()).orElse(""));
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.NO_QUORUM && e.code() != ErrorCode.UNREACHABLE) {
+        throw e;
+      }
+      throw withoutQuorum(e, engine.snapshot().map(s -> silent(s, engine)).orElse(""));
+    }
+  }
+
+  private static ClusterReading withOwn(ClusterReading read, Engine engine) {
+    return engine
+        .snapshot()
+        .map(EngineState::seen)
+        .map(
+            seen ->
+                Endpoints.withOwn(
+                    read,
+                    seen.etcd().running(),
+                    seen.etcd().data().value(),
+                    engine.config().clientUrl()))
+        .orElse(read);
+  }
+
+  private static E2dException withoutQuorum(E2dException cause, String silent) {
+    return new E2dException(
+        cause.code(),
+        "order",
+        cause.subject(),
+        "refused: the cluster has no quorum ("
+            + cause.getMessage()
+            + ")"
+            + (silent.isEmpty() ? "" : "; not reachable: " + silent)
+            + "; nothing was changed. Start the missing members, or correct the addresses by which"
+            + " nodes find each other; only if the majority is lost for good, use e2d recover",
+        cause);
+  }
+
+  /** The members whose nodes are absent from gossip. */
+  private static String silent(EngineState now, Engine engine) {
+    long oldest = now.atNanos() - engine.config().spec().presence().toNanos();
+    Set<String> there =
+        Stream.concat(
+                Stream.of(engine.config().peerUrl()),
+                CompetingNodes.heardSince(oldest, now.seen().peers().sightings()).stream()
+                    .map(NodeInfo::peerUrl))
+            .collect(Collectors.toSet());
+    List<Member> known = now.seen().etcd().data().value().map(d -> d.members()).orElse(List.of());
+    return labels(known.stream().filter(m -> there.stream().noneMatch(m::isAt)).toList());
+  }
+
+  /**
+   * Finds the member of this node: by the member ID in its data, even if it is listed at another
+   * address; without data, by its address.
+   */
+  Optional<Member> own(Observation seen) {
+    DataDescriptor data = seen.etcd().data().value().orElseGet(() -> DataDescriptor.unknown(""));
+    return data.isOf(reading.clusterId())
+        ? reading.member(data.memberId())
+        : reading.members().stream().filter(m -> m.isAt(seen.self().peerUrl())).findFirst();
+  }
+
+  /**
+   * Refuses while another member is leaving, because the plan would count on it.
+   *
+   * @param but the member that the order is about
+   * @throws E2dException PRECONDITION_FAILED when another one is leaving
+   */
+  void requireNoneLeaving(List<NodeInfo> present, Member but) throws E2dException {
+    for (NodeInfo peer : present) {
+      boolean member =
+          reading.members().stream()
+              .anyMatch(m -> m.id() != but.id() && peer.data().isOf(reading.clusterId(), m.id()));
+      if (member && peer.stance().filter(s -> s == Stance.LEFT).isPresent()) {
+        throw NodeControl.refused(
+            "node "
+                + peer.name()
+                + " is leaving; wait until it has left, or cancel that with e2d resume on it");
+      }
+    }
+  }
+
+  /** Whether there is still a quorum. */
+  void confirmQuorum() throws E2dException {
+    ClusterReading unused = client.read(endpoints(), READ);
+  }
+
+  /**
+   * Checks that the members are still the same.
+   *
+   * @throws E2dException PRECONDITION_FAILED when they are not
+   */
+  void confirmMembers() throws E2dException {
+    ClusterReading now = client.read(endpoints(), READ);
+    if (now.clusterId() != reading.clusterId() || !ids(now).equals(ids(reading))) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "order",
+          HexId.format(reading.clusterId()),
+          "the members have changed since the plan was made; now they are "
+              + labels(now.members())
+              + ". Nothing was done; check the plan again");
+    }
+  }
+
+  private static Set<String> ids(ClusterReading reading) {
+    return reading.members().stream()
+        .map(m -> HexId.format(m.id()) + (m.learner() ? " learner" : ""))
+        .collect(Collectors.toSet());
+  }
+
+  List<String> endpoints() {
+    return reading.members().stream().flatMap(m -> m.clientUrls().stream()).toList();
+  }
+
+  /** The node that the order was given to. */
+  String node() {
+    return node;
+  }
+
+  ClusterReading reading() {
+    return reading;
+  }
+
+  /** Finds a member by name, ID or peer URL. */
+  Member named(String subject) throws E2dException {
+    return reading.members().stream()
+        .filter(
+            m ->
+                m.name().equals(subject) || HexId.format(m.id()).equals(subject) || m.isAt(subject))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new E2dException(
+                    ErrorCode.NOT_FOUND,
+                    "order",
+                    subject,
+                    "no member '" + subject + "'; the members are " + labels(reading.members())));
+  }
+
+  /** The voters that answer now, except one. */
+  List<Member> healthyVotersBut(Member one) {
+    return reading.members().stream()
+        .filter(m -> !m.learner() && m.id() != one.id() && answers(m))
+        .sorted(Comparator.comparingLong(Member::id))
+        .toList();
+  }
+
+  boolean answers(Member member) {
+    return member.clientUrls().stream().anyMatch(url -> answersAt(url, member.id()));
+  }
+
+  private boolean answersAt(String url, long id) {
+    try {
+      return client.status(url, ANSWER).memberId() == id;
+    } catch (E2dException e) {
+      return false;
+    }
+  }
+
+  /**
+   * The versions of all members' etcds. A learner that was never started has none.
+   *
+   * @throws E2dException when a member does not report its version
+   */
+  List<String> versions() throws E2dException {
+    List<String> versions = new ArrayList<>();
+    for (Member member : reading.members()) {
+      if (member.started() || !member.learner()) {
+        versions.add(client.status(member.clientUrls().get(0), READ).version());
+      }
+    }
+    return versions;
+  }
+
+  /** The members that do not run this minor version, or do not answer. */
+  List<Member> without(String minor) {
+    return reading.members().stream()
+        .filter(m -> m.clientUrls().stream().noneMatch(url -> runs(url, minor)))
+        .toList();
+  }
+
+  private boolean runs(String url, String minor) {
+    try {
+      return Lineage.line(client.status(url, ANSWER).version()).equals(minor);
+    } catch (E2dException e) {
+      return false;
+    }
+  }
+
+  Optional<Member> leader() {
+    return reading.member(reading.leaderId());
+  }
+
+  /** The facts that a plan is based on. A change of them makes it invalid. */
+  String basis() {
+    return HexId.format(reading.clusterId())
+        + " "
+        + reading.members().stream()
+            .sorted(Comparator.comparingLong(Member::id))
+            .map(m -> HexId.format(m.id()) + (m.learner() ? "~" : ""))
+            .collect(Collectors.joining(","));
+  }
+
+  static String labels(List<Member> members) {
+    return members.stream().map(CurrentCluster::label).collect(Collectors.joining(", "));
+  }
+
+  static String label(Member member) {
+    return member.name().isEmpty() ? HexId.format(member.id()) : member.name();
+  }
+}

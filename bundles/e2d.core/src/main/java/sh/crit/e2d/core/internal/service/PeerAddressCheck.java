@@ -1,0 +1,56 @@
+package sh.crit.e2d.core.internal.service;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.brain.Observation;
+
+/**
+ * Checks whether the other members use the right address of this one. etcd takes peer addresses
+ * from its member list, so a change in the configuration alone has no effect.
+ */
+final class PeerAddressCheck {
+  private PeerAddressCheck() {}
+
+  /**
+   * The problem in one line. Empty if there is none, or if no etcd runs here: data that is not
+   * started may belong to another node, and then the list is right.
+   */
+  static Optional<String> problem(Observation seen) {
+    String configured = seen.self().peerUrl();
+    if (!seen.etcd().running()) {
+      return Optional.empty();
+    }
+    return seen.etcd()
+        .data()
+        .value()
+        .filter(DataDescriptor::isIntact)
+        .flatMap(data -> listed(seen, data))
+        .filter(m -> !m.peerUrls().isEmpty() && !m.isAt(configured))
+        .map(m -> line(m, configured));
+  }
+
+  /** The address in the cluster's member list or, without a quorum, in that of the local data. */
+  private static Optional<Member> listed(Observation seen, DataDescriptor data) {
+    List<Member> members =
+        seen.cluster()
+            .value()
+            .filter(c -> c.clusterId() == data.clusterId())
+            .map(ClusterReading::members)
+            .orElse(data.members());
+    return members.stream().filter(m -> m.id() == data.memberId()).findFirst();
+  }
+
+  private static String line(Member member, String configured) {
+    return "this node's peer URL is "
+        + configured
+        + ", but the cluster lists its member "
+        + HexId.format(member.id())
+        + " at "
+        + String.join(",", member.peerUrls())
+        + ", where the other members cannot reach it; e2d plan tells what the change waits for";
+  }
+}

@@ -1,0 +1,323 @@
+package sh.crit.e2d.core.internal;
+
+import static sh.crit.e2d.core.internal.HandScheduler.NOW;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.EtcdExit;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.api.model.FoundingRecord;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.Rewind;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.DiscoveryView;
+import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.core.internal.engine.Engine;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.order.ConfigReconciler;
+import sh.crit.e2d.core.internal.order.OrderService;
+import sh.crit.e2d.core.internal.order.SpaceKeeper;
+import sh.crit.e2d.core.internal.service.ApplianceService;
+import sh.crit.e2d.core.internal.state.StateStore;
+import sh.crit.e2d.spi.etcd.DataDirectory;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.etcd.EtcdProgram;
+import sh.crit.e2d.spi.gossip.Gossip;
+
+/** Node n1 of a cluster of three, with an engine that never acts by itself. */
+public final class OrderBench {
+  public final HandScheduler scheduler = new HandScheduler();
+  public final BenchEtcds etcds = new BenchEtcds();
+  public final List<EtcdLaunch> launches = new ArrayList<>();
+  public final List<PeerSighting> sightings = new ArrayList<>();
+  public NodeState state = NodeState.NEW;
+  public DataDescriptor onDisk = DataDescriptor.absent();
+  public boolean unused;
+  public boolean running;
+
+  /** How etcd ended when it was last started, and when it was started again. */
+  public Optional<EtcdExit> lastExit = Optional.empty();
+
+  private int exits;
+
+  public String backupUrl = "";
+  public boolean defragmenting = true;
+  public List<CertificateView> certificates = List.of();
+
+  /** The scheme of the node's URLs. The cluster may use another. */
+  public String scheme = "http:";
+
+  public final BenchBackups backups = new BenchBackups();
+  public final BenchLock lock = new BenchLock();
+  public final BenchProgram program = new BenchProgram();
+  public final BenchSafeguard preChangeBackup = new BenchSafeguard();
+  public final BenchQuestions questions = new BenchQuestions();
+  public final List<String> progress = new ArrayList<>();
+
+  private final LocalEtcd process = new LocalEtcd();
+
+  /** The node in its current state. */
+  public EngineParts parts() {
+    return new EngineParts(
+        scheduler,
+        process,
+        new Disk(),
+        etcds,
+        lock,
+        new Heard(),
+        List::of,
+        new Memory(),
+        backups,
+        preChangeBackup,
+        questions);
+  }
+
+  /** A peer that was last heard this long ago. */
+  public void heard(String name, int node, Duration ago, boolean runs, DataDescriptor data) {
+    heard(name, node, ago, runs, data, Optional.of(Stance.ACTIVE));
+  }
+
+  /** The same, with the peer's administrative state. */
+  public void heard(
+      String name,
+      int node,
+      Duration ago,
+      boolean runs,
+      DataDescriptor data,
+      Optional<Stance> stance) {
+    heard(name, node, ago, runs, data, stance, Optional.empty());
+  }
+
+  /** A peer with an order to restore a backup. */
+  public void heard(
+      String name, int node, Duration ago, boolean runs, DataDescriptor data, Rewind rewind) {
+    heard(name, node, ago, runs, data, Optional.of(Stance.ACTIVE), Optional.of(rewind));
+  }
+
+  private void heard(
+      String name,
+      int node,
+      Duration ago,
+      boolean runs,
+      DataDescriptor data,
+      Optional<Stance> stance,
+      Optional<Rewind> rewind) {
+    sightings.add(
+        new PeerSighting(
+            new NodeInfo(
+                name,
+                "i" + node,
+                "http://10.0.0." + node + ":2380",
+                "http://10.0.0." + node + ":2379",
+                new HostPort("10.0.0." + node, 7980),
+                3,
+                "token",
+                NodeStatus.WAITING,
+                "",
+                runs,
+                data,
+                FoundingRecord.NONE,
+                Optional.empty(),
+                List.of(),
+                stance,
+                rewind),
+            NOW - ago.toNanos()));
+  }
+
+  /** Gives an order after the engine has observed everything. */
+  public OrderView order(Order.Kind kind, String subject) throws E2dException {
+    return order(kind, subject, false);
+  }
+
+  /** The same, with or without a backup first. */
+  public OrderView order(Order.Kind kind, String subject, boolean withoutBackup)
+      throws E2dException {
+    OrderService orders = orders();
+    OrderView plan = orders.order(new Order(kind, subject, "", withoutBackup), progress::add);
+    return plan.done()
+        ? plan
+        : orders.order(new Order(kind, subject, plan.planId(), withoutBackup), progress::add);
+  }
+
+  /** The plan of an order that needs a confirmation. */
+  public List<String> plan(Order.Kind kind, String subject) throws E2dException {
+    return plan(kind, subject, false).effects();
+  }
+
+  /** The plan with its ID. */
+  public OrderView plan(Order.Kind kind, String subject, boolean withoutBackup)
+      throws E2dException {
+    return orders().order(new Order(kind, subject, "", withoutBackup), progress::add);
+  }
+
+  /** An order as typed, with a plan ID. */
+  public OrderView confirm(Order order) throws E2dException {
+    return orders().order(order, progress::add);
+  }
+
+  private OrderService orders() {
+    return new OrderService(parts(), engine(), scheduler);
+  }
+
+  /** The reconciler of the configuration, after the engine has observed everything. */
+  public ConfigReconciler reconciler() {
+    Engine engine = engine();
+    return new ConfigReconciler(parts(), engine, new OrderService(parts(), engine, scheduler));
+  }
+
+  /** The keeper of the database's space, after the engine has observed everything. */
+  public SpaceKeeper spaceKeeper() {
+    return new SpaceKeeper(parts(), engine(), scheduler);
+  }
+
+  /** The service for commands and monitoring, after the engine has observed everything. */
+  public ApplianceService service() {
+    DiscoveryView nobody = new DiscoveryView("static", List.of(), List.of(), List.of(), "", 1);
+    return new ApplianceService(
+        parts(), engine(), List::of, List::of, () -> nobody, Optional::empty, () -> certificates);
+  }
+
+  private EngineConfig config() {
+    Duration minute = Duration.ofMinutes(1);
+    return new EngineConfig(
+        "n1",
+        "i1",
+        "m1",
+        Observations.PEER_URL.replaceFirst("^http:", scheme),
+        Observations.CLIENT_URL.replaceFirst("^http:", scheme),
+        Observations.GOSSIP,
+        ClusterSpec.of(3, "token", minute, minute),
+        backupUrl,
+        minute,
+        defragmenting);
+  }
+
+  private Engine engine() {
+    Engine engine =
+        new Engine(
+            config(),
+            parts(),
+            (spec, seen, memory, now) ->
+                new Decision(
+                    0,
+                    NodeStatus.WAITING,
+                    "watching",
+                    Optional.empty(),
+                    List.of(),
+                    List.of(),
+                    memory));
+    engine.start();
+    scheduler.run();
+    if (lastExit.isPresent()) {
+      exits++;
+      engine.providersChanged();
+      scheduler.run();
+    }
+    return engine;
+  }
+
+  private final class LocalEtcd implements EtcdProcess {
+    @Override
+    public void start(EtcdLaunch launch) {
+      launches.add(launch);
+      running = true;
+    }
+
+    @Override
+    public void stop(Duration timeout) {
+      running = false;
+    }
+
+    @Override
+    public EtcdProcessState state() {
+      return new EtcdProcessState(running, running ? 7 : 0, false, NOW - 1 + exits, lastExit);
+    }
+
+    @Override
+    public String version() {
+      return program.version;
+    }
+
+    @Override
+    public EtcdProgram program() {
+      return program;
+    }
+
+    @Override
+    public EtcdProcess.Subscription onChange(Runnable listener) {
+      return () -> {};
+    }
+  }
+
+  private final class Disk implements DataDirectory {
+    @Override
+    public DataDescriptor inspect() {
+      return onDisk;
+    }
+
+    @Override
+    public boolean isUnused() {
+      return unused;
+    }
+
+    @Override
+    public Path moveAside(String reason) {
+      onDisk = DataDescriptor.absent();
+      return Path.of(reason);
+    }
+  }
+
+  private final class Heard implements Gossip {
+    @Override
+    public void publish(NodeInfo self) {
+      // There are no listeners.
+    }
+
+    @Override
+    public void seeds(List<HostPort> addresses) {
+      // The test sets which peers are heard.
+    }
+
+    @Override
+    public List<PeerSighting> sightings() {
+      return List.copyOf(sightings);
+    }
+
+    @Override
+    public State state() {
+      return new State(true, true, "");
+    }
+
+    @Override
+    public Gossip.Subscription onChange(Runnable listener) {
+      return () -> {};
+    }
+  }
+
+  private final class Memory implements StateStore {
+    @Override
+    public NodeState load() {
+      return state;
+    }
+
+    @Override
+    public void save(NodeState next) {
+      state = next;
+    }
+  }
+}

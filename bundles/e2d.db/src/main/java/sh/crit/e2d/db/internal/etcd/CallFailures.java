@@ -1,0 +1,87 @@
+package sh.crit.e2d.db.internal.etcd;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.db.E2dbException;
+import sh.crit.e2d.db.E2dbException.Reason;
+
+/** Determines whether a failed call was refused, may have been applied, or was never sent. */
+final class CallFailures {
+  /**
+   * etcd's answer to a refused write, but also to the write that took the last space and was
+   * applied.
+   */
+  private static final String NO_SPACE = "database space exceeded";
+
+  /** Answers of etcd after which a retry does not help. */
+  private static final Map<String, Reason> FINAL =
+      Map.of(
+          // It "has been compacted", or "is a future revision" after a restore.
+          "required revision",
+          Reason.COMPACTED,
+          NO_SPACE,
+          Reason.REFUSED,
+          "too many operations",
+          Reason.TOO_LARGE,
+          "request is too large",
+          Reason.TOO_LARGE,
+          "message larger than max",
+          Reason.TOO_LARGE,
+          "duplicate key given",
+          Reason.REFUSED,
+          "requested lease not found",
+          Reason.REFUSED,
+          "permission denied",
+          Reason.REFUSED,
+          "invalid auth token",
+          Reason.REFUSED,
+          "user name is empty",
+          Reason.REFUSED);
+
+  /** What keeps a connection from being made; later the network reports other failures. */
+  private static final List<Class<? extends IOException>> UNCONNECTED =
+      List.of(ConnectException.class, NoRouteToHostException.class, UnknownHostException.class);
+
+  private CallFailures() {}
+
+  /** Returns the reason if etcd refused the call; empty if its outcome is unknown. */
+  static Optional<E2dbException> refusal(StatusRuntimeException failure) {
+    String text = String.valueOf(failure.getStatus().getDescription());
+    for (Map.Entry<String, Reason> known : FINAL.entrySet()) {
+      if (text.contains(known.getKey())) {
+        return Optional.of(new E2dbException(known.getValue(), "", "etcd: " + text, failure));
+      }
+    }
+    return switch (failure.getStatus().getCode()) {
+      case INVALID_ARGUMENT, UNAUTHENTICATED, PERMISSION_DENIED, UNIMPLEMENTED ->
+          Optional.of(new E2dbException(Reason.REFUSED, "", "etcd: " + text, failure));
+      default -> Optional.empty();
+    };
+  }
+
+  /** Whether a write may have been applied although etcd refused it. */
+  static boolean mayBeApplied(StatusRuntimeException failure) {
+    return String.valueOf(failure.getStatus().getDescription()).contains(NO_SPACE);
+  }
+
+  /** Whether the call was never sent, because there was no connection. */
+  static boolean unsent(StatusRuntimeException failure) {
+    if (failure.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+      return false;
+    }
+    for (Throwable at = failure.getCause(); at != null; at = at.getCause()) {
+      Throwable cause = at;
+      if (UNCONNECTED.stream().anyMatch(type -> type.isInstance(cause))) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,193 @@
+package sh.crit.e2d.db.internal.etcd;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.client.EtcdUser;
+import sh.crit.e2d.client.MemberChannels;
+import sh.crit.e2d.client.MemberUrl;
+import sh.crit.e2d.client.tls.PemFile;
+import sh.crit.e2d.client.tls.ReloadingKeyManager;
+import sh.crit.e2d.db.E2dbConfig;
+import sh.crit.e2d.db.E2dbException;
+import sh.crit.e2d.db.E2dbException.Reason;
+
+/** The gRPC channels, one for each member. */
+final class ChannelSelector implements AutoCloseable {
+  private static final int WINDOW_BYTES = 4 << 20;
+  private static final long CLOSE_SECONDS = 2;
+  private static final long KEEP_ALIVE_SECONDS = 30;
+  private static final String USUAL_PORT = ":2379";
+
+  private final EtcdUser user;
+  private final Optional<SslContext> tls;
+  private final EventLoopGroup loop;
+
+  /** The URLs of the configuration. */
+  private final Set<MemberUrl> given;
+
+  private final Map<MemberUrl, ManagedChannel> open = new LinkedHashMap<>();
+
+  /** Those that calls use; the others are only tried. */
+  private volatile List<ManagedChannel> used = List.of();
+
+  private boolean closed;
+
+  /**
+   * Connects when first used.
+   *
+   * @throws E2dbException BAD_CONFIGURATION
+   */
+  ChannelSelector(E2dbConfig config, EtcdUser user) {
+    this.user = user;
+    this.given =
+        config.endpoints().stream()
+            .map(ChannelSelector::url)
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    this.tls =
+        given.stream().anyMatch(MemberUrl::tls) ? Optional.of(tls(config)) : Optional.empty();
+    this.loop = MemberChannels.eventLoop("e2db");
+    given.forEach(url -> open(url).ifPresent(this::use));
+  }
+
+  int count() {
+    return used.size();
+  }
+
+  /** Returns one of the channels; numbers beyond the last begin with the first again. */
+  ManagedChannel get(int number) {
+    List<ManagedChannel> now = used;
+    return now.get(Math.floorMod(number, now.size()));
+  }
+
+  /**
+   * Opens a channel that no call uses yet. Empty if there is one to that URL, or if it is not to be
+   * trusted.
+   */
+  synchronized Optional<ManagedChannel> open(MemberUrl url) {
+    if (closed || open.containsKey(url) || !(given.contains(url) || isTrusted(url))) {
+      return Optional.empty();
+    }
+    ManagedChannel channel = channel(url);
+    open.put(url, channel);
+    return Optional.of(channel);
+  }
+
+  /**
+   * Whether a URL may be used that only etcd has named. Without TLS anybody may answer there, and
+   * would get passwords, or data that is otherwise encrypted on its way.
+   */
+  private boolean isTrusted(MemberUrl url) {
+    return url.tls() ? tls.isPresent() : tls.isEmpty() && !user.isNamed();
+  }
+
+  /** Lets calls use a channel. */
+  synchronized void use(ManagedChannel channel) {
+    used = Stream.concat(used.stream(), Stream.of(channel)).toList();
+  }
+
+  /** Closes a channel. */
+  synchronized void drop(MemberUrl url) {
+    ManagedChannel channel = open.remove(url);
+    used = used.stream().filter(each -> each != channel).toList();
+    channel.shutdown();
+  }
+
+  /** Returns the URLs that are not in the configuration. */
+  synchronized List<MemberUrl> learned() {
+    return open.keySet().stream().filter(url -> !given.contains(url)).toList();
+  }
+
+  private ManagedChannel channel(MemberUrl url) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    // gRPC also finds providers through this class loader, which must not see another gRPC.
+    thread.setContextClassLoader(ChannelSelector.class.getClassLoader());
+    try {
+      NettyChannelBuilder builder =
+          MemberChannels.builder(url.host(), url.port(), loop)
+              .maxInboundMessageSize(Integer.MAX_VALUE)
+              .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+              .flowControlWindow(WINDOW_BYTES)
+              .intercept(user);
+      return tls.filter(context -> url.tls())
+          .map(context -> builder.sslContext(context).build())
+          .orElseGet(() -> builder.usePlaintext().build());
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+  }
+
+  private static MemberUrl url(String endpoint) {
+    return MemberUrl.parse(endpoint)
+        .or(() -> MemberUrl.parse(endpoint.replaceFirst("/?$", USUAL_PORT)))
+        .orElseThrow(
+            () ->
+                new E2dbException(
+                    Reason.BAD_CONFIGURATION,
+                    "E2dbConfig.endpoints",
+                    "'" + endpoint + "' is not a client URL; use the form http://10.0.2.15:2379"));
+  }
+
+  private static SslContext tls(E2dbConfig config) {
+    E2dbConfig.Tls files =
+        config
+            .tls()
+            .orElseThrow(
+                () ->
+                    new E2dbException(
+                        Reason.BAD_CONFIGURATION,
+                        "E2dbConfig.tls",
+                        "is missing, but an endpoint begins with https; name the file with the"
+                            + " CA's certificate"));
+    try {
+      SslContextBuilder builder =
+          GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+              .trustManager(PemFile.read(files.ca()).certificates());
+      if (files.cert().isPresent() && files.key().isPresent()) {
+        builder.keyManager(new ReloadingKeyManager(files.cert().get(), files.key().get()));
+      }
+      return builder.build();
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      throw new E2dbException(
+          Reason.BAD_CONFIGURATION, "E2dbConfig.tls", "TLS cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** Fails all running calls. Later calls do nothing. */
+  @Override
+  public void close() {
+    List<ManagedChannel> all;
+    synchronized (this) {
+      closed = true;
+      all = List.copyOf(open.values());
+    }
+    all.forEach(ManagedChannel::shutdownNow);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
+    try {
+      for (ManagedChannel channel : all) {
+        if (!channel.awaitTermination(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          break;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    MemberChannels.end(loop);
+  }
+}

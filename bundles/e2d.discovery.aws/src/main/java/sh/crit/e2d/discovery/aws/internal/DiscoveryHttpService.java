@@ -1,0 +1,48 @@
+package sh.crit.e2d.discovery.aws.internal;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import sh.crit.e2d.spi.http.Proxies;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpConfigurationOption;
+import software.amazon.awssdk.http.SdkHttpService;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.utils.AttributeMap;
+
+/**
+ * The JDK's HTTP client with the proxies of the environment, which the SDK itself would use for
+ * {@code http://} only. It is also registered as a service for parts of the SDK that create their
+ * own client.
+ */
+public final class DiscoveryHttpService implements SdkHttpService {
+  /** Used by the SDK. */
+  public DiscoveryHttpService() {}
+
+  static SdkHttpClient client(Duration connect, Duration read) {
+    return UrlConnectionHttpClient.create(
+        uri -> {
+          try {
+            return Proxies.ofEnvironment().open(uri, connect, read);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  @Override
+  public Builder createHttpClientBuilder() {
+    return new Builder();
+  }
+
+  /** Uses the default timeouts of the caller. */
+  public static final class Builder implements SdkHttpClient.Builder<Builder> {
+    @Override
+    public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
+      AttributeMap all = defaults.merge(SdkHttpConfigurationOption.GLOBAL_HTTP_DEFAULTS);
+      return client(
+          all.get(SdkHttpConfigurationOption.CONNECTION_TIMEOUT),
+          all.get(SdkHttpConfigurationOption.READ_TIMEOUT));
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package sh.crit.e2d.etcd.internal.data.bbolt;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import sh.crit.e2d.etcd.internal.data.CorruptDataException;
+
+/** A sorted map from bytes to bytes or to a nested bucket; valid while its file is open. */
+public final class BoltBucket {
+  /** More levels than any database has; stops a walk through a cycle. */
+  private static final int DEEPEST = 32;
+
+  private final BoltFile file;
+  private final BoltPage root;
+
+  BoltBucket(BoltFile file, BoltPage root) {
+    this.file = file;
+    this.root = root;
+  }
+
+  /** Returns the offset of its root page in the file. */
+  long position() {
+    return root.position();
+  }
+
+  /** Returns the value of a key; empty when there is none. */
+  public Optional<byte[]> get(String key) throws IOException, CorruptDataException {
+    Optional<Place> place = find(key);
+    if (place.isEmpty() || place.get().holdsBucket()) {
+      return Optional.empty();
+    }
+    return Optional.of(place.get().page().value(place.get().index()));
+  }
+
+  /** Returns the bucket of a key; empty when there is none. */
+  public Optional<BoltBucket> bucket(String key) throws IOException, CorruptDataException {
+    Optional<Place> place = find(key);
+    if (place.isEmpty() || !place.get().holdsBucket()) {
+      return Optional.empty();
+    }
+    return Optional.of(new BoltBucket(file, place.get().page().bucketRoot(place.get().index())));
+  }
+
+  /** Returns the highest key; empty when there is none. Reads one page per level. */
+  public Optional<byte[]> lastKey() throws IOException, CorruptDataException {
+    return lastKey(root, new Budget(), 0);
+  }
+
+  /** Calls the visitor with each key and plain value in order. */
+  public void forEach(Visitor visitor) throws IOException, CorruptDataException {
+    walk(root, visitor, new Budget(), 0);
+  }
+
+  private Optional<Place> find(String key) throws IOException, CorruptDataException {
+    byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
+    BoltPage page = root;
+    for (int depth = 0; !page.isLeaf(); depth++) {
+      checkDepth(depth);
+      if (page.count() == 0) {
+        throw file.corrupt("has an empty branch page");
+      }
+      page = page.child(Math.max(0, page.floor(wanted)));
+    }
+    int index = page.floor(wanted);
+    return index >= 0 && Arrays.equals(page.key(index), wanted)
+        ? Optional.of(new Place(page, index))
+        : Optional.empty();
+  }
+
+  /** Deletions may leave empty leaves, which are skipped. */
+  private Optional<byte[]> lastKey(BoltPage page, Budget budget, int depth)
+      throws IOException, CorruptDataException {
+    spend(budget, depth);
+    if (page.isLeaf()) {
+      return page.count() == 0 ? Optional.empty() : Optional.of(page.key(page.count() - 1));
+    }
+    for (int i = page.count() - 1; i >= 0; i--) {
+      Optional<byte[]> found = lastKey(page.child(i), budget, depth + 1);
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void walk(BoltPage page, Visitor visitor, Budget budget, int depth)
+      throws IOException, CorruptDataException {
+    spend(budget, depth);
+    for (int i = 0; i < page.count(); i++) {
+      if (!page.isLeaf()) {
+        walk(page.child(i), visitor, budget, depth + 1);
+      } else if (!page.holdsBucket(i)) {
+        visitor.visit(page.key(i), page.value(i));
+      }
+    }
+  }
+
+  private void spend(Budget budget, int depth) throws CorruptDataException {
+    checkDepth(depth);
+    if (++budget.spent > file.pages()) {
+      throw file.corrupt("has pages that refer to each other in circles");
+    }
+  }
+
+  private void checkDepth(int depth) throws CorruptDataException {
+    if (depth > DEEPEST) {
+      throw file.corrupt("has a tree deeper than " + DEEPEST + " levels");
+    }
+  }
+
+  /** The visitor of {@link #forEach}. */
+  public interface Visitor {
+    /** Handles one key and its value. */
+    void visit(byte[] key, byte[] value) throws CorruptDataException;
+  }
+
+  private record Place(BoltPage page, int index) {
+    boolean holdsBucket() throws IOException, CorruptDataException {
+      return page.holdsBucket(index);
+    }
+  }
+
+  /** Stops a walk through pages that refer to each other: it has visited more pages than exist. */
+  private static final class Budget {
+    private long spent;
+  }
+}

@@ -1,0 +1,148 @@
+package sh.crit.e2d.etcd.internal.data.bbolt;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import sh.crit.e2d.etcd.internal.data.CorruptDataException;
+
+/**
+ * A branch or leaf page with its overflow, or the page that a small bucket has inside its value. A
+ * header of 16 bytes is followed by one element of 16 bytes per key, then keys and values. Elements
+ * refer to these relative to their own position.
+ */
+final class BoltPage {
+  static final int HEADER = 16;
+
+  /** Offset of the page type in the header; the number of elements follows. */
+  static final int FLAGS = 8;
+
+  private static final int ELEMENT = 16;
+  private static final int BRANCH = 1;
+  static final int LEAF = 2;
+  private static final int BUCKET_VALUE = 1;
+  private static final int BUCKET_HEADER = 16;
+
+  /** bbolt's own limit. */
+  private static final int LONGEST_KEY = 32768;
+
+  /** Far more than the values that are read here need; protects the heap from damaged lengths. */
+  private static final int LONGEST_VALUE = 1 << 20;
+
+  private final BoltFile file;
+  private final long base;
+  private final long end;
+  private final boolean leaf;
+  private final int count;
+
+  private BoltPage(BoltFile file, long base, long end, boolean leaf, int count) {
+    this.file = file;
+    this.base = base;
+    this.end = end;
+    this.leaf = leaf;
+    this.count = count;
+  }
+
+  static BoltPage of(BoltFile file, long base, long end) throws IOException, CorruptDataException {
+    if (end - base < HEADER) {
+      throw file.corrupt("holds a bucket that is too short");
+    }
+    ByteBuffer header = file.read(base, HEADER);
+    int flags = Short.toUnsignedInt(header.getShort(FLAGS));
+    int count = Short.toUnsignedInt(header.getShort(10));
+    if (flags != BRANCH && flags != LEAF) {
+      throw file.corrupt("the page at offset " + base + " is neither branch nor leaf");
+    }
+    if (HEADER + (long) count * ELEMENT > end - base) {
+      throw file.corrupt("the page at offset " + base + " has more elements than room");
+    }
+    return new BoltPage(file, base, end, flags == LEAF, count);
+  }
+
+  /** Returns its offset in the file. */
+  long position() {
+    return base;
+  }
+
+  boolean isLeaf() {
+    return leaf;
+  }
+
+  int count() {
+    return count;
+  }
+
+  byte[] key(int index) throws IOException, CorruptDataException {
+    ByteBuffer element = element(index);
+    long offset = element(element, index, leaf ? 4 : 0);
+    return bytes(offset, Integer.toUnsignedLong(element.getInt(leaf ? 8 : 4)), LONGEST_KEY);
+  }
+
+  /** Returns the child page of a branch element. */
+  BoltPage child(int index) throws IOException, CorruptDataException {
+    return file.page(element(index).getLong(8));
+  }
+
+  boolean holdsBucket(int index) throws IOException, CorruptDataException {
+    return (element(index).getInt(0) & BUCKET_VALUE) != 0;
+  }
+
+  byte[] value(int index) throws IOException, CorruptDataException {
+    ByteBuffer element = element(index);
+    return bytes(valueOffset(element, index), valueLength(element), LONGEST_VALUE);
+  }
+
+  /** Returns the bucket in a leaf element: a page number, or the page itself if it is small. */
+  BoltPage bucketRoot(int index) throws IOException, CorruptDataException {
+    ByteBuffer element = element(index);
+    long offset = valueOffset(element, index);
+    long length = valueLength(element);
+    if (length < BUCKET_HEADER || offset + length > end) {
+      throw file.corrupt("the page at offset " + base + " holds a bucket that exceeds the page");
+    }
+    long root = file.read(offset, BUCKET_HEADER).getLong(0);
+    return root == 0 ? of(file, offset + BUCKET_HEADER, offset + length) : file.page(root);
+  }
+
+  /** Returns the last element whose key is not above this one, or -1. */
+  int floor(byte[] key) throws IOException, CorruptDataException {
+    int low = 0;
+    int high = count - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      if (Arrays.compareUnsigned(key(middle), key) <= 0) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return high;
+  }
+
+  private ByteBuffer element(int index) throws IOException, CorruptDataException {
+    return file.read(elementOffset(index), ELEMENT);
+  }
+
+  private long elementOffset(int index) {
+    return base + HEADER + (long) index * ELEMENT;
+  }
+
+  private long element(ByteBuffer element, int index, int positionAt) {
+    return elementOffset(index) + Integer.toUnsignedLong(element.getInt(positionAt));
+  }
+
+  private long valueOffset(ByteBuffer element, int index) {
+    return element(element, index, 4) + Integer.toUnsignedLong(element.getInt(8));
+  }
+
+  private static long valueLength(ByteBuffer element) {
+    return Integer.toUnsignedLong(element.getInt(12));
+  }
+
+  private byte[] bytes(long offset, long length, int limit)
+      throws IOException, CorruptDataException {
+    if (length > limit || offset + length > end) {
+      throw file.corrupt("the page at offset " + base + " holds an element that exceeds the page");
+    }
+    return file.read(offset, (int) length).array();
+  }
+}

@@ -1,0 +1,63 @@
+package sh.crit.e2d.gossip.contract;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.FoundingRecord;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.testkit.net.FreePorts;
+
+/** Node states for gossip tests. */
+public final class SampleNodes {
+  private SampleNodes() {}
+
+  /** A node that has just started at this address. */
+  public static NodeInfo node(String name, HostPort gossip) {
+    return new NodeInfo(
+        name,
+        UUID.randomUUID().toString(),
+        "https://" + gossip.host() + ":2380",
+        "https://" + gossip.host() + ":2379",
+        gossip,
+        3,
+        "token",
+        NodeStatus.STARTING,
+        "",
+        false,
+        DataDescriptor.absent(),
+        FoundingRecord.NONE,
+        Optional.empty());
+  }
+
+  /** The same node with another reason. */
+  public static NodeInfo because(NodeInfo node, String reason) {
+    return new NodeInfo(
+        node.name(),
+        node.instance(),
+        node.peerUrl(),
+        node.clientUrl(),
+        node.gossip(),
+        node.requiredClusterSize(),
+        node.clusterToken(),
+        NodeStatus.WAITING,
+        reason,
+        node.etcdRunning(),
+        node.data(),
+        node.founding(),
+        node.recovery());
+  }
+
+  /** A free port of that host. */
+  public static HostPort free(String host) {
+    return new HostPort(host, FreePorts.next(host));
+  }
+
+  /** The names of the peers heard by this gossip. */
+  public static List<String> heard(Gossip gossip) {
+    return gossip.sightings().stream().map(s -> s.info().name()).sorted().toList();
+  }
+}

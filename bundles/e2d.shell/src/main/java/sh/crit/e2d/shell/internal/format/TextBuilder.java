@@ -1,0 +1,84 @@
+package sh.crit.e2d.shell.internal.format;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the lines of an answer: labelled fields, lists under a heading, tables. */
+final class TextBuilder {
+  private static final int LABEL_WIDTH = 15;
+  private static final String BULLET = "  - ";
+
+  private final TextLayout screen;
+  private final List<String> lines = new ArrayList<>();
+
+  TextBuilder(TextLayout screen) {
+    this.screen = screen;
+  }
+
+  /** A labelled value; omitted if the value is empty. */
+  TextBuilder field(String label, TextStyle tone, String value) {
+    if (!value.isEmpty()) {
+      String indent = " ".repeat(LABEL_WIDTH);
+      String first = label + " ".repeat(Math.max(1, LABEL_WIDTH - label.length()));
+      paragraph(first, indent, tone, value);
+    }
+    return this;
+  }
+
+  TextBuilder field(String label, String value) {
+    return field(label, TextStyle.PLAIN, value);
+  }
+
+  /** A heading with its items; omitted if there are none. */
+  TextBuilder list(String heading, TextStyle tone, List<String> items) {
+    if (!items.isEmpty()) {
+      lines.add(screen.paint(tone, heading));
+      items.forEach(item -> item(tone, item));
+    }
+    return this;
+  }
+
+  /** One item of a list. */
+  TextBuilder item(TextStyle tone, String text) {
+    paragraph(BULLET, " ".repeat(BULLET.length()), tone, text);
+    return this;
+  }
+
+  TextBuilder line(TextStyle tone, String text) {
+    paragraph("", "", tone, text);
+    return this;
+  }
+
+  /** A line to be copied, which is never wrapped. */
+  TextBuilder copyable(TextStyle tone, String text) {
+    lines.add(screen.paint(tone, TextLayout.clean(text)));
+    return this;
+  }
+
+  TextBuilder table(TextTable table) {
+    lines.addAll(table.lines(screen));
+    return this;
+  }
+
+  /** An empty line, unless the page is empty or ends with one. */
+  TextBuilder gap() {
+    if (!lines.isEmpty() && !lines.get(lines.size() - 1).isEmpty()) {
+      lines.add("");
+    }
+    return this;
+  }
+
+  /** The whole page, without a line end after its last line. */
+  String text() {
+    return String.join("\n", lines).stripTrailing();
+  }
+
+  private void paragraph(String first, String indent, TextStyle tone, String text) {
+    int room = screen.width() == 0 ? 0 : Math.max(1, screen.width() - indent.length());
+    String lead = first;
+    for (String part : Wrap.lines(TextLayout.clean(text), room)) {
+      lines.add(lead + screen.paint(tone, part));
+      lead = indent;
+    }
+  }
+}

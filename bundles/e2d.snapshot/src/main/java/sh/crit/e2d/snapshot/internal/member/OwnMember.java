@@ -1,0 +1,167 @@
+package sh.crit.e2d.snapshot.internal.member;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.catalog.Timeline;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+
+/** The node's own member, the source of backups and changes. Safe for several threads. */
+public final class OwnMember {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnMember.class);
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+  private static final Duration PROOF_DEADLINE = Duration.ofMinutes(2);
+  private static final Duration SILENCE = Duration.ofMinutes(1);
+
+  private final EtcdCluster cluster;
+  private final EtcdContent content;
+  private final String endpoint;
+  private final Supplier<String> node;
+
+  /** Whether a member has the history from which a backup of its cluster was taken. */
+  public enum Lineage {
+    SAME,
+    OTHER,
+    /** The member has compacted too much to tell. */
+    UNKNOWN
+  }
+
+  /**
+   * A position in the raft log.
+   *
+   * @param revision a revision that includes the log up to this index and the beginning of the term
+   */
+  public record Position(long term, long index, long revision) {
+    /** Whether it is a later position in the log. */
+    public boolean isAfter(Position other) {
+      return term > other.term || (term == other.term && index > other.index);
+    }
+  }
+
+  /**
+   * @param endpoint its client URL
+   * @param node the name of this node, empty while unknown
+   */
+  public OwnMember(
+      EtcdCluster cluster, EtcdContent content, String endpoint, Supplier<String> node) {
+    this.cluster = cluster;
+    this.content = content;
+    this.endpoint = endpoint;
+    this.node = node;
+  }
+
+  public EtcdCluster.MemberStatus status() throws E2dException {
+    return cluster.status(endpoint, DEADLINE);
+  }
+
+  /** Reads a key through the quorum, so that the member first applies all committed entries. */
+  public void askQuorum() throws E2dException {
+    content.get(List.of(endpoint), RestoreMarker.KEY, DEADLINE);
+  }
+
+  /** Returns its current state. A snapshot that begins later includes all of it. */
+  public Origin origin() throws E2dException {
+    EtcdCluster.MemberStatus status = status();
+    return new Origin(
+        status.clusterId(),
+        status.revision(),
+        status.term(),
+        status.index(),
+        status.version(),
+        node.get(),
+        Timeline.FIRST);
+  }
+
+  /** Makes it apply all committed entries; returns false without a quorum. */
+  public boolean catchUp() {
+    try {
+      askQuorum();
+      return true;
+    } catch (E2dException e) {
+      LOG.debug("the member could not catch up; its current state is used", e);
+      return false;
+    }
+  }
+
+  public Optional<RestoreMarker> marker() throws E2dException {
+    return RestoreMarker.of(content, endpoint);
+  }
+
+  /**
+   * Returns a position in the log, with a revision that includes it and the beginning of the term.
+   *
+   * @return empty if it cannot be determined now; changes are useful without it
+   */
+  public Optional<Position> position() {
+    try {
+      EtcdCluster.MemberStatus before = status();
+      askQuorum();
+      EtcdCluster.MemberStatus after = status();
+      return before.term() == after.term()
+          ? Optional.of(new Position(before.term(), before.index(), after.revision()))
+          : Optional.empty();
+    } catch (E2dException e) {
+      LOG.debug("the member's position in the log cannot be determined", e);
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the number and hash of its keys at a revision, which restore tests compare. A backup is
+   * useful without them.
+   */
+  public Optional<EtcdContent.Proof> proof(long revision) {
+    try {
+      return Optional.of(content.prove(endpoint, revision, PROOF_DEADLINE));
+    } catch (E2dException e) {
+      LOG.warn("the backup has no count and hash of the member's keys: {}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Compares the member with the history from which a backup was taken. */
+  public Lineage lineage(Entry backup, String etcdVersion) {
+    if (backup.proof().isEmpty()) {
+      return Lineage.UNKNOWN;
+    }
+    try {
+      long revision = backup.proof().get().revision();
+      EtcdContent.Proof here = content.prove(endpoint, revision, PROOF_DEADLINE);
+      return compare(backup, here, etcdVersion);
+    } catch (E2dException e) {
+      LOG.debug("backup {} is not compared with the member", backup.id(), e);
+      // A learner is not asked: it gets all data from the leader, whose node compares.
+      return e.code() == ErrorCode.REFUSED_FOR_NOW ? Lineage.SAME : Lineage.UNKNOWN;
+    }
+  }
+
+  /** etcd hashes what a compaction has left, and that differs between versions. */
+  private static Lineage compare(Entry backup, EtcdContent.Proof here, String etcdVersion) {
+    EtcdContent.Proof there = backup.proof().orElseThrow();
+    if (there.revision() != here.revision()) {
+      return Lineage.UNKNOWN;
+    }
+    if (here.keys() != there.keys()) {
+      return Lineage.OTHER;
+    }
+    boolean comparable =
+        here.compactRevision() == there.compactRevision()
+            && backup.origin().etcdVersion().equals(etcdVersion);
+    if (!comparable) {
+      return Lineage.UNKNOWN;
+    }
+    return here.hash() == there.hash() ? Lineage.SAME : Lineage.OTHER;
+  }
+
+  public EtcdContent.Snapshot snapshot() throws E2dException {
+    return content.snapshot(endpoint, SILENCE);
+  }
+}

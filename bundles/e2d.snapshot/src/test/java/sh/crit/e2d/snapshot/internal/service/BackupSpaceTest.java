@@ -1,0 +1,67 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.crypto.UnusableObjectException;
+
+/** Unpacking a compressed backup of unknown size stops before etcd's disk is full. */
+class BackupSpaceTest {
+  private static final int MEBI = 1 << 20;
+  private static final long DISK = 512L * MEBI;
+
+  private long written;
+
+  private final OutputStream disk =
+      new OutputStream() {
+        @Override
+        public void write(int value) {
+          written++;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+          written += length;
+        }
+      };
+
+  private BackupSpace room(OptionalLong size) {
+    return new BackupSpace("b1", size, Path.of("to", "database"), 2, () -> DISK - written);
+  }
+
+  private static void fill(OutputStream sink) throws IOException {
+    for (int i = 0; i < DISK / MEBI; i++) {
+      sink.write(new byte[MEBI]);
+    }
+  }
+
+  @Test
+  void aBackupThatUnpacksToMoreThanTheFreeSpaceIsStopped() throws Exception {
+    BackupSpace room = room(OptionalLong.empty());
+    room.demand(MEBI);
+
+    UnusableObjectException full =
+        assertThrows(UnusableObjectException.class, () -> fill(room.guarded(disk)));
+
+    assertEquals(ErrorCode.STORAGE_UNUSABLE, full.error().code());
+    assertTrue(full.getMessage().startsWith("no room to unpack backup b1"), full.getMessage());
+    assertTrue(written * 3 < DISK, "with room for two copies of the data");
+  }
+
+  @Test
+  void aKnownSizeIsCheckedOnce() throws Exception {
+    BackupSpace room = room(OptionalLong.of(DISK / 8));
+    room.demand(MEBI);
+
+    fill(room.guarded(disk));
+
+    assertEquals(DISK, written);
+  }
+}

@@ -1,0 +1,234 @@
+package sh.crit.e2d.storage.s3.internal;
+
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/**
+ * Translates a store's answers to errors with the URL and a remedy. The server's own message is
+ * omitted, because some repeat what was signed.
+ */
+final class S3Errors {
+  /** Temporary errors, with any HTTP status: some follow a 200. */
+  private static final Set<String> PASSING =
+      Set.of(
+          "InternalError",
+          "SlowDown",
+          "SlowDownRead",
+          "SlowDownWrite",
+          "ServiceUnavailable",
+          "RequestTimeout",
+          "RequestTimeoutException",
+          "RequestLimitExceeded",
+          "Throttling",
+          "ThrottlingException",
+          "TooManyRequestsException");
+
+  private static final int INSUFFICIENT_STORAGE = 507;
+
+  /** As Ceph and MinIO say it. */
+  private static final Set<String> FULL =
+      Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull");
+
+  private static final Set<String> OF_CREDENTIALS =
+      Set.of(
+          "InvalidAccessKeyId",
+          "InvalidClientTokenId",
+          "SignatureDoesNotMatch",
+          "UnrecognizedClientException",
+          "ExpiredToken",
+          "ExpiredTokenException",
+          "TokenRefreshRequired",
+          "InvalidToken");
+
+  private S3Errors() {}
+
+  static E2dException of(Location location, String key, SdkException e) {
+    if (!(e instanceof AwsServiceException answer)) {
+      return unanswered(location, key, e);
+    }
+    String code = code(answer);
+    return PASSING.contains(code)
+        ? make(
+            ErrorCode.UNREACHABLE,
+            location,
+            key,
+            "the store is in trouble: " + said(code, answer),
+            e)
+        : answered(location, key, answer);
+  }
+
+  private static E2dException answered(Location at, String key, AwsServiceException e) {
+    String code = code(e);
+    return switch (code) {
+      case "NoSuchKey" -> make(ErrorCode.NOT_FOUND, at, key, "there is no such object", e);
+      case "NoSuchBucket" -> unusable(at, key, noBucket(at), e);
+      case "NoSuchUpload" ->
+          make(
+              ErrorCode.UNREACHABLE,
+              at,
+              key,
+              "the upload was aborted, perhaps by a lifecycle rule",
+              e);
+      case "PreconditionFailed", "ConditionalRequestConflict", "OperationAborted" ->
+          changed(at, key, e);
+      case "AccessDenied", "AllAccessDisabled", "AccountProblem" ->
+          unusable(at, key, forbidden(), e);
+      case "InvalidAccessKeyId",
+          "InvalidClientTokenId",
+          "IncompleteSignature",
+          "SignatureDoesNotMatch",
+          "UnrecognizedClientException" ->
+          unusable(
+              at,
+              key,
+              "the credentials are not valid (" + code + "); " + whereCredentialsAre(at),
+              e);
+      case "ExpiredToken", "TokenRefreshRequired", "InvalidToken", "ExpiredTokenException" ->
+          unusable(at, key, "the session token is not valid any more; renew the credentials", e);
+      case "RequestTimeTooSkewed", "RequestExpired" ->
+          unusable(at, key, "this machine's clock is wrong by minutes; set it (NTP)", e);
+      case "PermanentRedirect",
+          "TemporaryRedirect",
+          "AuthorizationHeaderMalformed",
+          "IllegalLocationConstraintException" ->
+          unusable(at, key, region(e), e);
+      case "InvalidObjectState" ->
+          unusable(at, key, "the object is archived; restore it from its archive first", e);
+      default -> byStatus(at, key, code, e);
+    };
+  }
+
+  /** Returns the server's error code, or an empty text. */
+  static String code(AwsServiceException e) {
+    return e.awsErrorDetails() == null || e.awsErrorDetails().errorCode() == null
+        ? ""
+        : e.awsErrorDetails().errorCode();
+  }
+
+  /** Whether other credentials might help. */
+  static boolean isOfCredentials(AwsServiceException e) {
+    return OF_CREDENTIALS.contains(code(e));
+  }
+
+  /** Whether a request got no answer. */
+  static boolean isOfNetwork(SdkClientException e) {
+    return Stream.iterate((Throwable) e, Objects::nonNull, Throwable::getCause)
+        .anyMatch(IOException.class::isInstance);
+  }
+
+  private static String said(String code, AwsServiceException e) {
+    return "HTTP " + e.statusCode() + (code.isEmpty() ? "" : " " + code);
+  }
+
+  private static E2dException byStatus(Location at, String key, String code, Exception cause) {
+    AwsServiceException e = (AwsServiceException) cause;
+    String said = said(code, e);
+    if (FULL.contains(code) || e.statusCode() == INSUFFICIENT_STORAGE) {
+      return unusable(at, key, "the store is full: " + said, e);
+    }
+    return switch (e.statusCode()) {
+      case 301, 307, 308 -> unusable(at, key, region(e), e);
+      case 401, 403 -> unusable(at, key, forbidden(), e);
+      case 404 -> make(ErrorCode.NOT_FOUND, at, key, "there is no such object", e);
+      case 409, 412 -> changed(at, key, e);
+      case 408 ->
+          make(ErrorCode.UNREACHABLE, at, key, "the store received no data in time: " + said, e);
+      case 429 -> make(ErrorCode.UNREACHABLE, at, key, "too many requests just now", e);
+      default ->
+          e.statusCode() >= 500
+              ? make(ErrorCode.UNREACHABLE, at, key, "the store is in trouble: " + said, e)
+              : unusable(at, key, "the store refuses: " + said, e);
+    };
+  }
+
+  private static E2dException unanswered(Location at, String key, SdkException e) {
+    if (e instanceof S3Credentials.Missing) {
+      return unusable(at, key, "no credentials; " + e.getMessage(), e);
+    }
+    if (e instanceof S3Credentials.Unreachable) {
+      return make(ErrorCode.UNREACHABLE, at, key, e.getMessage(), e);
+    }
+    if (e instanceof AbortedException || Thread.currentThread().isInterrupted()) {
+      Thread.currentThread().interrupt();
+      return make(ErrorCode.UNREACHABLE, at, key, "was interrupted", e);
+    }
+    return make(ErrorCode.UNREACHABLE, at, key, why(e), e);
+  }
+
+  static String why(SdkException e) {
+    Throwable root = e;
+    while (root.getCause() != null && root.getCause() != root) {
+      if (root instanceof SSLException) {
+        break;
+      }
+      root = root.getCause();
+    }
+    return root instanceof UnknownHostException
+        ? "cannot be reached: no address is known for host " + root.getMessage()
+        : root instanceof SSLException
+            ? "cannot be reached by TLS, because of its certificate or a proxy: " + words(root)
+            : "cannot be reached: " + words(root);
+  }
+
+  private static String words(Throwable e) {
+    String said = e.getMessage();
+    return said == null ? e.getClass().getSimpleName() : said.lines().findFirst().orElse("");
+  }
+
+  private static String noBucket(Location at) {
+    return "there is no bucket '" + at.bucket() + "'; create it, or correct snapshot.file";
+  }
+
+  private static String forbidden() {
+    return "access is denied; the credentials need to get, put, delete and list objects here, see"
+        + " storage.md of the manual";
+  }
+
+  private static String whereCredentialsAre(Location at) {
+    return at.spaces().isPresent()
+        ? "correct E2D_DO_SPACES_KEY and E2D_DO_SPACES_SECRET"
+        : "correct AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or where else they come from;"
+            + " E2D_AWS_ACCESS_KEY goes before all of these";
+  }
+
+  private static String region(AwsServiceException e) {
+    String right =
+        e.awsErrorDetails() == null || e.awsErrorDetails().sdkHttpResponse() == null
+            ? ""
+            : e.awsErrorDetails()
+                .sdkHttpResponse()
+                .firstMatchingHeader("x-amz-bucket-region")
+                .map(r -> ", it is in " + r)
+                .orElse("");
+    return "the bucket is in another region"
+        + right
+        + "; set snapshot.s3.region, or correct snapshot.s3.endpoint";
+  }
+
+  static E2dException changed(Location at, String key, Exception e) {
+    return make(
+        ErrorCode.PRECONDITION_FAILED,
+        at,
+        key,
+        "was changed by another writer, so it was not replaced",
+        e);
+  }
+
+  private static E2dException unusable(Location at, String key, String why, Exception e) {
+    return make(ErrorCode.STORAGE_UNUSABLE, at, key, why, e);
+  }
+
+  static E2dException make(ErrorCode code, Location at, String key, String why, Exception e) {
+    return new E2dException(code, "storage.s3", at.url(key), at.url(key) + ": " + why, e);
+  }
+}

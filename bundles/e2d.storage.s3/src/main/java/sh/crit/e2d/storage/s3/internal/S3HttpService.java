@@ -1,0 +1,49 @@
+package sh.crit.e2d.storage.s3.internal;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import sh.crit.e2d.spi.http.Proxies;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpConfigurationOption;
+import software.amazon.awssdk.http.SdkHttpService;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.utils.AttributeMap;
+
+/**
+ * The JDK's HTTP client with the proxies of the environment, which the SDK itself uses for {@code
+ * http://} only. It is also registered as a service for parts of the SDK that create their own
+ * client.
+ */
+public final class S3HttpService implements SdkHttpService {
+  /** Used by the SDK. */
+  public S3HttpService() {}
+
+  static SdkHttpClient client(Proxies proxies, Duration connect, Duration read) {
+    return UrlConnectionHttpClient.create(
+        uri -> {
+          try {
+            return proxies.open(uri, connect, read);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  @Override
+  public Builder createHttpClientBuilder() {
+    return new Builder();
+  }
+
+  /** Uses the timeouts of the caller. */
+  public static final class Builder implements SdkHttpClient.Builder<Builder> {
+    @Override
+    public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
+      AttributeMap all = defaults.merge(SdkHttpConfigurationOption.GLOBAL_HTTP_DEFAULTS);
+      return client(
+          Proxies.ofEnvironment(),
+          all.get(SdkHttpConfigurationOption.CONNECTION_TIMEOUT),
+          all.get(SdkHttpConfigurationOption.READ_TIMEOUT));
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package sh.crit.e2d.testkit.sim;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The kinds of faults with their relative frequencies. */
+public enum FaultKind {
+  APPLIANCE_CRASH(4),
+  ETCD_KILL(4),
+  POWER_OFF(4),
+  LONG_OUTAGE(1),
+  POWER_CYCLE(2),
+  DATA_LOSS(2),
+  TOTAL_LOSS(1),
+  ADDRESS_CHANGE(1),
+  ADDRESSES_SHUFFLED(1),
+  PARTITION(4),
+  FLAPPING_PARTITION(2),
+  ONE_WAY_DROP(2),
+  SLOW_AND_LOSSY(2),
+  GOSSIP_TURMOIL(2),
+  SUSPENSION(2),
+  SLOW_DISK(1),
+  FULL_DISK(1),
+  DISK_MISREAD(1),
+  CLOCK_JUMP(1),
+  DISCOVERY_FAILURE(2),
+  STORE_FAILURE(1),
+  REMOVAL_WITH_ETCDCTL(1),
+  ORDER_REMOVE(1),
+  ORDER_PAUSE(1),
+  ORDER_LEAVE(1),
+  ORDER_MOVE_LEADER(1),
+  ORDER_RACE(2),
+  ORDER_RECOVER(1),
+  ORDER_BOOTSTRAP(1),
+  ORDER_RESIZE(1),
+  ORDER_RESTORE(2),
+  /**
+   * One node goes on alone by order while the others are only off. Apart from all else: where a
+   * network fault separates them when they come back, nobody can keep them from going on too.
+   */
+  MEMBERS_GIVEN_UP(1),
+  /** A spare machine is replaced by a copy of a member's. Apart, because only the copy is wrong. */
+  MACHINE_COPIED(1);
+
+  /** The kinds that are mixed. */
+  public static final Set<FaultKind> MIXED =
+      Collections.unmodifiableSet(
+          EnumSet.complementOf(EnumSet.of(MEMBERS_GIVEN_UP, MACHINE_COPIED)));
+
+  private final int weight;
+
+  FaultKind(int weight) {
+    this.weight = weight;
+  }
+
+  /** Draws a fault of these kinds. The others of the mixed ones only use up random numbers. */
+  static FaultKind draw(SeededRandom random, Set<FaultKind> kinds) {
+    List<FaultKind> all =
+        Stream.of(values()).filter(f -> MIXED.contains(f) || kinds.contains(f)).toList();
+    int weights = all.stream().mapToInt(f -> f.weight).sum();
+    while (true) {
+      int place = random.below(weights);
+      for (FaultKind fault : all) {
+        place -= fault.weight;
+        if (place < 0) {
+          if (kinds.contains(fault)) {
+            return fault;
+          }
+          break;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package sh.crit.e2d.testkit.sim;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import sh.crit.e2d.api.model.BackupState.Offer;
+import sh.crit.e2d.testkit.sim.etcd.Ids;
+import sh.crit.e2d.testkit.sim.etcd.MemberData;
+
+/**
+ * Where backups are kept: one place for all nodes, or a directory on each node's own disk, which
+ * only the leader's node fills. Each place can fail independently.
+ */
+final class SimStore {
+  /** After this time a cluster has data that is worth a backup, and more of it each time. */
+  private static final int WORTH_KEEPING = 5;
+
+  private static final int SHARED = -1;
+
+  private final boolean configured;
+  private final boolean apart;
+  private final Map<Integer, List<Offer>> kept = new TreeMap<>();
+  private final Set<Integer> failing = new HashSet<>();
+  private boolean failed;
+  private int made;
+
+  SimStore(boolean configured, boolean apart) {
+    this.configured = configured;
+    this.apart = apart;
+  }
+
+  private int place(int node) {
+    return apart ? node : SHARED;
+  }
+
+  /** Makes the place that a node uses fail, or work again. */
+  void fail(int node, boolean fails) {
+    failed |= fails;
+    if (fails) {
+      failing.add(place(node));
+    } else {
+      failing.remove(place(node));
+    }
+  }
+
+  void mend() {
+    failing.clear();
+  }
+
+  /** Whether any place has ever failed, so that a node may have continued without it. */
+  boolean hasFailed() {
+    return failed;
+  }
+
+  /** Records how many acknowledged writes the cluster of a leading node has. */
+  void acknowledged(int node, MemberData leader, int index, int writes) {
+    if (configured && writes % WORTH_KEEPING == 0) {
+      made++;
+      String id = "b%06d-%s".formatted(made, Ids.brief(leader.clusterId()));
+      // Not verified, so no data is replaced by it.
+      Offer offer = new Offer(id, index, leader.clusterId(), leader.lastTerm(), index, made, false);
+      kept.computeIfAbsent(place(node), p -> new ArrayList<>()).add(offer);
+    }
+  }
+
+  boolean configured() {
+    return configured;
+  }
+
+  /** Whether there is a backup anywhere. */
+  boolean holds() {
+    return !kept.isEmpty();
+  }
+
+  /** Returns the backup that a node would restore, whether it can reach it now or not. */
+  Optional<Offer> newest(int node) {
+    List<Offer> all = kept.getOrDefault(place(node), List.of());
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1));
+  }
+
+  /** Whether a node can currently read its place. */
+  boolean answers(int node) {
+    return !failing.contains(place(node));
+  }
+
+  /** Whether a node can currently read a backup. */
+  boolean reads(int node, String backup) {
+    return answers(node) && find(node, backup).isPresent();
+  }
+
+  private Optional<Offer> find(int node, String backup) {
+    return kept.getOrDefault(place(node), List.of()).stream()
+        .filter(o -> o.id().equals(backup))
+        .findFirst();
+  }
+
+  /** Whether one node's backup is better than the restored one, wherever that is. */
+  boolean isBetterAt(int node, String restored) {
+    Optional<Offer> other =
+        kept.values().stream()
+            .flatMap(List::stream)
+            .filter(o -> o.id().equals(restored))
+            .findFirst();
+    return newest(node).filter(o -> other.filter(o::isBetterThan).isPresent()).isPresent();
+  }
+}

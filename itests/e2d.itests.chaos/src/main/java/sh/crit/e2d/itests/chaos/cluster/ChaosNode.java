@@ -1,0 +1,253 @@
+package sh.crit.e2d.itests.chaos.cluster;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.chaos.net.Host;
+
+/** One packaged appliance on a host of its own. */
+public final class ChaosNode implements AutoCloseable {
+  /** After the header of the file, where the first records are. */
+  private static final long WITHIN_THE_RECORDS = 400;
+
+  private static final Pattern CONFIRMATION = Pattern.compile("--confirm ([0-9a-f]+)");
+
+  private final Path home;
+  private final Path dir;
+  private final Host host;
+  private final Disk disk;
+  private final EtcdConnection endpoint;
+  private List<String> wrapper = List.of();
+  private Process process;
+
+  /**
+   * Creates its disk and writes its configuration.
+   *
+   * @param home the unpacked appliance
+   * @param dir for this node's configuration, output and disk
+   * @param settings further lines of its configuration
+   */
+  public ChaosNode(Path home, Path dir, Host host, String settings) {
+    this.home = home;
+    this.dir = dir;
+    this.host = host;
+    this.disk = new Disk(dir.resolve("disk"));
+    this.endpoint = new EtcdConnection(host.address(), 2379);
+    configure(settings);
+  }
+
+  /**
+   * Writes its configuration; a running appliance applies the settings that can change at run time.
+   */
+  public void configure(String settings) {
+    try {
+      Files.writeString(config(), "dataDir: %s%n%s".formatted(disk.data(), settings));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path config() {
+    return dir.resolve("e2d.yaml");
+  }
+
+  /** Returns its name in reports. */
+  public String name() {
+    return "node " + host.address();
+  }
+
+  public Host host() {
+    return host;
+  }
+
+  public EtcdConnection endpoint() {
+    return endpoint;
+  }
+
+  /** Uses the present address of its host. */
+  void follow() {
+    endpoint.moveTo(host.address());
+  }
+
+  /** Returns the URL that identifies its member. */
+  public String peerUrl() {
+    return "http://" + host.inUrl() + ":2380";
+  }
+
+  private NodeFiles files() {
+    return new NodeFiles(disk.data());
+  }
+
+  /** Puts a command before all later ones of this node, which gives them mounts or variables. */
+  public void within(List<String> command) {
+    wrapper = List.copyOf(command);
+  }
+
+  /** Gets a copy of the disk of a node that does not run. */
+  public void copyDisk(ChaosNode original) {
+    Commands.run(List.of(), "cp -a " + original.disk.data() + " " + disk.data());
+  }
+
+  /** Whether it has saved a state, which it does at its first start. */
+  public boolean hasState() {
+    return Files.exists(files().state());
+  }
+
+  /** Whether it has recorded its machine, which it does when its member is healthy. */
+  public boolean hasServed() {
+    return Files.exists(files().machine());
+  }
+
+  /** Starts it, unless it is running. */
+  public void run() {
+    if (process != null && process.isAlive()) {
+      return;
+    }
+    try {
+      ProcessBuilder builder =
+          new ProcessBuilder(command(List.of("run"))).redirectErrorStream(true);
+      builder.environment().keySet().removeIf(k -> k.startsWith("E2D_"));
+      builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()));
+      process = builder.start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns its output. */
+  public Path output() {
+    return dir.resolve("output.log");
+  }
+
+  /** Runs {@code bin/stop}, which stops etcd and the appliance. */
+  public void stop() {
+    Commands.run(host.prefix(), home.resolve("bin/stop") + " -c " + config());
+  }
+
+  /**
+   * Runs a command, and confirms its plan at once if it shows one.
+   *
+   * @return whether it was carried out, rather than refused
+   */
+  public boolean order(String... words) {
+    Commands.Result result = e2d(words);
+    Matcher plan = CONFIRMATION.matcher(result.output());
+    if (result.exit() != 0 || !plan.find()) {
+      return result.exit() == 0;
+    }
+    List<String> confirmed = new ArrayList<>(List.of(words));
+    confirmed.addAll(List.of("--confirm", plan.group(1)));
+    return Commands.attempt(command(confirmed)).exit() == 0;
+  }
+
+  /** Runs a command to its end. */
+  public Commands.Result e2d(String... words) {
+    return Commands.attempt(command(List.of(words)));
+  }
+
+  private List<String> command(List<String> words) {
+    List<String> line = new ArrayList<>(host.prefix());
+    line.addAll(wrapper);
+    line.add(home.resolve("bin/e2d").toString());
+    line.addAll(words);
+    line.addAll(List.of("-c", config().toString()));
+    return line;
+  }
+
+  /** Returns its etcd, if one runs. */
+  public Optional<ProcessHandle> etcd() {
+    return recorded(files().etcdPid());
+  }
+
+  /** Returns its JVM, if one runs. */
+  public Optional<ProcessHandle> jvm() {
+    return recorded(files().appliancePid());
+  }
+
+  private static Optional<ProcessHandle> recorded(Path record) {
+    try {
+      return ProcessRecord.read(record).flatMap(ProcessRecord::find);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Kills etcd with SIGKILL; the appliance notices that. */
+  public void killEtcd() {
+    etcd().ifPresent(ChaosNode::kill9);
+  }
+
+  /** Kills the appliance with SIGKILL; etcd continues. */
+  public void killJvm() {
+    jvm().ifPresent(ChaosNode::kill9);
+    if (process != null) {
+      kill9(process.toHandle());
+    }
+  }
+
+  /** Simulates a power failure. */
+  public void powerOff() {
+    killJvm();
+    killEtcd();
+  }
+
+  private static void kill9(ProcessHandle handle) {
+    handle.destroyForcibly();
+    Waits.until("process " + handle.pid() + " to be gone", () -> !handle.isAlive());
+  }
+
+  /** Sends a signal, such as STOP, to a process of this node. */
+  public void signal(ProcessHandle handle, String signal) {
+    Commands.run(List.of(), "kill -" + signal + " " + handle.pid());
+  }
+
+  /** Deletes all data. Nothing may be running. */
+  public void wipe() {
+    disk.wipe();
+  }
+
+  /** Inverts a byte of the log. Nothing may be running. */
+  public void corrupt() {
+    try (Stream<Path> files = Files.list(files().member().resolve("wal"))) {
+      Path first =
+          files.filter(f -> f.toString().endsWith(".wal")).sorted().findFirst().orElseThrow();
+      try (RandomAccessFile file = new RandomAccessFile(first.toFile(), "rw")) {
+        file.seek(WITHIN_THE_RECORDS);
+        int before = file.read();
+        file.seek(WITHIN_THE_RECORDS);
+        file.write(~before);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Fills its disk. */
+  public void fillDisk() {
+    disk.fill();
+  }
+
+  /** Frees the space again. */
+  public void makeRoom() {
+    disk.makeRoom();
+  }
+
+  @Override
+  public void close() {
+    powerOff();
+    disk.unmount();
+    endpoint.close();
+  }
+}
