@@ -1,7 +1,9 @@
 package sh.crit.e2d.snapshot.internal.codec;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.Callable;
+import java.util.zip.Checksum;
 
 /**
  * A piece of the input and its compressed form; the object is reused. The stream's thread fills and
@@ -57,20 +59,14 @@ final class DeflateBlock implements Callable<DeflateBlock> {
     return filled == 0;
   }
 
-  byte[] input() {
-    return input;
-  }
-
-  int filled() {
+  /** Adds the input to a checksum, and returns its size. */
+  int addTo(Checksum checksum) {
+    checksum.update(input, 0, filled);
     return filled;
   }
 
-  byte[] output() {
-    return deflater.output();
-  }
-
-  int produced() {
-    return produced;
+  void writeResult(OutputStream to) throws IOException {
+    to.write(deflater.output(), 0, produced);
   }
 
   @Override

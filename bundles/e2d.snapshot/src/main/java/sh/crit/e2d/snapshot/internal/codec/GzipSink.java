@@ -124,8 +124,7 @@ final class GzipSink extends FinishingOutputStream {
   }
 
   private void hand(DeflateBlock block) {
-    checksum.update(block.input(), 0, block.filled());
-    total += block.filled();
+    total += block.addTo(checksum);
     underWay.add(workers.submit(block));
   }
 
@@ -148,7 +147,7 @@ final class GzipSink extends FinishingOutputStream {
   private DeflateBlock handOn() throws IOException {
     try {
       DeflateBlock block = underWay.remove().get();
-      to.write(block.output(), 0, block.produced());
+      block.writeResult(to);
       return block;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

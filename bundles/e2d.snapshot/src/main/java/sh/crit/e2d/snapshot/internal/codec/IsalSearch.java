@@ -57,7 +57,7 @@ final class IsalSearch {
   static Optional<Isal> attempt(
       Supplier<String> place, Function<Isal, BlockDeflater> opening, List<String> obstacles) {
     try {
-      Isal isal = new Isal(place.get());
+      Isal isal = Isal.load(place.get());
       Optional<String> fault = fault(() -> opening.apply(isal));
       if (fault.isEmpty()) {
         return Optional.of(isal);

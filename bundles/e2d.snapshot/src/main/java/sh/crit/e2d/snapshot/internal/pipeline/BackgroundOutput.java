@@ -14,7 +14,7 @@ import sh.crit.e2d.files.DaemonThreads;
  * Writes on another thread: one buffer is filled while the other one is written. A failure is
  * thrown by a later call, at the latest by {@link #flush}.
  */
-final class BackgroundOutput extends OutputStream {
+class BackgroundOutput extends OutputStream {
   private static final int BUFFER_BYTES = 256 << 10;
 
   /** Its thread ends after a second without work, because nobody closes a digest. */

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
 import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
@@ -72,23 +70,21 @@ public final class Backup {
     String object = order.object();
     BackupFormat form = order.form();
     CountedInput in = new CountedInput(source, "the snapshot for " + object);
-    CountedOutput out = new CountedOutput(sink, object);
     BackgroundDigest hash = new BackgroundDigest(cipher.sha256());
-    OutputStream stored = form.bare() ? out : new DigestOutputStream(out, hash);
-    try (FinishingOutputStream packed = Codecs.pack(form.packing(), object, stored, cores);
+    CountedOutput out =
+        form.bare() ? new CountedOutput(sink, object) : new CountedOutput(sink, object, hash);
+    try (FinishingOutputStream packed = Codecs.pack(form.packing(), object, out, cores);
         FinishingOutputStream sealed = seal(order, packed)) {
-      DatabaseStream database =
-          new DatabaseStream(rules(order), new BackgroundDigest(cipher.sha256()), sealed);
+      DatabaseStream database = new DatabaseStream(rules(order), cipher.sha256(), sealed);
       database.copy(in, watch, in, out);
       // Before any trailer is written, because unproven data must not look complete.
       DbDigest proven = database.end();
       sealed.finish();
       packed.finish();
       watch.moved(in.count(), out.count());
-      String sha256 = form.bare() ? database.passedOn() : Sha256.hex(hash.digest());
       return new Report(
           proven,
-          new Stored(out.count(), sha256),
+          new Stored(out.count(), form.bare() ? database.passedOn() : hash.hex()),
           form.packing().compression(),
           form.seal(),
           form.seal().map(SealFormat::version).orElse(0),

@@ -3,15 +3,22 @@ package sh.crit.e2d.snapshot.internal.pipeline;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 
 /** Counts what is read, and distinguishes failures of the store from damaged content. */
 public final class CountedInput extends FilterInputStream {
   private final String name;
+  private OutputStream copy = OutputStream.nullOutputStream();
   private long count;
 
   public CountedInput(InputStream in, String name) {
     super(in);
     this.name = name;
+  }
+
+  /** Gives the following bytes to a digest too. */
+  void copyTo(OutputStream digest) {
+    copy = digest;
   }
 
   long count() {
@@ -28,6 +35,7 @@ public final class CountedInput extends FilterInputStream {
   public int read(byte[] bytes, int offset, int length) throws IOException {
     try {
       int read = in.read(bytes, offset, length);
+      copy.write(bytes, offset, Math.max(0, read));
       count += Math.max(0, read);
       return read;
     } catch (IOException e) {

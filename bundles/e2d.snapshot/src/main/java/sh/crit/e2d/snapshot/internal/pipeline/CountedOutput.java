@@ -10,10 +10,16 @@ import java.io.OutputStream;
  */
 public final class CountedOutput extends FilterOutputStream {
   private final String name;
+  private final OutputStream copy;
   private long count;
 
   public CountedOutput(OutputStream out, String name) {
+    this(out, name, nullOutputStream());
+  }
+
+  CountedOutput(OutputStream out, String name, OutputStream copy) {
     super(out);
+    this.copy = copy;
     this.name = name;
   }
 
@@ -29,6 +35,7 @@ public final class CountedOutput extends FilterOutputStream {
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     try {
+      copy.write(bytes, offset, length);
       out.write(bytes, offset, length);
       count += length;
     } catch (IOException e) {

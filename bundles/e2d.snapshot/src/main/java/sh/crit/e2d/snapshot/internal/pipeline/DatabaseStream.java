@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.FirstPage;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
@@ -22,12 +22,14 @@ final class DatabaseStream {
 
   private final Rules rules;
   private final OutputStream to;
-  private final MessageDigest digest;
+  private final BackgroundDigest digest;
   private final FirstPage firstPage = new FirstPage();
-  private final byte[] held = new byte[DbDigest.HASH_BYTES];
+
+  /** Begins with the bytes that are held back. */
+  private final byte[] buffer = new byte[DbDigest.HASH_BYTES + BUFFER_BYTES];
+
   private int holding;
   private long passed;
-  private byte[] passedOn = new byte[0];
 
   /**
    * The expected properties of a database.
@@ -50,7 +52,7 @@ final class DatabaseStream {
    */
   DatabaseStream(Rules rules, MessageDigest digest, OutputStream to) {
     this.rules = rules;
-    this.digest = digest;
+    this.digest = new BackgroundDigest(digest);
     this.to = to;
   }
 
@@ -71,19 +73,21 @@ final class DatabaseStream {
    */
   void copy(InputStream from, ByteListener watch, CountedInput in, CountedOutput out)
       throws IOException {
-    byte[] buffer = new byte[BUFFER_BYTES];
-    for (int read = read(from, buffer); read >= 0; read = read(from, buffer)) {
+    for (int read = read(from); read >= 0; read = read(from)) {
       if (!watch.moved(in.count(), out.count())) {
         throw new UnusableObjectException(
             ErrorCode.CANCELLED, rules.name, "was cancelled after " + in.count() + " bytes");
       }
-      write(buffer, 0, read);
+      int ready = Math.max(0, holding + read - DbDigest.HASH_BYTES);
+      pass(ready);
+      holding += read - ready;
+      System.arraycopy(buffer, ready, buffer, 0, holding);
     }
   }
 
-  private int read(InputStream from, byte[] buffer) throws IOException {
+  private int read(InputStream from) throws IOException {
     try {
-      return from.read(buffer);
+      return from.read(buffer, holding, BUFFER_BYTES);
     } catch (UnusableObjectException e) {
       // The beginning of a database proves that the key was right, so later failures mean damage.
       if (e.error().code() == ErrorCode.WRONG_KEY && passed >= FirstPage.BYTES) {
@@ -91,21 +95,6 @@ final class DatabaseStream {
       }
       throw e;
     }
-  }
-
-  private void write(byte[] bytes, int offset, int length) throws IOException {
-    int ready = holding + length - DbDigest.HASH_BYTES;
-    if (ready <= 0) {
-      hold(bytes, offset, length);
-      return;
-    }
-    int old = Math.min(holding, ready);
-    pass(held, 0, old);
-    System.arraycopy(held, old, held, 0, holding - old);
-    holding -= old;
-    int fresh = ready - old;
-    pass(bytes, offset, fresh);
-    hold(bytes, offset + fresh, length - fresh);
   }
 
   /** Checks the end; returns what was passed on. */
@@ -116,7 +105,7 @@ final class DatabaseStream {
     }
     boolean hashed = hasHash(total);
     if (!hashed) {
-      pass(held, 0, holding);
+      pass(holding);
     }
     if (!firstPage.isDatabase()) {
       throw rules.noDatabase;
@@ -133,42 +122,35 @@ final class DatabaseStream {
     if (passed != rules.databaseBytes.orElse(passed)) {
       throw otherSize("only " + passed);
     }
-    MessageDigest goingOn = Sha256.copy(digest);
-    byte[] sum = digest.digest();
-    if (hashed && !MessageDigest.isEqual(sum, held)) {
+    String sum = digest.hex();
+    if (hashed && !sum.equals(HexFormat.of().formatHex(buffer, 0, holding))) {
       throw damaged("is damaged: etcd's own hash does not match the database");
     }
     if (hashed && rules.keepsHash) {
-      to.write(held, 0, holding);
-      goingOn.update(held, 0, holding);
+      to.write(buffer, 0, holding);
+      digest.write(buffer, 0, holding);
     }
-    passedOn = goingOn.digest();
-    return new DbDigest(passed, Sha256.hex(sum), hashed);
+    return new DbDigest(passed, sum, hashed);
   }
 
   /**
    * Returns the SHA-256 of everything that was passed on, after the end, so that the stored object
    * need not be hashed again.
    */
-  String passedOn() {
-    return Sha256.hex(passedOn);
+  String passedOn() throws IOException {
+    return digest.hex();
   }
 
-  private void hold(byte[] bytes, int offset, int length) {
-    System.arraycopy(bytes, offset, held, holding, length);
-    holding += length;
-  }
-
-  private void pass(byte[] bytes, int offset, int length) throws IOException {
-    if (firstPage.add(bytes, offset, length) && !firstPage.isDatabase()) {
+  private void pass(int length) throws IOException {
+    if (firstPage.add(buffer, 0, length) && !firstPage.isDatabase()) {
       throw rules.noDatabase;
     }
     passed += length;
     if (passed > rules.databaseBytes.orElse(passed)) {
       throw otherSize("more");
     }
-    digest.update(bytes, offset, length);
-    to.write(bytes, offset, length);
+    digest.write(buffer, 0, length);
+    to.write(buffer, 0, length);
   }
 
   private UnusableObjectException otherSize(String what) {

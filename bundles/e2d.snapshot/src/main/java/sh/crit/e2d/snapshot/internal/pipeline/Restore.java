@@ -5,12 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
 import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.spi.crypto.OpenedInputStream;
@@ -81,15 +79,16 @@ public final class Restore {
       throws IOException, E2dException {
     String name = order.object();
     CountedInput in = new CountedInput(object, name);
-    DigestInputStream digested = new DigestInputStream(in, new BackgroundDigest(cipher.sha256()));
+    BackgroundDigest hash = new BackgroundDigest(cipher.sha256());
+    in.copyTo(hash);
     CountedOutput out = new CountedOutput(sink, "the unpacked content of " + name);
-    BufferedInputStream packed = new BufferedInputStream(digested);
+    BufferedInputStream packed = new BufferedInputStream(in);
     byte[] first = Codecs.peek(packed, HEAD_BYTES);
     if (first.length == 0) {
       throw UnusableObjectException.damaged(name, "is empty");
     }
     boolean bare = Codecs.isDatabase(first);
-    digested.on(!bare);
+    in.copyTo(bare ? OutputStream.nullOutputStream() : hash);
     try (InputStream unpacked = Codecs.unpack(name, packed)) {
       BufferedInputStream sealed = new BufferedInputStream(unpacked);
       byte[] head = Codecs.peek(sealed, HEAD_BYTES);
@@ -97,8 +96,7 @@ public final class Restore {
       Optional<String> keyId = Optional.empty();
       Optional<Path> key =
           seal.isEmpty() ? Optional.empty() : Optional.of(key(order.caKey(), order.object()));
-      DatabaseStream database =
-          new DatabaseStream(rules(order, seal, head), new BackgroundDigest(cipher.sha256()), out);
+      DatabaseStream database = new DatabaseStream(rules(order, seal, head), cipher.sha256(), out);
       InputStream plain = sealed;
       if (seal.isPresent()) {
         OpenedInputStream opened = cipher.open(seal.get(), key.orElseThrow(), name, sealed);
@@ -107,7 +105,7 @@ public final class Restore {
       }
       database.copy(plain, watch, in, out);
       DbDigest found = database.end();
-      String sha256 = bare ? database.passedOn() : Sha256.hex(digested.getMessageDigest().digest());
+      String sha256 = bare ? database.passedOn() : hash.hex();
       Stored counted = new Stored(in.count(), sha256);
       requireSame(order, counted);
       out.flush();

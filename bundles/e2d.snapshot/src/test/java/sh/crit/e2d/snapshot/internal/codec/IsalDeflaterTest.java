@@ -12,7 +12,7 @@ class IsalDeflaterTest extends BlockDeflaterContractTest {
   static void load() {
     assumeTrue(IsalSearchTest.CARRIED, "the bundle has none for this machine");
     NativeLibraries.loadJna();
-    isal = new Isal(NativeLibraries.loadIsal());
+    isal = Isal.load(NativeLibraries.loadIsal());
   }
 
   @Override
