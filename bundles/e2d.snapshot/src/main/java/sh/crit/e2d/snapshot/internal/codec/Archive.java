@@ -110,7 +110,7 @@ abstract class Archive extends UnpackedInputStream {
             + "; store a snapshot by \"etcdctl snapshot save\"");
   }
 
-  private UnusableObjectException unsupported(String what) {
+  final UnusableObjectException unsupported(String what) {
     return new UnusableObjectException(
         ErrorCode.SNAPSHOT_UNSUPPORTED, object, "is a " + format() + " archive" + what);
   }

@@ -112,7 +112,7 @@ final class UnpackedBackup extends FilterInputStream {
     return Wrapping.of(head);
   }
 
-  /** Frees memory outside of the heap; the stream below stays open. */
+  /** Frees memory outside of the heap. */
   @Override
   public void close() throws IOException {
     while (!opened.isEmpty()) {

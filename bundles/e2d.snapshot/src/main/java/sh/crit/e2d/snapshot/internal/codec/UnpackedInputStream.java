@@ -8,8 +8,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /**
- * The unpacked content of a stream, which stays open. After a failure every later read fails too,
- * so that a caller may ignore failures when it only checks the beginning.
+ * The unpacked content of a stream. After a failure every later read fails too, so that a caller
+ * may ignore failures when it only checks the beginning.
  */
 abstract class UnpackedInputStream extends InputStream {
   private IOException failure;

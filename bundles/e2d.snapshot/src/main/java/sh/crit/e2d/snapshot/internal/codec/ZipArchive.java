@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.zip.CRC32;
 import java.util.zip.Inflater;
-import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /**
  * Reads a zip archive to its end, including its directory, so that a truncated one is noticed. The
@@ -31,6 +29,7 @@ final class ZipArchive extends Archive {
   private static final int FLAG_DESCRIPTOR = 8;
   private static final int EXTRA_SIZES = 1;
   private static final long SIZE_IN_EXTRA = 0xffffffffL;
+  private static final String UNPACK = ": unpack it, and store the snapshot itself";
 
   private final PackedInput input;
   private final Inflater inflater = new Inflater(true);
@@ -69,13 +68,13 @@ final class ZipArchive extends Archive {
     checksum.reset();
     size = 0;
     if ((file.flags & FLAG_ENCRYPTED) != 0) {
-      throw unsupported("is a zip archive with a password");
+      throw unsupported(" with a password" + UNPACK);
     }
     if (file.method != STORED && file.method != DEFLATED) {
-      throw unsupported("is a zip archive with a compression other than deflate");
+      throw unsupported(" with a compression other than deflate" + UNPACK);
     }
     if (file.method == STORED && file.described() && file.packed == 0 && !isFolder()) {
-      throw unsupported("is a zip archive without the sizes of its files");
+      throw unsupported(" without the sizes of its files" + UNPACK);
     }
     return Optional.of(file.name);
   }
@@ -189,12 +188,5 @@ final class ZipArchive extends Archive {
     if (listed != files || !input.atEnd()) {
       throw input.damaged("its zip directory does not match its files");
     }
-  }
-
-  private UnusableObjectException unsupported(String what) {
-    return new UnusableObjectException(
-        ErrorCode.SNAPSHOT_UNSUPPORTED,
-        object,
-        what + ": unpack it, and store the snapshot itself");
   }
 }

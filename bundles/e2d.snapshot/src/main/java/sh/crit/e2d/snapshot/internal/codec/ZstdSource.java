@@ -3,7 +3,6 @@ package sh.crit.e2d.snapshot.internal.codec;
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
@@ -14,7 +13,7 @@ final class ZstdSource extends UnpackedInputStream {
   private final String object;
 
   ZstdSource(InputStream from, String object) throws IOException {
-    this.frames = new ZstdInputStreamNoFinalizer(new StaysOpen(from));
+    this.frames = new ZstdInputStreamNoFinalizer(from);
     this.object = object;
   }
 
@@ -31,16 +30,5 @@ final class ZstdSource extends UnpackedInputStream {
   @Override
   protected void end() throws IOException {
     frames.close();
-  }
-
-  private static final class StaysOpen extends FilterInputStream {
-    StaysOpen(InputStream from) {
-      super(from);
-    }
-
-    @Override
-    public void close() {
-      in = InputStream.nullInputStream();
-    }
   }
 }

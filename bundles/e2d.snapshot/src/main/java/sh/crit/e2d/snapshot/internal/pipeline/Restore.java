@@ -58,7 +58,7 @@ public final class Restore {
    * checksums of most formats come last. So the sink is a scratch file, or discards everything in a
    * mere check.
    *
-   * @param stored the object; read to its end, never closed
+   * @param stored the object; read to its end, and perhaps closed
    * @param sink receives the database, with etcd's hash if there is one; written on several threads
    *     in turn, flushed, never closed
    * @throws E2dException SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED, WRONG_KEY, CANCELLED,

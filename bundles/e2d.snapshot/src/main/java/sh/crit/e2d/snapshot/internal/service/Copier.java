@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
@@ -137,9 +138,7 @@ record Copier(
   private static void requireWhole(String id) throws E2dException {
     PointId wanted = PointId.parse(id);
     if (wanted.revision().isPresent()) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          OPERATION,
+      throw badUsage(
           id,
           "'%s': a backup is always copied with all changes after it; name backup %s"
               .formatted(id, wanted.id()));
@@ -149,20 +148,14 @@ record Copier(
   private static void requireOther(Catalog from, Catalog there, String to) throws E2dException {
     String url = there.store().url(there.names().newest());
     if (url.equals(from.store().url(from.names().newest()))) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          OPERATION,
-          to,
-          "--url: '" + to + "' already has the backup; name another store");
+      throw badUsage(to, "--url: '" + to + "' already has the backup; name another store");
     }
   }
 
   /** Opens the store. A wrong URL is a wrong argument here, not a wrong configuration. */
   private Store target(String to) throws E2dException {
     if (!stores.serves(to)) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          OPERATION,
+      throw badUsage(
           to,
           "--url: no storage bundle serves '"
               + to
@@ -174,15 +167,13 @@ record Copier(
       if (e.code() != ErrorCode.BAD_CONFIGURATION) {
         throw e;
       }
-      throw new E2dException(
-          ErrorCode.BAD_USAGE, OPERATION, to, blamingTheArgument(e.getMessage()), e);
+      String message = "--url: " + e.getMessage().replaceFirst("^" + Pattern.quote(CONFIGURED), "");
+      throw new E2dException(ErrorCode.BAD_USAGE, OPERATION, to, message, e);
     }
   }
 
-  private static String blamingTheArgument(String message) {
-    return message.startsWith(CONFIGURED)
-        ? "--url: " + message.substring(CONFIGURED.length())
-        : "--url: " + message;
+  private static E2dException badUsage(String argument, String message) {
+    return new E2dException(ErrorCode.BAD_USAGE, OPERATION, argument, message);
   }
 
   /** If a backup has no sidecar, reads the backup to write one for the copy. */
