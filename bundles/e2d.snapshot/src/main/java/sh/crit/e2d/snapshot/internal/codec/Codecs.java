@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.zip.Inflater;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
@@ -40,10 +41,13 @@ public final class Codecs {
    * several of these. The stream ends with {@code -1} only if all of them are complete.
    *
    * @param object name for messages
-   * @param from the object from its first byte; read to its end, never closed
+   * @param from the object from its first byte; read to its end, and perhaps closed
+   * @param quick whether ISA-L may read gzip. A check of a backup does without: what ISA-L wrote
+   *     must be proven to open with zlib, as it does on other machines
    */
-  public static InputStream unpack(String object, InputStream from) throws IOException {
-    return UnpackedBackup.of(object, from);
+  public static InputStream unpack(String object, InputStream from, boolean quick)
+      throws IOException {
+    return UnpackedBackup.of(object, from, quick, UnpackedBackup.MOST);
   }
 
   /**
@@ -93,6 +97,10 @@ public final class Codecs {
     return Fast.ISAL
         .<Supplier<BlockDeflater>>map(isal -> () -> new IsalDeflater(isal))
         .orElse(() -> new ZlibDeflater(level));
+  }
+
+  static Inflater inflater(boolean quick) {
+    return quick && Fast.ISAL.isPresent() ? new IsalInflater(Fast.ISAL.get()) : new Inflater(true);
   }
 
   /** Initialized at the first use, because it would slow down every start. */

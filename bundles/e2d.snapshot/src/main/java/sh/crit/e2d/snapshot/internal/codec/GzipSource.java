@@ -20,12 +20,14 @@ final class GzipSource extends UnpackedInputStream {
   private static final int FLAGS_UNKNOWN = 0xe0;
 
   private final PackedInput input;
-  private final Inflater inflater = new Inflater(true);
+  private final Inflater inflater;
   private final CRC32 checksum = new CRC32();
   private boolean within;
+  private int size;
 
-  GzipSource(InputStream from, String object) {
+  GzipSource(InputStream from, String object, Inflater inflater) {
     this.input = new PackedInput(from, object, "gzip");
+    this.inflater = inflater;
   }
 
   @Override
@@ -35,11 +37,13 @@ final class GzipSource extends UnpackedInputStream {
         header();
         inflater.reset();
         checksum.reset();
+        size = 0;
         within = true;
       }
       int done = input.inflate(inflater, bytes, offset, length);
       if (done > 0) {
         checksum.update(bytes, offset, done);
+        size += done;
         return done;
       }
       trailer();
@@ -80,8 +84,7 @@ final class GzipSource extends UnpackedInputStream {
   }
 
   private void trailer() throws IOException {
-    if (input.word() != (int) checksum.getValue()
-        || input.word() != (int) inflater.getBytesWritten()) {
+    if (input.word() != (int) checksum.getValue() || input.word() != size) {
       throw input.damaged("its gzip checksum does not match its content");
     }
     within = false;

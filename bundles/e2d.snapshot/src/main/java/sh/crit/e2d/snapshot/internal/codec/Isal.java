@@ -8,7 +8,13 @@ import com.sun.jna.NativeLibrary;
  * structure that is passed to them belongs to one.
  */
 record Isal(
-    String name, Function initialize, Function reset, Function setDictionary, Function deflate) {
+    String name,
+    Function initialize,
+    Function reset,
+    Function setDictionary,
+    Function deflate,
+    Function beginInflating,
+    Function inflate) {
   /**
    * Finds the functions.
    *
@@ -22,6 +28,8 @@ record Isal(
         library.getFunction("isal_deflate_init"),
         library.getFunction("isal_deflate_reset"),
         library.getFunction("isal_deflate_set_dict"),
-        library.getFunction("isal_deflate"));
+        library.getFunction("isal_deflate"),
+        library.getFunction("isal_inflate_init"),
+        library.getFunction("isal_inflate"));
   }
 }

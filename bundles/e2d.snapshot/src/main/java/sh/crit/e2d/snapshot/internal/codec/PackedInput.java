@@ -8,7 +8,7 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /** The bytes of a gzip file or zip archive: little-endian numbers and compressed data. */
 final class PackedInput {
-  private static final int BUFFER_BYTES = 64 << 10;
+  static final int BUFFER_BYTES = 64 << 10;
 
   private final InputStream from;
   private final String object;
@@ -50,7 +50,7 @@ final class PackedInput {
         next = end;
       }
     } catch (DataFormatException e) {
-      throw damaged("its compressed data is invalid");
+      throw damaged("its compressed data is invalid (" + e.getMessage() + ")");
     }
   }
 

@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.Predicate;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
@@ -35,26 +34,10 @@ final class UnpackedBackup extends FilterInputStream {
         case NONE -> TarArchive.begins(head) ? TAR : NONE;
       };
     }
-
-    /**
-     * Unpacks a backup.
-     *
-     * @param isBackup recognises a backup in an archive by the beginning of the file
-     */
-    InputStream open(String object, InputStream from, Predicate<byte[]> isBackup)
-        throws IOException {
-      return switch (this) {
-        case NONE -> from;
-        case GZIP -> new GzipSource(from, object);
-        case ZSTD -> Codecs.withLibrary(object, () -> new ZstdSource(from, object));
-        case ZIP -> new ZipArchive(from, object, isBackup);
-        case TAR -> new TarArchive(from, object, isBackup);
-      };
-    }
   }
 
   /** Enough for every real file, and a limit for one that unpacks to itself. */
-  private static final int MOST = 4;
+  static final int MOST = 4;
 
   private final Deque<InputStream> opened = new ArrayDeque<>();
 
@@ -62,14 +45,9 @@ final class UnpackedBackup extends FilterInputStream {
     super(from);
   }
 
-  /**
-   * @param from never closed
-   */
-  static InputStream of(String object, InputStream from) throws IOException {
-    return of(object, from, MOST);
-  }
-
-  private static InputStream of(String object, InputStream from, int most) throws IOException {
+  /** See {@link Codecs#unpack}. */
+  static InputStream of(String object, InputStream from, boolean quick, int most)
+      throws IOException {
     UnpackedBackup unwrapped = new UnpackedBackup(from);
     try {
       Wrapping wrapping = unwrapped.look();
@@ -81,7 +59,15 @@ final class UnpackedBackup extends FilterInputStream {
               "is packed more than " + MOST + " times: unpack it, and store the snapshot itself");
         }
         int within = left - 1;
-        unwrapped.in = wrapping.open(object, unwrapped.in, head -> isBackup(head, within));
+        InputStream in = unwrapped.in;
+        unwrapped.in =
+            switch (wrapping) {
+              case NONE -> in;
+              case GZIP -> new GzipSource(in, object, Codecs.inflater(quick));
+              case ZSTD -> Codecs.withLibrary(object, () -> new ZstdSource(in, object));
+              case ZIP -> new ZipArchive(in, object, head -> isBackup(head, within));
+              case TAR -> new TarArchive(in, object, head -> isBackup(head, within));
+            };
         unwrapped.opened.push(unwrapped.in);
         wrapping = unwrapped.look();
       }
@@ -98,7 +84,7 @@ final class UnpackedBackup extends FilterInputStream {
   }
 
   private static boolean isBackup(byte[] head, int most) {
-    try (InputStream in = of("", new ByteArrayInputStream(head), most)) {
+    try (InputStream in = of("", new ByteArrayInputStream(head), false, most)) {
       byte[] first = UnpackedInputStream.beginning(in, FirstPage.BYTES);
       return FirstPage.begins(first) || SealFormat.of(first).isPresent();
     } catch (IOException e) {

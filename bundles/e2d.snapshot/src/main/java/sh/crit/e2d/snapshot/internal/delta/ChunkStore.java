@@ -165,7 +165,7 @@ public record ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean en
     if (Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES)) != Compression.GZIP) {
       throw UnusableObjectException.damaged(url, "is not a chunk of changes");
     }
-    try (InputStream plain = Codecs.unpack(url, packed)) {
+    try (InputStream plain = Codecs.unpack(url, packed, false)) {
       return ChunkReader.read(object, url, sealed, cipher.sha256(), plain, sink);
     }
   }

@@ -2,7 +2,6 @@ package sh.crit.e2d.snapshot.internal.make;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -249,7 +248,7 @@ public final class BackupMaker {
       Report report = upload(catalog, object, progress);
       Entry written = Entry.of(id, object, clock.instant(), origin, report).withProof(proof);
       progress.accept("backup " + id + " is stored; reading it back");
-      reader.read(catalog.store(), written, OutputStream.nullOutputStream(), progress);
+      reader.verify(catalog.store(), written, progress);
       Entry entry = written.verifiedAt(clock.instant());
       catalog.add(entry);
       lastComparison =

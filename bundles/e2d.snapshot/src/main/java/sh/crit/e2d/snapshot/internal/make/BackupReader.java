@@ -47,19 +47,28 @@ public final class BackupReader {
     return cipher.sha256();
   }
 
+  /** Checks every byte of a backup, like {@link #read}. */
+  public Report verify(Store store, Entry entry, Consumer<String> progress) throws E2dException {
+    return read(store, entry, false, OutputStream.nullOutputStream(), progress);
+  }
+
   /**
    * Reads a backup, which must match its sidecar, or the object named by its ID.
    *
+   * @param quick whether it is enough to prove the database, not also the bytes around it
    * @throws E2dException WRONG_KEY only if the sidecar names another key; otherwise an object that
    *     cannot be decrypted counts as damaged
    */
-  public Report read(Store store, Entry entry, OutputStream sink, Consumer<String> progress)
+  public Report read(
+      Store store, Entry entry, boolean quick, OutputStream sink, Consumer<String> progress)
       throws E2dException {
     String url = store.url(entry.object());
     requireVersion(entry, url);
     boolean keyKnown = requireKey(entry, url);
     Optional<Stored> stored = Optional.of(entry.stored()).filter(known -> entry.isDescribed());
-    Restore.Order order = new Restore.Order(url, caKey, entry.databaseBytes(), stored);
+    String expected = entry.report().database().sha256();
+    boolean enough = quick && (stored.isEmpty() || !expected.isEmpty());
+    Restore.Order order = new Restore.Order(url, caKey, entry.databaseBytes(), stored, enough);
     Report report;
     try {
       report =
@@ -79,7 +88,6 @@ public final class BackupReader {
     if (entry.seal().isPresent() && report.seal().isEmpty()) {
       throw damaged(url, "was replaced: it was encrypted, and no longer is");
     }
-    String expected = entry.report().database().sha256();
     if (!expected.isEmpty() && !expected.equals(report.database().sha256())) {
       throw damaged(url, "is damaged: its database differs from the one that was backed up");
     }
@@ -187,7 +195,7 @@ public final class BackupReader {
   }
 
   private static Optional<SealFormat> seal(String url, InputStream packed) throws IOException {
-    try (InputStream unpacked = Codecs.unpack(url, packed)) {
+    try (InputStream unpacked = Codecs.unpack(url, packed, false)) {
       return SealFormat.of(unpacked.readNBytes(SealFormat.HEAD_BYTES));
     } catch (UnusableObjectException e) {
       if (!Failures.isDamage(e.error())) {

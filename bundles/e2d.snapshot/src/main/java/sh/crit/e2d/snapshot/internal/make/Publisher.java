@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.make;
 
-import java.io.OutputStream;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -113,8 +112,7 @@ final class Publisher {
     try {
       Entry found = Entry.foreign(BackupObjectNames.FOREIGN_ID, foreign);
       Report report =
-          Failures.rereadIfDamaged(
-              () -> reader.read(catalog.store(), found, OutputStream.nullOutputStream(), progress));
+          Failures.rereadIfDamaged(() -> reader.verify(catalog.store(), found, progress));
       if (ordered || wasRestoredFrom(report)) {
         take(catalog, foreign, report, progress);
       } else {
@@ -186,7 +184,7 @@ final class Publisher {
             id, catalog.names().folder() + id + ".db", foreign.modified(), Origin.UNKNOWN, report);
     keep(store, foreign, entry.object());
     try {
-      reader.read(store, entry, OutputStream.nullOutputStream(), progress);
+      reader.verify(store, entry, progress);
     } catch (E2dException e) {
       store.delete(entry.object());
       throw e;

@@ -41,11 +41,17 @@ public final class Restore {
    * @param caKey PEM file of the key; needed only for encrypted backups
    * @param databaseBytes the expected size of the database without the hash, if known
    * @param stored the expected size and hash of the object, if known
+   * @param quick for a restore: ISA-L reads gzip, and an expected hash of the object is reported
+   *     without a check. So the caller must compare the hash of the database instead
    */
   public record Order(
-      String object, Optional<Path> caKey, OptionalLong databaseBytes, Optional<Stored> stored) {
+      String object,
+      Optional<Path> caKey,
+      OptionalLong databaseBytes,
+      Optional<Stored> stored,
+      boolean quick) {
     public static Order of(String object, Optional<Path> caKey) {
-      return new Order(object, caKey, OptionalLong.empty(), Optional.empty());
+      return new Order(object, caKey, OptionalLong.empty(), Optional.empty(), false);
     }
   }
 
@@ -88,8 +94,10 @@ public final class Restore {
       throw UnusableObjectException.damaged(name, "is empty");
     }
     boolean bare = Codecs.isDatabase(first);
-    in.copyTo(bare ? OutputStream.nullOutputStream() : hash);
-    try (InputStream unpacked = Codecs.unpack(name, packed)) {
+    Optional<String> known =
+        order.stored().filter(any -> order.quick() && !bare).map(Stored::sha256);
+    in.copyTo(bare || known.isPresent() ? OutputStream.nullOutputStream() : hash);
+    try (InputStream unpacked = Codecs.unpack(name, packed, order.quick())) {
       BufferedInputStream sealed = new BufferedInputStream(unpacked);
       byte[] head = Codecs.peek(sealed, HEAD_BYTES);
       Optional<SealFormat> seal = SealFormat.of(head);
@@ -106,7 +114,7 @@ public final class Restore {
       database.copy(plain, watch, in, out);
       DbDigest found = database.end();
       String sha256 = bare ? database.passedOn() : hash.hex();
-      Stored counted = new Stored(in.count(), sha256);
+      Stored counted = new Stored(in.count(), known.orElse(sha256));
       requireSame(order, counted);
       out.flush();
       watch.moved(in.count(), out.count());

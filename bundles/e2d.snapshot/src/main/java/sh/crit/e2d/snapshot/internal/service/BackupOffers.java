@@ -216,7 +216,7 @@ public final class BackupOffers implements Backups {
 
   private Fetched read(Store store, Point point, Path to) throws E2dException {
     Consumer<String> progress = line -> LOG.info("restore: {}", line);
-    DbDigest database = fetcher.fetch(store, point, to, SPARE, progress).database();
+    DbDigest database = fetcher.fetch(store, point, to, SPARE, true, progress).database();
     Optional<E2dException> broken = point.chain().broken();
     if (broken.isPresent() && point.revision() >= point.chain().reach()) {
       status.happened(

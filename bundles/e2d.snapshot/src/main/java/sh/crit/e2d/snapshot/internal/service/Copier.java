@@ -2,7 +2,6 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.security.DigestInputStream;
 import java.time.InstantSource;
 import java.util.List;
@@ -182,7 +181,7 @@ record Copier(
     if (backup.isDescribed()) {
       return backup;
     }
-    Report report = reader.read(from.store(), backup, OutputStream.nullOutputStream(), progress);
+    Report report = reader.verify(from.store(), backup, progress);
     String id =
         backup.isForeign()
             ? BackupObjectNames.id(backup.time(), 0, report.stored().sha256().hashCode())
@@ -205,7 +204,7 @@ record Copier(
     try {
       transfer(from.store(), object, there.store(), moved);
       progress.accept("backup " + entry.id() + " is stored; reading it back");
-      reader.read(there.store(), moved, OutputStream.nullOutputStream(), progress);
+      reader.verify(there.store(), moved, progress);
       Entry verified = moved.verifiedAt(clock.instant());
       there.add(verified);
       return verified;

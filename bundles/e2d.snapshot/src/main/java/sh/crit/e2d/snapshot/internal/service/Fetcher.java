@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,24 +70,26 @@ final class Fetcher {
    *
    * @param spare how many times the size of the backup must be free in addition, for files that are
    *     made from it
+   * @param quick for a restore, see {@link BackupReader#read}; not for a test, which verifies
    * @throws E2dException SNAPSHOT_DAMAGED, naming the revision that cannot be replayed
    */
-  Report fetch(Store store, Point point, Path to, int spare, Consumer<String> progress)
+  Report fetch(
+      Store store, Point point, Path to, int spare, boolean quick, Consumer<String> progress)
       throws E2dException {
     Entry base = point.chain().base();
     if (!point.replays()) {
-      return unpack(store, base, to, spare, progress);
+      return unpack(store, base, to, spare, quick, progress);
     }
     Path database = to.resolveSibling("." + to.getFileName() + ".base");
     remove(database);
     try {
-      boolean hashed =
-          unpack(store, base, database, spareWith(true, spare), progress).database().proven();
+      // Not quick, because the changes name their backup by the hash of its object.
+      Report report = unpack(store, base, database, spareWith(true, spare), false, progress);
       for (int attempt = 1; ; attempt++) {
         progress.accept(
             "backup " + base.id() + " is unpacked; replaying to revision " + point.revision());
         try {
-          return replayed(store, point, database, hashed, to);
+          return replayed(store, point, database, report.database().proven(), to);
         } catch (E2dException e) {
           if (e.code() != ErrorCode.SNAPSHOT_DAMAGED || attempt == ATTEMPTS) {
             throw e;
@@ -122,12 +125,16 @@ final class Fetcher {
     reader.requireKey(store, backup);
   }
 
-  private Report unpack(Store store, Entry backup, Path to, int spare, Consumer<String> progress)
+  private Report unpack(
+      Store store, Entry backup, Path to, int spare, boolean quick, Consumer<String> progress)
       throws E2dException {
     BackupSpace room = BackupSpace.of(backup, to, spare);
     room.demand(backup.stored().bytes());
-    return Failures.rereadIfDamaged(
-        () -> write(to, sink -> reader.read(store, backup, room.guarded(sink), progress)));
+    // Only a thorough second reading calls a backup damaged.
+    AtomicBoolean first = new AtomicBoolean(quick);
+    Source source =
+        sink -> reader.read(store, backup, first.getAndSet(false), room.guarded(sink), progress);
+    return Failures.rereadIfDamaged(() -> write(to, source));
   }
 
   private Report replayed(Store store, Point point, Path database, boolean hashed, Path to)

@@ -71,7 +71,7 @@ record RestoreTester(
     try {
       make();
       Path database = directory.resolve("database");
-      Report report = fetcher.fetch(catalog.store(), point, database, SPARE, progress);
+      Report report = fetcher.fetch(catalog.store(), point, database, SPARE, false, progress);
       progress.accept("backup " + point.id() + " is unpacked; starting a scratch etcd on it");
       boolean hashed = report.database().proven();
       try (EtcdRestore.Scratch etcd =

@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.service;
 
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -315,10 +314,9 @@ public final class SnapshotService implements Snapshots {
   /** Reads a backup; a damaged one no longer counts as verified. */
   private Report proven(Catalog catalog, Entry entry, Consumer<String> progress)
       throws E2dException {
-    OutputStream nowhere = OutputStream.nullOutputStream();
     try {
       return Failures.rereadIfDamaged(
-          () -> tools.reader().read(catalog.store(), entry, nowhere, progress));
+          () -> tools.reader().verify(catalog.store(), entry, progress));
     } catch (E2dException e) {
       catalog.recordDamage(entry, e);
       throw e;

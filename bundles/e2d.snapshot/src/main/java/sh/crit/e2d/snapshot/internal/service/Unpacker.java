@@ -124,7 +124,7 @@ final class Unpacker {
       progress.accept("nothing was recorded between backup " + base.id() + " and that time");
     }
     try {
-      Report report = fetcher.fetch(catalog.store(), point, database, SPARE, progress);
+      Report report = fetcher.fetch(catalog.store(), point, database, SPARE, true, progress);
       progress.accept("backup " + base.id() + " is unpacked; making the data directory");
       if (!report.database().proven()) {
         progress.accept("backup " + base.id() + " has no hash by etcd, so this cannot be checked");

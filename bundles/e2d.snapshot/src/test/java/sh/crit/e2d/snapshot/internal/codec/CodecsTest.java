@@ -122,7 +122,42 @@ class CodecsTest {
           }
         };
 
-    assertEquals(2000, Codecs.unpack("x", slow).readAllBytes().length);
+    assertEquals(2000, Codecs.unpack("x", slow, true).readAllBytes().length);
+  }
+
+  /** ISA-L reads up to eight bytes beyond the compressed data. */
+  @Test
+  void aMemberEndsAnywhereInTheBuffer() throws Exception {
+    byte[] plain = text(1000);
+    for (int level : new int[] {0, 1, 6}) {
+      byte[] member = pack(new CompressionSettings(Compression.GZIP, level), plain);
+      for (int beyond = -10; beyond < 40; beyond++) {
+        byte[] name = new byte[PackedInput.BUFFER_BYTES + beyond - member.length];
+        Arrays.fill(name, 0, name.length - 1, (byte) 'n');
+        byte[] first =
+            join(
+                join(Arrays.copyOf(member, 10), name),
+                Arrays.copyOfRange(member, 10, member.length));
+        first[3] = 8;
+
+        assertArrayEquals(plain, unpack(first), level + ", " + beyond);
+        assertArrayEquals(join(plain, plain), unpack(join(first, member)), level + ", " + beyond);
+      }
+    }
+  }
+
+  @Test
+  void onlyQuickReadingUsesIsal() throws Exception {
+    assumeTrue(IsalSearchTest.CARRIED, "the bundle has none for this machine");
+    byte[] packed = pack(new CompressionSettings(Compression.GZIP, 1), text(1000));
+    // A block of the reserved type.
+    packed[10] |= 6;
+
+    for (boolean quick : new boolean[] {false, true}) {
+      IOException thrown = assertThrows(IOException.class, () -> unpack(packed, quick));
+      assertEquals(
+          quick, String.valueOf(thrown.getMessage()).contains("ISA-L"), thrown::getMessage);
+    }
   }
 
   @Test
@@ -131,7 +166,9 @@ class CodecsTest {
         new CompressionSettings[] {new CompressionSettings(Compression.GZIP, 6), zstd()}) {
       byte[] packed = pack(packing, text(1000));
       UnusableObjectException thrown =
-          assertThrows(UnusableObjectException.class, () -> unpack(join(packed, new byte[3])));
+          assertThrows(
+              UnusableObjectException.class, () -> unpack(join(packed, new byte[3]), false));
+      assertThrows(UnusableObjectException.class, () -> unpack(join(packed, new byte[3]), true));
       assertEquals(ErrorCode.SNAPSHOT_DAMAGED, thrown.error().code());
     }
   }
@@ -144,7 +181,8 @@ class CodecsTest {
       try (FinishingOutputStream stream = Codecs.pack(packing, "x", to, 2)) {
         stream.write(text(20 * BLOCK));
       }
-      assertThrows(UnusableObjectException.class, () -> unpack(to.toByteArray()));
+      assertThrows(UnusableObjectException.class, () -> unpack(to.toByteArray(), false));
+      assertThrows(UnusableObjectException.class, () -> unpack(to.toByteArray(), true));
     }
   }
 
@@ -166,8 +204,15 @@ class CodecsTest {
     return to.toByteArray();
   }
 
+  /** Unpacks in both ways, which must agree. */
   private static byte[] unpack(byte[] packed) throws IOException {
-    try (InputStream in = Codecs.unpack("x", new ByteArrayInputStream(packed))) {
+    byte[] quickly = unpack(packed, true);
+    assertArrayEquals(unpack(packed, false), quickly);
+    return quickly;
+  }
+
+  private static byte[] unpack(byte[] packed, boolean quick) throws IOException {
+    try (InputStream in = Codecs.unpack("x", new ByteArrayInputStream(packed), quick)) {
       return in.readAllBytes();
     }
   }

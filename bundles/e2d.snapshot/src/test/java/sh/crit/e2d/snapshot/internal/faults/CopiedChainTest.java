@@ -94,6 +94,25 @@ class CopiedChainTest {
         told::toString);
   }
 
+  /**
+   * Changes name their backup by the hash of its object, so the database alone proves too little.
+   */
+  @Test
+  void changesAreOnlyReplayedOnTheVeryObject() throws Exception {
+    prepare(forms().get(2));
+    copy("");
+    String url = there().service().list().get(0).url();
+    byte[] bytes = world.bytes(url);
+    bytes[4] ^= 1; // the time in the header of gzip
+    world.other.put(url.substring(world.other.folder.length()), bytes, Condition.NONE);
+    world.other.objects.remove("etcd.snapshot");
+
+    String id = base.id() + "@" + world.etcd.revision;
+    E2dException thrown = assertThrows(E2dException.class, () -> world.fetched(there(), id));
+
+    assertTrue(thrown.getMessage().contains("was altered"), thrown::getMessage);
+  }
+
   @Test
   void aSecondCopyAddsTheChangesSince() throws Exception {
     prepare(forms().get(1));

@@ -22,6 +22,7 @@ import sh.crit.e2d.crypto.internal.BouncyClusterKeys;
 import sh.crit.e2d.crypto.internal.StreamingSnapshotCipher;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.client.EtcdClient;
+import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
@@ -134,24 +135,29 @@ final class BackupBench {
     }
   }
 
+  /** With a file it reads like a restore, otherwise like a check. */
   private void read(Optional<Path> to, int rounds) throws Exception {
+    Path object = store.resolve(OBJECT);
+    Stored described = new Stored(Files.size(object), Sha256.of(object));
+    Restore.Order order =
+        new Restore.Order(
+            OBJECT, key, OptionalLong.empty(), Optional.of(described), to.isPresent());
     for (int round = 1; round < rounds; round++) {
-      read(to);
+      read(order, to);
       if (to.isPresent()) {
         Files.delete(to.get());
       }
     }
     long start = System.nanoTime();
     long spent = spent();
-    told(start, spent, read(to));
+    told(start, spent, read(order, to));
   }
 
-  private long read(Optional<Path> to) throws Exception {
+  private long read(Restore.Order order, Optional<Path> to) throws Exception {
     try (Store files = new FileStorage().open(url(store));
         InputStream stored = files.read(OBJECT, 0);
         OutputStream sink =
             to.isPresent() ? Files.newOutputStream(to.get()) : OutputStream.nullOutputStream()) {
-      Restore.Order order = new Restore.Order(OBJECT, key, OptionalLong.empty(), Optional.empty());
       return new Restore(cipher).run(order, stored, sink, ByteListener.NONE).database().bytes();
     }
   }

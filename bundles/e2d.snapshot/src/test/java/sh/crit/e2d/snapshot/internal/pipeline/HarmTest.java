@@ -52,7 +52,15 @@ class HarmTest {
         continue;
       }
       try {
-        byte[] restored = SampleSnapshots.restore(harmed);
+        boolean quick = seed % 2 == 0;
+        Restore.Order order =
+            new Restore.Order(
+                SampleSnapshots.NAME,
+                SampleSnapshots.KEY,
+                OptionalLong.empty(),
+                Optional.empty(),
+                quick);
+        byte[] restored = SampleSnapshots.restore(order, harmed);
         if (proves) {
           assertArrayEquals(whole, restored, form + " seed " + seed);
         }
@@ -79,7 +87,8 @@ class HarmTest {
             SampleSnapshots.NAME,
             Optional.empty(),
             OptionalLong.of(report.database().bytes()),
-            Optional.of(report.stored()));
+            Optional.of(report.stored()),
+            true);
     assertArrayEquals(stored, SampleSnapshots.restore(order, stored));
     for (int seed = 0; seed < ROUNDS; seed++) {
       byte[] harmed = Harm.to(stored, stored.clone(), new Random(seed));
@@ -99,7 +108,11 @@ class HarmTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Restore.Order order =
         new Restore.Order(
-            SampleSnapshots.NAME, SampleSnapshots.KEY, OptionalLong.of(8192), Optional.empty());
+            SampleSnapshots.NAME,
+            SampleSnapshots.KEY,
+            OptionalLong.of(8192),
+            Optional.empty(),
+            true);
 
     E2dException thrown =
         assertThrows(

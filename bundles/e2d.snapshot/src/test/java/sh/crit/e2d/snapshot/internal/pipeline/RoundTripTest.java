@@ -53,7 +53,8 @@ class RoundTripTest {
                     SampleSnapshots.NAME,
                     SampleSnapshots.KEY,
                     OptionalLong.of(database.length),
-                    Optional.of(written.stored())),
+                    Optional.of(written.stored()),
+                    true),
                 new ByteArrayInputStream(stored.toByteArray()),
                 back,
                 watch(in, out));

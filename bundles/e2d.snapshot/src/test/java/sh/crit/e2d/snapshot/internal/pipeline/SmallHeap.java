@@ -49,7 +49,11 @@ final class SmallHeap {
     try (InputStream in = Channels.newInputStream(pipe.source())) {
       Restore.Order order =
           new Restore.Order(
-              SampleSnapshots.NAME, SampleSnapshots.KEY, OptionalLong.of(bytes), Optional.empty());
+              SampleSnapshots.NAME,
+              SampleSnapshots.KEY,
+              OptionalLong.of(bytes),
+              Optional.empty(),
+              true);
       read =
           new Restore(SampleSnapshots.CIPHER)
               .run(order, in, OutputStream.nullOutputStream(), ByteListener.NONE);
