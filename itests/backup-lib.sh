@@ -9,6 +9,14 @@ mapfile -t flags < <(grep '^-X' "$home/lib/appliance.args" | grep -v -e Xshare -
 read -r -a more <<<"${BENCHMARK_FLAGS:-}"
 flags+=("${more[@]}")
 
+# As on a processor without SHA instructions: etcd, its tools and Java then hash with AVX2. None of them uses OpenSSL.
+if [ "${BENCHMARK_SHA:-on}" = off ]; then
+  jdk=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}
+  cc -shared -fPIC -I"$jdk/include" -I"$jdk/include/linux" -o "$work/without-sha.so" "$top/itests/without-sha.c"
+  flags+=("-agentpath:$work/without-sha.so")
+  export GODEBUG=cpu.sha=off
+fi
+
 echo '<configuration><root level="WARN"/></configuration>' >"$work/logback.xml"
 
 bench() { # arguments of BackupBench
