@@ -20,7 +20,8 @@ fi
 echo '<configuration><root level="WARN"/></configuration>' >"$work/logback.xml"
 
 bench() { # arguments of BackupBench
-  "${JAVA_HOME:+$JAVA_HOME/bin/}java" "${flags[@]}" "-Dbench.caCert=$work/tls.crt" "-Dlogback.configurationFile=$work/logback.xml" -cp "$classpath" \
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" "${flags[@]}" "-Dbench.caCert=$work/tls.crt" "-Dbench.binary=$etcd" \
+    "-Dbench.dataDir=$work/node" "-Dlogback.configurationFile=$work/logback.xml" -cp "$classpath" \
     sh.crit.e2d.snapshot.internal.pipeline.BackupBench "$@" 2>>"$work/bench.log" ||
     { tail -n 20 "$work/bench.log" >&2; exit 1; }
 }

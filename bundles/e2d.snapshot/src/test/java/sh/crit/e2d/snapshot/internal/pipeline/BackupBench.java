@@ -18,10 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import org.osgi.framework.BundleContext;
+import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.crypto.internal.BouncyClusterKeys;
 import sh.crit.e2d.crypto.internal.StreamingSnapshotCipher;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.client.EtcdClient;
+import sh.crit.e2d.etcd.internal.restore.EtcdRestorer;
 import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
@@ -32,6 +35,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.Upload;
@@ -61,9 +65,10 @@ final class BackupBench {
 
   /**
    * {@code fill URL MEBIBYTES}, {@code backup URL STORE KEY FORM [ROUNDS]}, {@code read STORE KEY
-   * [FILE [ROUNDS]]}. Prints milliseconds, bytes, the peak memory in MB and the processor time in
-   * milliseconds; for several rounds, those of the last one. For TLS: {@code -Dbench.caCert},
-   * {@code serverCert}, {@code serverKey}.
+   * [FILE [ROUNDS [DATA]]]}, where DATA is a data directory to make of the file, with the etcd of
+   * {@code -Dbench.binary}. Prints milliseconds, bytes, the peak memory in MB and the processor
+   * time in milliseconds; for several rounds, those of the last one. For TLS: {@code
+   * -Dbench.caCert}, {@code serverCert}, {@code serverKey}.
    */
   public static void main(String[] args) throws Exception {
     PrintStream out = System.out;
@@ -76,7 +81,8 @@ final class BackupBench {
           new BackupBench(Path.of(args[1]), Path.of(args[2]), out)
               .read(
                   args.length > 3 ? Optional.of(Path.of(args[3])) : Optional.empty(),
-                  args.length > 4 ? Integer.parseInt(args[4]) : 1);
+                  args.length > 4 ? Integer.parseInt(args[4]) : 1,
+                  args.length > 5 ? Optional.of(Path.of(args[5])) : Optional.empty());
       default -> throw new IllegalArgumentException(args[0]);
     }
   }
@@ -97,15 +103,19 @@ final class BackupBench {
   }
 
   private static EtcdClient client() {
-    return new EtcdClient(
-        (EtcdConfig)
-            Proxy.newProxyInstance(
-                EtcdConfig.class.getClassLoader(),
-                new Class<?>[] {EtcdConfig.class},
-                (proxy, method, arguments) -> {
-                  String given = System.getProperty("bench." + method.getName());
-                  return given == null ? method.getDefaultValue() : given;
-                }));
+    return new EtcdClient(properties(EtcdConfig.class));
+  }
+
+  /** Answers each method with the system property of its name, or with its default. */
+  private static <T> T properties(Class<T> type) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> {
+              String given = System.getProperty("bench." + method.getName());
+              return given == null ? method.getDefaultValue() : given;
+            }));
   }
 
   private void backup(String url, BackupFormat form, int rounds) throws Exception {
@@ -136,7 +146,7 @@ final class BackupBench {
   }
 
   /** With a file it reads like a restore, otherwise like a check. */
-  private void read(Optional<Path> to, int rounds) throws Exception {
+  private void read(Optional<Path> to, int rounds, Optional<Path> data) throws Exception {
     Path object = store.resolve(OBJECT);
     Stored described = new Stored(Files.size(object), Sha256.of(object));
     Restore.Order order =
@@ -150,7 +160,20 @@ final class BackupBench {
     }
     long start = System.nanoTime();
     long spent = spent();
-    told(start, spent, read(order, to));
+    long bytes = read(order, to);
+    if (data.isPresent()) {
+      restore(to.orElseThrow(), data.get());
+    }
+    told(start, spent, bytes);
+  }
+
+  /** Does what {@code snapshot unpack} does with a file that it has proven. */
+  private static void restore(Path database, Path data) throws Exception {
+    List<Ballot.Founder> alone = List.of(new Ballot.Founder("default", "http://localhost:2380"));
+    try (EtcdRestorer restorer =
+        new EtcdRestorer(properties(BundleContext.class), properties(EtcdConfig.class))) {
+      restorer.restore(new EtcdRestore.Order(database, false, data, "default", alone, "bench", 0));
+    }
   }
 
   private long read(Restore.Order order, Optional<Path> to) throws Exception {
