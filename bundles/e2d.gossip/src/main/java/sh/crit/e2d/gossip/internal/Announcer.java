@@ -34,6 +34,7 @@ final class Announcer {
   private final PeerSightings sightings;
   private final UnjoinedPeers unjoinedPeers;
   private final Worker worker = new Worker("e2d-gossip-send");
+  private final RepeatedStates written = new RepeatedStates();
   private final AtomicBoolean pending = new AtomicBoolean();
   private volatile Optional<NodeInfo> self = Optional.empty();
   private volatile String problem = "";
@@ -69,9 +70,8 @@ final class Announcer {
   }
 
   void publish(NodeInfo info) {
-    Optional<NodeInfo> before = self;
-    self = Optional.of(info);
-    if (!self.equals(before)) {
+    if (!self.equals(Optional.of(info))) {
+      self = Optional.of(info);
       announceSoon();
     }
   }
@@ -191,7 +191,7 @@ final class Announcer {
     }
     // Must also grow when this bundle restarts, because the node's instance stays the same then.
     lastSequence = Math.max(lastSequence + 1, clock.getAsLong());
-    byte[] message = GossipMessage.of(lastSequence, info.get()).encode();
+    byte[] message = written.encode(lastSequence, info.get());
     if (message.length > GossipMessage.MAX_BYTES) {
       String before = problem;
       problem =

@@ -169,6 +169,8 @@ final class GossipNode implements Gossip, AutoCloseable {
 
   /** Called on threads of JGroups. */
   private final class Receiver implements Group.Listener {
+    private final RepeatedStates read = new RepeatedStates();
+
     @Override
     public void received(Group.Peer from, byte[] bytes, int offset, int length) {
       try {
@@ -176,7 +178,7 @@ final class GossipNode implements Gossip, AutoCloseable {
           requestReply.received(from, PeerMessage.decode(bytes, offset, length));
           return;
         }
-        GossipMessage message = GossipMessage.decode(bytes, offset, length);
+        GossipMessage message = read.decode(bytes, offset, length);
         if (!isOwn(message.node())) {
           take(from, message);
         }

@@ -105,6 +105,7 @@ final class Group implements AutoCloseable {
     SeedDiscovery discovery = new SeedDiscovery(config.seeds(), listener::listening);
     Merger merger = new Merger();
     JChannel channel = new JChannel(ProtocolStacks.of(config, discovery, merger));
+    DirectDelivery.install(channel.getProtocolStack().getTransport());
     channel.name(config.advertised().toString());
     channel.setDiscardOwnMessages(true);
     channel.setReceiver(new MessageReceiver(listener));

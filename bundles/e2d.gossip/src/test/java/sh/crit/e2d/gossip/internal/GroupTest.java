@@ -2,6 +2,7 @@ package sh.crit.e2d.gossip.internal;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
 
 import java.net.InetSocketAddress;
@@ -30,10 +31,12 @@ class GroupTest {
   /** Records what it receives, and runs something as soon as the group listens. */
   private static final class Recorder implements Group.Listener {
     private final List<String> received = new CopyOnWriteArrayList<>();
+    private volatile String thread = "";
     private volatile Runnable onListening = () -> {};
 
     @Override
     public void received(Group.Peer from, byte[] bytes, int offset, int length) {
+      thread = Thread.currentThread().getName();
       received.add(new String(bytes, offset, length, StandardCharsets.UTF_8));
     }
 
@@ -91,6 +94,7 @@ class GroupTest {
     await().atMost(PATIENCE).until(() -> a.received, List.of("view", "hello")::equals);
     assertEquals(List.of("listening", "view"), b.received, "sent before it was in any group");
     assertEquals(1, group.size());
+    assertTrue(a.thread.startsWith("Connection.Receiver"), "no other is woken: " + a.thread);
   }
 
   @Test

@@ -1,0 +1,37 @@
+package sh.crit.e2d.gossip.internal;
+
+import org.jgroups.Message;
+import org.jgroups.protocols.TP;
+import org.jgroups.util.MaxOneThreadPerSender;
+
+/**
+ * Delivers the states of peers on the thread that has read them. To wake another one would cost
+ * more than to take a state, which never blocks.
+ */
+final class DirectDelivery extends MaxOneThreadPerSender {
+  private DirectDelivery() {}
+
+  /** To be called when the transport is initialized, which chooses a policy by its name. */
+  static void install(TP transport) {
+    DirectDelivery policy = new DirectDelivery();
+    policy.init(transport);
+    transport.msgProcessingPolicy(policy);
+  }
+
+  @Override
+  public boolean process(Message message, boolean oob) {
+    // Messages of the protocols have another header beside that of the transport.
+    if (!oob || !message.isFlagSet(Message.Flag.NO_RELIABILITY) || message.getNumHeaders() > 1) {
+      return super.process(message, oob);
+    }
+    new Handler(message).run();
+    return true;
+  }
+
+  /** JGroups lets only subclasses make one. */
+  private final class Handler extends SingleMessageHandler {
+    Handler(Message message) {
+      super(message);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package sh.crit.e2d.gossip.internal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Optional;
+import sh.crit.e2d.api.model.NodeInfo;
+
+/**
+ * Writes and reads {@link GossipMessage}s, and remembers the last states with their bytes. At rest
+ * a node's messages differ only in their sequence number, which comes first. Safe for use by
+ * several threads.
+ */
+final class RepeatedStates {
+  private static final byte[] HEAD =
+      ("{\"schema\":" + GossipMessage.SCHEMA + ",\"sequence\":").getBytes(StandardCharsets.UTF_8);
+
+  /** One for each node of the largest cluster, and some that are outdated. */
+  private static final int KEPT = 12;
+
+  /** Limits the memory that peers can use up here. */
+  private static final int LONGEST = 16 << 10;
+
+  /** The newest comes first. */
+  private final Deque<Known> known = new ArrayDeque<>();
+
+  /**
+   * A state with its bytes.
+   *
+   * @param rest what follows the sequence number
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Known(NodeInfo node, byte[] rest) {}
+
+  /** The same bytes as {@link GossipMessage#encode}. */
+  byte[] encode(long sequence, NodeInfo node) {
+    Optional<Known> before = find(node);
+    if (before.isEmpty()) {
+      byte[] bytes = GossipMessage.of(sequence, node).encode();
+      keep(node, bytes, afterSequence(bytes, 0, bytes.length), bytes.length);
+      return bytes;
+    }
+    byte[] number = Long.toString(sequence).getBytes(StandardCharsets.UTF_8);
+    byte[] rest = before.get().rest();
+    return ByteBuffer.allocate(HEAD.length + number.length + rest.length)
+        .put(HEAD)
+        .put(number)
+        .put(rest)
+        .array();
+  }
+
+  /** The same message as {@link GossipMessage#decode}. */
+  GossipMessage decode(byte[] bytes, int offset, int length) throws IOException {
+    int end = offset + length;
+    int rest = afterSequence(bytes, offset, end);
+    Optional<NodeInfo> node = rest < 0 ? Optional.empty() : find(bytes, rest, end);
+    if (node.isEmpty()) {
+      GossipMessage message = GossipMessage.decode(bytes, offset, length);
+      keep(message.node(), bytes, rest, end);
+      return message;
+    }
+    int from = offset + HEAD.length;
+    try {
+      String number = new String(bytes, from, rest - from, StandardCharsets.UTF_8);
+      return GossipMessage.of(Long.parseLong(number), node.get());
+    } catch (NumberFormatException e) {
+      return GossipMessage.decode(bytes, offset, length);
+    }
+  }
+
+  /** Where the sequence number ends; -1 if the message does not begin as this version's do. */
+  private static int afterSequence(byte[] bytes, int offset, int end) {
+    int at = offset + HEAD.length;
+    if (at > end || !Arrays.equals(HEAD, 0, HEAD.length, bytes, offset, at)) {
+      return -1;
+    }
+    while (at < end && (bytes[at] == '-' || (bytes[at] >= '0' && bytes[at] <= '9'))) {
+      at++;
+    }
+    return at < end && bytes[at] == ',' ? at : -1;
+  }
+
+  private synchronized void keep(NodeInfo node, byte[] bytes, int rest, int end) {
+    if (rest >= 0 && end - rest <= LONGEST) {
+      known.addFirst(new Known(node, Arrays.copyOfRange(bytes, rest, end)));
+      if (known.size() > KEPT) {
+        known.removeLast();
+      }
+    }
+  }
+
+  private synchronized Optional<Known> find(NodeInfo node) {
+    return Optional.ofNullable(known.peekFirst()).filter(last -> last.node().equals(node));
+  }
+
+  private synchronized Optional<NodeInfo> find(byte[] bytes, int from, int to) {
+    for (Known each : known) {
+      if (Arrays.equals(each.rest(), 0, each.rest().length, bytes, from, to)) {
+        return Optional.of(each.node());
+      }
+    }
+    return Optional.empty();
+  }
+}
