@@ -35,6 +35,7 @@ final class EtcdPrograms implements EtcdProgram {
   private final BinaryLocator locator;
   private final EtcdSelector selector;
   private final PemCopies copies;
+  private final RunningLaunch launch;
 
   /**
    * Reads nothing yet.
@@ -50,6 +51,7 @@ final class EtcdPrograms implements EtcdProgram {
         new BinaryLocator(
             settings.binary(), settings.home(), searchPath, settings.files().etcdLaunch());
     this.selector = new EtcdSelector(settings.files(), locator);
+    this.launch = new RunningLaunch(settings.files().etcdLaunch());
     this.copies = new PemCopies(settings.files().home().resolve("tls"));
   }
 
@@ -58,8 +60,8 @@ final class EtcdPrograms implements EtcdProgram {
   }
 
   /** Returns the arguments for a start. */
-  List<String> arguments(EtcdBinary binary, EtcdSettings with, EtcdLaunch launch) {
-    return EtcdArguments.of(binary, with.readable(copies), launch);
+  List<String> arguments(EtcdBinary binary, EtcdSettings with, EtcdLaunch how) {
+    return EtcdArguments.of(binary, with.readable(copies), how);
   }
 
   /** Returns the version that runs, or else the one that would be started. */
@@ -76,7 +78,7 @@ final class EtcdPrograms implements EtcdProgram {
   /** Returns with what the running etcd was started; empty if none runs or this is unknown. */
   private Optional<LaunchRecord> record() {
     long pid = running.getAsLong();
-    return pid == 0 ? Optional.empty() : LaunchRecord.read(settings.files().etcdLaunch(), pid);
+    return pid == 0 ? Optional.empty() : launch.of(pid);
   }
 
   private Optional<LaunchRecord> last() {
@@ -154,15 +156,15 @@ final class EtcdPrograms implements EtcdProgram {
         settings.peer().caCert().isEmpty()
             && last().filter(LaunchRecord::servesPeersByTls).isEmpty();
     return never
-        ? withEnoughQuota()
-        : withEnoughQuota()
+        ? withEnoughQuota(last())
+        : withEnoughQuota(last())
             .asListed(new EtcdDataDirectory(settings.files(), Clock.systemUTC()).inspect());
   }
 
-  private EtcdSettings withEnoughQuota() {
+  private EtcdSettings withEnoughQuota(Optional<LaunchRecord> last) {
     long database = settings.files().member().resolve("snap/db").toFile().length();
     return settings.withFlags(
-        FormerQuota.keep(settings.flags(), last().map(LaunchRecord::flags), database));
+        FormerQuota.keep(settings.flags(), last.map(LaunchRecord::flags), database));
   }
 
   @Override
@@ -173,16 +175,17 @@ final class EtcdPrograms implements EtcdProgram {
     }
     try {
       EtcdBinary found = selector.configured();
-      EtcdSettings next = withEnoughQuota();
-      Difference difference = was.get().differenceTo(LaunchRecord.of(next, selector.wanted()));
+      EtcdSettings next = withEnoughQuota(was);
+      Optional<EtcdSelector.Replacement> instead = selector.replacement(found);
+      EtcdBinary wanted = instead.isPresent() ? selector.wanted() : found;
+      Difference difference = was.get().differenceTo(LaunchRecord.of(next, wanted));
       List<String> lines = new ArrayList<>(difference.found());
       if (!next.flags().equals(settings.flags())) {
         lines.add(
             "etcd.flags: quota-backend-bytes is less than the database has, so etcd keeps the"
                 + " former quota: write a higher one, or delete keys");
       }
-      selector
-          .replacement(found)
+      instead
           .filter(r -> !r.binary().equals(found.path()))
           .ifPresent(
               r -> lines.add("etcd " + r.binary() + " runs, not " + found.path() + ": " + r.why()));

@@ -54,6 +54,9 @@ final class LogTail {
    * @throws IOException if the file exists and cannot be read
    */
   void drain(Consumer<String> sink) throws IOException {
+    if (position > 0 && file.toFile().length() == position) {
+      return;
+    }
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       if (channel.size() < position) {
         rewind();
