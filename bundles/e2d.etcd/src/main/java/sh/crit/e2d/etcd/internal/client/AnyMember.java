@@ -69,7 +69,7 @@ final class AnyMember {
       boolean begun = false;
       try {
         MemberCalls calls =
-            MemberCalls.at(operation, url, channels, deadline.share(endpoints.size() - i));
+            new MemberCalls(operation, url, channels, deadline.share(endpoints.size() - i));
         StatusResponse status = calls.status();
         checkUsable(operation, url, status);
         begun = true;

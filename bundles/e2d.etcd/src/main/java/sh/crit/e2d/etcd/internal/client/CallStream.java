@@ -4,9 +4,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
@@ -26,8 +24,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * The answer of a member to one gRPC call without arguments, as a stream of gRPC messages, each
- * with its header of five bytes. The connection serves this call alone.
+ * The answer of a member to a gRPC call, as a stream of gRPC messages, each with its header of five
+ * bytes. The connection serves one call at a time. One thread may ask while another reads.
  *
  * <p>It implements only the part of HTTP/2 that this needs. gRPC's own client passes each byte of a
  * database between several threads and buffers, which costs more than hashing and writing it.
@@ -37,21 +35,32 @@ final class CallStream extends InputStream {
   static final int WINDOW = 1 << 20;
 
   private static final int BUFFER = 128 << 10;
-  private static final int CALL = 1;
+
+  /** The length of the header of a gRPC message. */
+  static final int MESSAGE_HEAD = 5;
+
+  /** The longest frame that every server takes. It is also less than each one's window. */
+  private static final int LONGEST_SENT = 16 << 10;
+
+  private static final Status NO_STATUS =
+      Status.UNAVAILABLE.withDescription("the member ended without a status");
   private static final int LONGEST = 1 << 20;
   private static final String STRANGE = "the server does not speak HTTP/2 like etcd";
 
   private final DataInputStream in;
   private final OutputStream out;
+  private final Endpoint to;
   private final long silence;
   private final DefaultHttp2HeadersDecoder headers = new DefaultHttp2HeadersDecoder();
   private int left;
   private int unacknowledged;
   private boolean last;
-  private Status status = Status.UNAVAILABLE.withDescription("the member ended without a status");
+  private Status status = NO_STATUS;
+  private volatile int call = 1;
+  private volatile boolean leaving;
 
   /**
-   * Sends the call; returns before any answer.
+   * Sends a call without arguments; returns before any answer.
    *
    * @param path the method, such as {@code /etcdserverpb.Maintenance/Snapshot}
    * @param token of a user of etcd's authentication; empty for none
@@ -60,7 +69,15 @@ final class CallStream extends InputStream {
   CallStream(
       InputStream in, OutputStream out, Endpoint to, String path, String token, Duration silence)
       throws IOException {
-    this.in = new DataInputStream(new BufferedInputStream(in, BUFFER));
+    this(in, out, to, BUFFER, silence);
+    ask(path, token, new byte[0]);
+  }
+
+  /** Begins the connection; calls follow by {@link #ask}. */
+  CallStream(InputStream in, OutputStream out, Endpoint to, int buffer, Duration silence)
+      throws IOException {
+    this.in = new DataInputStream(new BufferedInputStream(in, buffer));
+    this.to = to;
     this.out = out;
     this.silence = silence.toNanos();
     ByteBuf request = Unpooled.buffer();
@@ -69,41 +86,71 @@ final class CallStream extends InputStream {
     request.writeShort(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE).writeInt(WINDOW);
     frame(request, Http2FrameTypes.WINDOW_UPDATE, 0, 0, Integer.BYTES);
     request.writeInt(WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
-    ByteBuf head = head(to, path, token);
-    frame(request, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, CALL, head.readableBytes());
-    request.writeBytes(head);
-    // One empty, uncompressed message.
-    frame(request, Http2FrameTypes.DATA, Http2Flags.END_STREAM, CALL, 5);
-    request.writeZero(5);
     send(request);
   }
 
-  private static ByteBuf head(Endpoint to, String path, String token) throws IOException {
-    Http2Headers headers =
-        new DefaultHttp2Headers()
-            .method("POST")
-            .scheme(to.tls() ? "https" : "http")
-            .path(path)
-            .authority(to.name().toString())
-            .add("te", "trailers")
-            .add("content-type", "application/grpc");
+  /** Sends a call with one message, after the last answer was read to its end. */
+  void ask(String path, String token, byte[] message) throws IOException {
+    ByteBuf head = Unpooled.buffer();
+    field(head, ":method", "POST");
+    field(head, ":scheme", to.tls() ? "https" : "http");
+    field(head, ":path", path);
+    field(head, ":authority", to.name().toString());
+    field(head, "te", "trailers");
+    field(head, "content-type", "application/grpc");
     if (!token.isEmpty()) {
-      headers.add("token", token);
+      field(head, "token", token);
     }
-    ByteBuf encoded = Unpooled.buffer();
-    try (DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder()) {
-      encoder.encodeHeaders(CALL, headers, encoded);
-      return encoded;
-    } catch (Http2Exception e) {
-      throw new IOException(e.getMessage(), e);
+    int length = MESSAGE_HEAD + message.length;
+    if (Math.max(head.readableBytes(), length) > LONGEST_SENT) {
+      throw new IOException("the request has more than " + LONGEST_SENT + " bytes");
     }
+    ByteBuf request = Unpooled.buffer();
+    frame(request, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, call, head.readableBytes());
+    request.writeBytes(head);
+    frame(request, Http2FrameTypes.DATA, Http2Flags.END_STREAM, call, length);
+    send(request.writeByte(0).writeInt(message.length).writeBytes(message));
+  }
+
+  /** A header as HPACK's literal without an index, which leaves no state on either side. */
+  private static void field(ByteBuf head, String name, String value) {
+    head.writeByte(0);
+    literal(head, name);
+    literal(head, value);
+  }
+
+  private static void literal(ByteBuf head, String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    head.writeByte(Math.min(bytes.length, 127));
+    for (int more = bytes.length - 127; more >= 0; more = more < 128 ? -1 : more >>> 7) {
+      head.writeByte(more < 128 ? more : more | 128);
+    }
+    head.writeBytes(bytes);
+  }
+
+  /** Whether the member has ended the call itself, also with a failure. */
+  boolean isAnswered() {
+    return last;
+  }
+
+  /** Whether the member has announced that it takes no further calls. */
+  boolean isLeft() {
+    return leaving;
+  }
+
+  /** Goes on to the answer of the next call, which need not be asked yet. */
+  void expectNext() {
+    int answered = call;
+    call = answered + 2;
+    last = false;
+    status = NO_STATUS;
   }
 
   private static void frame(ByteBuf to, byte type, int flags, int stream, int length) {
     to.writeMedium(length).writeByte(type).writeByte(flags).writeInt(stream);
   }
 
-  private void send(ByteBuf frames) throws IOException {
+  private synchronized void send(ByteBuf frames) throws IOException {
     out.write(ByteBufUtil.getBytes(frames));
     out.flush();
   }
@@ -157,17 +204,23 @@ final class CallStream extends InputStream {
     switch ((byte) first) {
       case Http2FrameTypes.DATA -> data(length);
       case Http2FrameTypes.HEADERS -> answerHead(length, flags);
-      case Http2FrameTypes.RST_STREAM ->
-          throw Status.UNAVAILABLE
-              .withDescription("the member reset the call, code " + in.readInt())
-              .asRuntimeException();
+      case Http2FrameTypes.RST_STREAM -> reset(stream, in.readInt());
       case Http2FrameTypes.SETTINGS -> answer(Http2FrameTypes.SETTINGS, length, 0, flags);
       case Http2FrameTypes.PING -> answer(Http2FrameTypes.PING, length, length, flags);
       case Http2FrameTypes.GO_AWAY -> leave(length);
       default -> in.skipNBytes(length);
     }
-    if (stream == CALL && flags.endOfStream()) {
+    if (stream == call && flags.endOfStream()) {
       last = true;
+    }
+  }
+
+  /** A server may reset a call that it has answered. */
+  private void reset(int stream, int code) {
+    if (stream >= call) {
+      throw Status.UNAVAILABLE
+          .withDescription("the member reset the call, code " + code)
+          .asRuntimeException();
     }
   }
 
@@ -176,7 +229,7 @@ final class CallStream extends InputStream {
     unacknowledged += length;
     if (unacknowledged >= WINDOW / 2) {
       ByteBuf more = Unpooled.buffer();
-      for (int stream : new int[] {0, CALL}) {
+      for (int stream : new int[] {0, call}) {
         frame(more, Http2FrameTypes.WINDOW_UPDATE, 0, stream, Integer.BYTES);
         more.writeInt(unacknowledged);
       }
@@ -200,7 +253,7 @@ final class CallStream extends InputStream {
       block.write(in.readNBytes(next));
     }
     try {
-      status(headers.decodeHeaders(CALL, Unpooled.wrappedBuffer(block.toByteArray())));
+      status(headers.decodeHeaders(call, Unpooled.wrappedBuffer(block.toByteArray())));
     } catch (Http2Exception | IllegalArgumentException e) {
       throw new IOException(STRANGE + ": " + e.getMessage(), e);
     }
@@ -236,7 +289,8 @@ final class CallStream extends InputStream {
   private void leave(int length) throws IOException {
     int taken = in.readInt() & Integer.MAX_VALUE;
     in.skipNBytes(length - Integer.BYTES);
-    if (taken < CALL) {
+    leaving = true;
+    if (taken < call) {
       throw Status.UNAVAILABLE.withDescription("the member is shutting down").asRuntimeException();
     }
   }

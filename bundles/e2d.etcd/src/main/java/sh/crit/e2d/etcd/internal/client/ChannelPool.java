@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.client;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -26,6 +27,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -39,7 +41,8 @@ import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.files.DaemonThreads;
 
 /**
- * The connections to members, one channel per client URL, shared and bounded.
+ * The connections to members. Streams and the replay of changes share one gRPC channel per client
+ * URL; other calls each get a {@link MemberConnection}.
  *
  * <p>It needs little memory: all channels share one event loop thread and one thread for DNS
  * lookups, and use plain heap buffers instead of pools. A channel that failed is removed at once:
@@ -79,6 +82,8 @@ public final class ChannelPool implements AutoCloseable {
 
   /** Connections without gRPC, each for one call, with their URLs. */
   private final Map<Socket, String> single = new ConcurrentHashMap<>();
+
+  private final KeptConnections kept = new KeptConnections();
 
   /** Each call holds the read lock; the write lock is free when no call is running. */
   private final ReadWriteLock calls = new ReentrantReadWriteLock();
@@ -158,10 +163,23 @@ public final class ChannelPool implements AutoCloseable {
     return call(url, () -> user.call(channel, rpc));
   }
 
-  /** The same within a limited time. */
-  <T> T call(String url, ManagedChannel channel, Deadline deadline, Supplier<T> rpc)
-      throws E2dException {
-    return call(url, () -> user.call(channel, deadline::leftNanos, rpc));
+  /** The same within a limited time, on a connection that is kept for later calls. */
+  <T> T call(String url, Deadline deadline, Function<Channel, T> rpc)
+      throws IOException, E2dException {
+    requireOpen(url);
+    Optional<MemberConnection> idle = kept.take(url);
+    MemberConnection to = idle.isPresent() ? idle.get() : openKept(url, deadline);
+    try {
+      return call(url, () -> user.call(to, deadline::leftNanos, () -> rpc.apply(to)));
+    } finally {
+      kept.keep(url, to);
+    }
+  }
+
+  private MemberConnection openKept(String url, Deadline deadline)
+      throws IOException, E2dException {
+    Supplier<String> token = OwnEtcds.isAt(url) ? () -> "" : user::token;
+    return kept.open(endpoint(url), OwnEtcds.at(url, pem), token, deadline);
   }
 
   /**
@@ -173,7 +191,7 @@ public final class ChannelPool implements AutoCloseable {
     if (!user.isNamed() || OwnEtcds.isAt(url)) {
       return "";
     }
-    MemberCalls.at("etcd.login", url, this, Deadline.after(time)).showUser();
+    new MemberCalls("etcd.login", url, this, Deadline.after(time)).showUser();
     return user.token();
   }
 
@@ -211,16 +229,6 @@ public final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether there is a channel that has not failed.
-   *
-   * @throws E2dException FAILED after {@link #close}
-   */
-  synchronized boolean has(String url) throws E2dException {
-    requireOpen(url);
-    return byUrl.containsKey(url);
-  }
-
   private void requireOpen(String url) throws E2dException {
     if (closed) {
       throw new E2dException(
@@ -251,6 +259,7 @@ public final class ChannelPool implements AutoCloseable {
   public void close() {
     List<ManagedChannel> ending = takeAll();
     ending.forEach(ManagedChannel::shutdownNow);
+    kept.close();
     single.keySet().forEach(this::release);
     boolean ended = awaitEnd(ending);
     endLoop();
@@ -266,11 +275,6 @@ public final class ChannelPool implements AutoCloseable {
     if (made != null && !MemberChannels.end(made)) {
       LOGGER.warn("the event loop of the client does not stop");
     }
-  }
-
-  /** Whether gRPC has not been used so far. */
-  boolean unused() {
-    return madeLoop() == null;
   }
 
   private synchronized EventLoopGroup madeLoop() {

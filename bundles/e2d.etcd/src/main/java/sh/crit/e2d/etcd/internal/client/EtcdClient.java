@@ -129,7 +129,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
   @Override
   public MemberStatus status(String endpoint, Duration deadline) throws E2dException {
     StatusResponse status =
-        MemberCalls.at("etcd.status", endpoint, channels, Deadline.after(deadline)).status();
+        new MemberCalls("etcd.status", endpoint, channels, Deadline.after(deadline)).status();
     return new MemberStatus(
         status.getHeader().getClusterId(),
         status.getHeader().getMemberId(),
@@ -152,12 +152,8 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
 
   @Override
   public List<Member> known(String endpoint, Duration deadline) throws E2dException {
-    return MemberCalls.at("etcd.member-list", endpoint, channels, Deadline.after(deadline))
-        .knownMembers()
-        .getMembersList()
-        .stream()
-        .map(MemberCalls::member)
-        .toList();
+    return new MemberCalls("etcd.member-list", endpoint, channels, Deadline.after(deadline))
+        .knownMembers().getMembersList().stream().map(MemberCalls::member).toList();
   }
 
   @Override
@@ -222,7 +218,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
               + endpoint
               + "; defragmentation would stop it from serving until that is done");
     }
-    MemberCalls.at("etcd.defragment", endpoint, channels, Deadline.after(deadline)).defragment();
+    new MemberCalls("etcd.defragment", endpoint, channels, Deadline.after(deadline)).defragment();
   }
 
   @Override
@@ -264,7 +260,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
 
   @Override
   public void settle(String endpoint, Duration deadline) throws E2dException {
-    MemberCalls.at("etcd.settle", endpoint, channels, Deadline.after(deadline)).settle();
+    new MemberCalls("etcd.settle", endpoint, channels, Deadline.after(deadline)).settle();
   }
 
   @Override

@@ -2,6 +2,10 @@ package sh.crit.e2d.etcd.internal.client;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
@@ -70,6 +74,24 @@ public final class EtcdErrors {
         endpoint,
         endpoint + ": " + words(status),
         failure);
+  }
+
+  /** What gRPC would report for the failure of a connection. */
+  static Status status(IOException failure) {
+    if (Thread.currentThread().isInterrupted()) {
+      return Status.CANCELLED;
+    }
+    if (failure instanceof SocketTimeoutException) {
+      return Status.DEADLINE_EXCEEDED;
+    }
+    return failure instanceof EOFException || failure instanceof ClosedChannelException
+        ? Status.UNAVAILABLE.withDescription("the connection ended within the answer")
+        : Status.UNAVAILABLE.withCause(failure);
+  }
+
+  /** Translates the failure of a connection. */
+  static E2dException of(String operation, String endpoint, IOException failure) {
+    return of(operation, endpoint, status(failure).asRuntimeException(), ErrorCode.UNREACHABLE);
   }
 
   private static ErrorCode code(Status.Code code, String text, ErrorCode silence) {

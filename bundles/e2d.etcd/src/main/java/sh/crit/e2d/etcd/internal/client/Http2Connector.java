@@ -8,11 +8,16 @@ import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.files.DaemonThreads;
 
 /** Opens HTTP/2 connections to a member without gRPC. */
 final class Http2Connector {
@@ -28,8 +33,13 @@ final class Http2Connector {
    */
   static Socket to(Endpoint endpoint, PemFiles pem, Duration silence)
       throws IOException, E2dException {
+    return over(connect(endpoint.target(), Deadline.after(silence)), endpoint, pem, silence);
+  }
+
+  /** Does the same on a socket that is connected, and closes it after a failure. */
+  static Socket over(Socket socket, Endpoint endpoint, PemFiles pem, Duration silence)
+      throws IOException, E2dException {
     int timeout = (int) Math.max(1, Math.min(silence.toMillis(), Integer.MAX_VALUE));
-    Socket socket = connect(endpoint.target(), Math.min(timeout, CONNECT_MILLIS));
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(timeout);
@@ -41,13 +51,16 @@ final class Http2Connector {
   }
 
   /** Connects to the first of the host's addresses that accepts. */
-  private static Socket connect(HostPort target, int millis) throws IOException {
+  static Socket connect(HostPort target, Deadline deadline) throws IOException {
     IOException refusal = new UnknownHostException(target.host());
-    for (InetAddress address : InetAddress.getAllByName(target.host())) {
+    InetAddress[] addresses = lookUp(target.host(), deadline);
+    for (int i = 0; i < addresses.length; i++) {
+      long share = TimeUnit.NANOSECONDS.toMillis(deadline.share(addresses.length - i).leftNanos());
+      int millis = (int) Math.max(1, Math.min(share, CONNECT_MILLIS));
       // An ordinary socket would ignore interrupts.
       SocketChannel channel = SocketChannel.open();
       try {
-        channel.socket().connect(new InetSocketAddress(address, target.port()), millis);
+        channel.socket().connect(new InetSocketAddress(addresses[i], target.port()), millis);
         return channel.socket();
       } catch (IOException e) {
         channel.close();
@@ -55,6 +68,23 @@ final class Http2Connector {
       }
     }
     throw refusal;
+  }
+
+  /** The name service knows no deadline, so a name is looked up on another thread. */
+  private static InetAddress[] lookUp(String host, Deadline deadline) throws IOException {
+    if (host.contains(":") || host.chars().allMatch(c -> c == '.' || Character.isDigit(c))) {
+      return InetAddress.getAllByName(host);
+    }
+    FutureTask<InetAddress[]> lookup = new FutureTask<>(() -> InetAddress.getAllByName(host));
+    DaemonThreads.named("e2d-etcd-name").newThread(lookup).start();
+    try {
+      return lookup.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("cannot resolve " + host, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    }
   }
 
   private static Socket secured(Socket socket, Endpoint endpoint, PemFiles pem)

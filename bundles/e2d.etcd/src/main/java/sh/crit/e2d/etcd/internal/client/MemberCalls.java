@@ -29,14 +29,14 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
-import io.grpc.Status;
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractBlockingStub;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -77,28 +77,7 @@ final class MemberCalls {
   private final ChannelPool channels;
   private final Deadline deadline;
 
-  /** Renewed for each call: meanwhile another operation may have found the connection broken. */
-  private ManagedChannel channel;
-
-  /**
-   * Prepares calls to a member.
-   *
-   * @throws E2dException UNREACHABLE when nobody listens there; gRPC is not loaded then
-   */
-  static MemberCalls at(String operation, String url, ChannelPool channels, Deadline deadline)
-      throws E2dException {
-    if (!channels.has(url)) {
-      Endpoint endpoint = channels.endpoint(url);
-      PortProbe.at(operation, url, endpoint, deadline);
-      if (channels.unused()) {
-        PortProbe.awaitService(endpoint, deadline);
-      }
-    }
-    return new MemberCalls(operation, url, channels, deadline);
-  }
-
-  private MemberCalls(String operation, String url, ChannelPool channels, Deadline deadline)
-      throws E2dException {
+  MemberCalls(String operation, String url, ChannelPool channels, Deadline deadline) {
     this.operation = operation;
     this.url = url;
     this.channels = channels;
@@ -109,7 +88,7 @@ final class MemberCalls {
   StatusResponse status() throws E2dException {
     return call(
         ErrorCode.UNREACHABLE,
-        () ->
+        channel ->
             timed(MaintenanceGrpc.newBlockingStub(channel))
                 .status(StatusRequest.getDefaultInstance()));
   }
@@ -120,14 +99,15 @@ final class MemberCalls {
    */
   RangeResponse readThroughQuorum() throws E2dException {
     RangeRequest request = RangeRequest.newBuilder().setKey(NO_KEY).setCountOnly(true).build();
-    return call(ErrorCode.NO_QUORUM, () -> timed(KVGrpc.newBlockingStub(channel)).range(request));
+    return call(
+        ErrorCode.NO_QUORUM, channel -> timed(KVGrpc.newBlockingStub(channel)).range(request));
   }
 
   /** Returns the current members, by a linearizable read. */
   MemberListResponse members() throws E2dException {
     return call(
         ErrorCode.NO_QUORUM,
-        () -> timed(ClusterGrpc.newBlockingStub(channel)).memberList(LINEARIZABLE_LIST));
+        channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberList(LINEARIZABLE_LIST));
   }
 
   /**
@@ -137,7 +117,7 @@ final class MemberCalls {
   MemberListResponse knownMembers() throws E2dException {
     return call(
         ErrorCode.UNREACHABLE,
-        () ->
+        channel ->
             timed(ClusterGrpc.newBlockingStub(channel))
                 .memberList(MemberListRequest.getDefaultInstance()));
   }
@@ -148,7 +128,7 @@ final class MemberCalls {
     return member(
         call(
                 ErrorCode.UNREACHABLE,
-                () -> timed(ClusterGrpc.newBlockingStub(channel)).memberAdd(request))
+                channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberAdd(request))
             .getMember());
   }
 
@@ -158,7 +138,7 @@ final class MemberCalls {
         MemberUpdateRequest.newBuilder().setID(memberId).addPeerURLs(peerUrl).build();
     return call(
         ErrorCode.UNREACHABLE,
-        () -> timed(ClusterGrpc.newBlockingStub(channel)).memberUpdate(request));
+        channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberUpdate(request));
   }
 
   Member promote(long memberId) throws E2dException {
@@ -166,7 +146,7 @@ final class MemberCalls {
     List<io.etcd.jetcd.api.Member> now =
         call(
                 ErrorCode.UNREACHABLE,
-                () -> timed(ClusterGrpc.newBlockingStub(channel)).memberPromote(request))
+                channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberPromote(request))
             .getMembersList();
     return now.stream()
         .filter(member -> member.getID() == memberId)
@@ -182,13 +162,13 @@ final class MemberCalls {
     MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(memberId).build();
     call(
         ErrorCode.UNREACHABLE,
-        () -> timed(MaintenanceGrpc.newBlockingStub(channel)).moveLeader(request));
+        channel -> timed(MaintenanceGrpc.newBlockingStub(channel)).moveLeader(request));
   }
 
   void defragment() throws E2dException {
     call(
         ErrorCode.UNREACHABLE,
-        () ->
+        channel ->
             timed(MaintenanceGrpc.newBlockingStub(channel))
                 .defragment(DefragmentRequest.getDefaultInstance()));
   }
@@ -197,7 +177,7 @@ final class MemberCalls {
   StatusResponse downgrade(String version) throws E2dException {
     return call(
         ErrorCode.NO_QUORUM,
-        () ->
+        channel ->
             DowngradeCall.make(
                 channel,
                 CallOptions.DEFAULT.withDeadlineAfter(deadline.leftNanos(), TimeUnit.NANOSECONDS),
@@ -208,7 +188,7 @@ final class MemberCalls {
     MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(memberId).build();
     call(
         ErrorCode.UNREACHABLE,
-        () -> timed(ClusterGrpc.newBlockingStub(channel)).memberRemove(request));
+        channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberRemove(request));
     try {
       settle();
     } catch (E2dException e) {
@@ -233,7 +213,7 @@ final class MemberCalls {
   private List<AlarmMember> alarm(AlarmRequest.Builder request) throws E2dException {
     return call(
             ErrorCode.NO_QUORUM,
-            () -> timed(MaintenanceGrpc.newBlockingStub(channel)).alarm(request.build()))
+            channel -> timed(MaintenanceGrpc.newBlockingStub(channel)).alarm(request.build()))
         .getAlarmsList();
   }
 
@@ -256,7 +236,7 @@ final class MemberCalls {
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     return call(
         ErrorCode.UNREACHABLE,
-        () -> timed(MaintenanceGrpc.newBlockingStub(channel)).hashKV(request));
+        channel -> timed(MaintenanceGrpc.newBlockingStub(channel)).hashKV(request));
   }
 
   /** Returns the number of keys at a revision; asks this member alone. */
@@ -269,7 +249,8 @@ final class MemberCalls {
             .setCountOnly(true)
             .setSerializable(true)
             .build();
-    return call(ErrorCode.UNREACHABLE, () -> timed(KVGrpc.newBlockingStub(channel)).range(request))
+    return call(
+            ErrorCode.UNREACHABLE, channel -> timed(KVGrpc.newBlockingStub(channel)).range(request))
         .getCount();
   }
 
@@ -278,17 +259,21 @@ final class MemberCalls {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(NO_KEY).setCountOnly(true).setSerializable(true).build();
     RangeResponse unused =
-        call(ErrorCode.UNREACHABLE, () -> timed(KVGrpc.newBlockingStub(channel)).range(request));
+        call(
+            ErrorCode.UNREACHABLE,
+            channel -> timed(KVGrpc.newBlockingStub(channel)).range(request));
   }
 
   /** Reads one key through the quorum. */
   RangeResponse read(String key) throws E2dException {
     RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-    return call(ErrorCode.NO_QUORUM, () -> timed(KVGrpc.newBlockingStub(channel)).range(request));
+    return call(
+        ErrorCode.NO_QUORUM, channel -> timed(KVGrpc.newBlockingStub(channel)).range(request));
   }
 
   TxnResponse transact(TxnRequest request) throws E2dException {
-    return call(ErrorCode.UNREACHABLE, () -> timed(KVGrpc.newBlockingStub(channel)).txn(request));
+    return call(
+        ErrorCode.UNREACHABLE, channel -> timed(KVGrpc.newBlockingStub(channel)).txn(request));
   }
 
   /** Grants a lease of this duration. */
@@ -296,7 +281,7 @@ final class MemberCalls {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(life.toSeconds()).build();
     return call(
             ErrorCode.UNREACHABLE,
-            () -> timed(LeaseGrpc.newBlockingStub(channel)).leaseGrant(request))
+            channel -> timed(LeaseGrpc.newBlockingStub(channel)).leaseGrant(request))
         .getID();
   }
 
@@ -305,7 +290,7 @@ final class MemberCalls {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
     call(
         ErrorCode.UNREACHABLE,
-        () -> timed(LeaseGrpc.newBlockingStub(channel)).leaseRevoke(request));
+        channel -> timed(LeaseGrpc.newBlockingStub(channel)).leaseRevoke(request));
   }
 
   /** Converts a member to the type of our API. */
@@ -322,20 +307,13 @@ final class MemberCalls {
     return stub.withDeadlineAfter(deadline.leftNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private <T> T call(ErrorCode silence, Supplier<T> rpc) throws E2dException {
-    channel = channels.get(url);
+  private <T> T call(ErrorCode silence, Function<Channel, T> rpc) throws E2dException {
     try {
-      return channels.call(url, channel, deadline, rpc);
-    } catch (IllegalStateException e) {
-      // gRPC says so when the channel was closed between two steps of the call.
-      StatusRuntimeException cancelled = Status.CANCELLED.withCause(e).asRuntimeException();
-      throw EtcdErrors.of(operation, url, cancelled, silence);
+      return channels.call(url, deadline, rpc);
+    } catch (IOException e) {
+      throw EtcdErrors.of(operation, url, e);
     } catch (StatusRuntimeException e) {
-      E2dException failure = EtcdErrors.of(operation, url, e, silence);
-      if (failure.code() == ErrorCode.UNREACHABLE) {
-        channels.forget(url, channel);
-      }
-      throw failure;
+      throw EtcdErrors.of(operation, url, e, silence);
     }
   }
 }

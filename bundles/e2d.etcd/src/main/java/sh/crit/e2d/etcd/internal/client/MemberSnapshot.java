@@ -1,14 +1,11 @@
 package sh.crit.e2d.etcd.internal.client;
 
 import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -69,7 +66,7 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
       connection = null;
       return snapshot;
     } catch (IOException e) {
-      throw failure(url, e);
+      throw EtcdErrors.of(OPERATION, url, e);
     } finally {
       if (connection != null) {
         channels.release(connection);
@@ -150,22 +147,10 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
     try {
       return messages.next();
     } catch (IOException e) {
-      throw failure(url, e);
+      throw EtcdErrors.of(OPERATION, url, e);
     } catch (StatusRuntimeException e) {
       throw EtcdErrors.of(OPERATION, url, e, ErrorCode.UNREACHABLE);
     }
-  }
-
-  private static E2dException failure(String url, IOException e) {
-    Status status = Status.UNAVAILABLE.withCause(e);
-    if (Thread.currentThread().isInterrupted()) {
-      status = Status.CANCELLED;
-    } else if (e instanceof SocketTimeoutException) {
-      status = Status.DEADLINE_EXCEEDED;
-    } else if (e instanceof EOFException) {
-      status = Status.UNAVAILABLE.withDescription("the connection ended within the snapshot");
-    }
-    return EtcdErrors.of(OPERATION, url, status.asRuntimeException(), ErrorCode.UNREACHABLE);
   }
 
   /** Closing tells the member to stop sending. */

@@ -25,7 +25,6 @@ class ChannelPoolTest {
 
       assertSame(toMember, channels.get(member));
       assertTrue(toScratch.isShutdown());
-      assertFalse(channels.has(scratch));
     }
   }
 }

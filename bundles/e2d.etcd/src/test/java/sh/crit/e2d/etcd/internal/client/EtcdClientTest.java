@@ -100,20 +100,6 @@ class EtcdClientTest {
     assertTrue(status.version().startsWith("3."));
   }
 
-  /** Several threads use one connection, and the first call without an answer ends it. */
-  @Test
-  void anOperationGoesOnWhenAnotherGaveItsConnectionUp() throws Exception {
-    RealEtcd etcd = single();
-    try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
-      MemberCalls calls =
-          MemberCalls.at("test", etcd.clientUrl, channels, Deadline.after(Duration.ofMinutes(2)));
-      assertEquals(0, calls.status().getErrorsCount());
-      channels.forget(etcd.clientUrl, channels.get(etcd.clientUrl));
-
-      assertEquals(1, calls.members().getMembersCount());
-    }
-  }
-
   @Test
   void growsAndShrinks() throws Exception {
     RealEtcd a = single();

@@ -47,7 +47,7 @@ class OwnListenerTest {
 
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE, new EtcdUser("", ""), own)) {
       Duration time = Duration.ofSeconds(15);
-      MemberCalls calls = MemberCalls.at("test", GATEWAY, channels, Deadline.after(time));
+      MemberCalls calls = new MemberCalls("test", GATEWAY, channels, Deadline.after(time));
       assertNotEquals("", calls.status().getVersion());
       try (MemberSnapshot snapshot = MemberSnapshot.open(GATEWAY, channels, time)) {
         assertEquals(snapshot.bytes().orElseThrow(), snapshot.stream().readAllBytes().length);
@@ -55,7 +55,7 @@ class OwnListenerTest {
       String other = "http://gateway.invalid:4002";
       assertThrows(
           E2dException.class,
-          () -> MemberCalls.at("test", other, channels, Deadline.after(time)).status());
+          () -> new MemberCalls("test", other, channels, Deadline.after(time)).status());
     }
   }
 
