@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.codec.DocumentCodec;
-import sh.crit.e2d.db.internal.model.OwnTypes;
+import sh.crit.e2d.db.internal.model.ConvertedTypes;
 
 /**
  * The connection to etcd, and the namespace of the tables. Start with {@link #of}, which sets the
@@ -91,7 +91,7 @@ public record E2dbConfig(
     public Converter {
       boolean whole = type != null && stored != null && write != null && read != null;
       check(whole, "withConverter", "an argument is null; give the types and two functions");
-      OwnTypes.check(type, stored);
+      ConvertedTypes.check(type, stored);
     }
   }
 

@@ -193,7 +193,7 @@ final class AddressChange {
    * The etcds that this one would not find, nor they it, and whose data is not known. Empty while
    * any member is where this node's data lists it.
    */
-  static List<String> strangers(RuleContext context) {
+  static List<String> unknownEtcds(RuleContext context) {
     List<Member> members = context.data().members();
     boolean found =
         members.stream()

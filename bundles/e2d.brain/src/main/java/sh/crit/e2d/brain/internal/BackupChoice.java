@@ -42,7 +42,7 @@ final class BackupChoice {
     boolean matters = context.data().isAbsent() && context.cluster().isEmpty();
     List<String> nodes =
         matters
-            ? KnownBackups.untold(context).stream().map(KnownBackups.Untold::node).toList()
+            ? KnownBackups.untold(context).stream().map(KnownBackups.SilentNode::node).toList()
             : List.of();
     Map<String, Long> before = context.memory().restoreProgress().untoldSince();
     Map<String, Long> now = new TreeMap<>();
@@ -150,11 +150,11 @@ final class BackupChoice {
    * should not be advised to found an empty cluster.
    */
   private static boolean isEarly(RuleContext context) {
-    return context.withoutQuorumNanos() < patience(context, context.seen().backup().isPending());
+    return context.withoutQuorumNanos() < timeout(context, context.seen().backup().isPending());
   }
 
   /** For how many nanoseconds it is no trouble that the content of a store is unknown. */
-  private static long patience(RuleContext context, boolean reading) {
+  private static long timeout(RuleContext context, boolean reading) {
     long usual = context.spec().healthTimeout().toNanos();
     return reading ? Math.max(usual, LONGEST_READING.toNanos()) : usual;
   }
@@ -168,7 +168,7 @@ final class BackupChoice {
   static Optional<Decision> waitForAnnouncements(
       RuleContext context, List<Ballot.Founder> founders) {
     boolean found = KnownBackups.best(context).isPresent();
-    List<KnownBackups.Untold> untold =
+    List<KnownBackups.SilentNode> untold =
         KnownBackups.untold(context).stream()
             .filter(
                 u -> isNew(context, u) || (!found && (u.holds() || founders.contains(u.founder()))))
@@ -176,7 +176,7 @@ final class BackupChoice {
     if (untold.isEmpty() || kind(context) == Kind.DISREGARDED || ordered(context).isPresent()) {
       return Optional.empty();
     }
-    boolean reading = untold.stream().anyMatch(KnownBackups.Untold::reading);
+    boolean reading = untold.stream().anyMatch(KnownBackups.SilentNode::reading);
     String then =
         ", for up to "
             + (reading ? LONGEST_READING.toMinutes() + " minutes" : "healthCheckTimeout")
@@ -220,14 +220,15 @@ final class BackupChoice {
                     + " where etcd uses TLS, only secured gossip sends backups"));
   }
 
-  private static boolean isNew(RuleContext context, KnownBackups.Untold untold) {
+  private static boolean isNew(RuleContext context, KnownBackups.SilentNode untold) {
     long now = context.nowNanos();
     long since = context.memory().restoreProgress().untoldSince().getOrDefault(untold.node(), now);
-    return now - since <= patience(context, untold.reading());
+    return now - since <= timeout(context, untold.reading());
   }
 
-  private static List<String> lines(List<KnownBackups.Untold> untold, String last) {
-    List<String> lines = new ArrayList<>(untold.stream().map(KnownBackups.Untold::line).toList());
+  private static List<String> lines(List<KnownBackups.SilentNode> untold, String last) {
+    List<String> lines =
+        new ArrayList<>(untold.stream().map(KnownBackups.SilentNode::line).toList());
     lines.set(lines.size() - 1, lines.get(lines.size() - 1) + last);
     return lines;
   }

@@ -26,7 +26,8 @@ final class KnownBackups {
    * @param reading whether it is reading its store, which has not failed
    * @param line what this node waits for, in words
    */
-  record Untold(String node, Ballot.Founder founder, boolean holds, boolean reading, String line) {}
+  record SilentNode(
+      String node, Ballot.Founder founder, boolean holds, boolean reading, String line) {}
 
   private KnownBackups() {}
 
@@ -124,12 +125,12 @@ final class KnownBackups {
    * The nodes that may have a better backup than the best known one: those that have not announced
    * theirs yet, and silent ones that announced a better backup before.
    */
-  static List<Untold> untold(RuleContext context) {
-    List<Untold> untold = new ArrayList<>();
+  static List<SilentNode> untold(RuleContext context) {
+    List<SilentNode> untold = new ArrayList<>();
     if (context.seen().backup().value().isEmpty()) {
       String line = "the backup store of this node: " + context.seen().backup().problem();
       untold.add(
-          new Untold(
+          new SilentNode(
               context.self().instance(),
               context.self().founder(),
               false,
@@ -162,8 +163,8 @@ final class KnownBackups {
     return untold;
   }
 
-  private static Untold untold(NodeInfo node, boolean holds, String line) {
-    return new Untold(
+  private static SilentNode untold(NodeInfo node, boolean holds, String line) {
+    return new SilentNode(
         node.instance(),
         new Ballot.Founder(node.name(), node.peerUrl()),
         holds,

@@ -101,7 +101,7 @@ record QuorumLossDetector(
             .toList();
     boolean majority = voters.size() - missing.size() >= ClusterSpec.quorum(voters.size());
     boolean separated =
-        majority && AddressChange.separates(candidates, voters, hasTriedInVain(context));
+        majority && AddressChange.separates(candidates, voters, hasLongLackedQuorum(context));
     if (!separated) {
       foundings(context).forEach(doubts::add);
       missing.stream()
@@ -137,7 +137,7 @@ record QuorumLossDetector(
    * Whether etcd has run for long without a quorum, and was perhaps stopped because of that.
    * Another node that proposes a recovery has seen that too.
    */
-  private static boolean hasTriedInVain(RuleContext context) {
+  private static boolean hasLongLackedQuorum(RuleContext context) {
     EtcdProcessState etcd = context.etcd().process();
     return etcd.running()
         ? context.nowNanos() - etcd.sinceNanos() > context.spec().healthTimeout().toNanos()

@@ -88,11 +88,11 @@ final class Recovery {
 
   /** Proposes nothing where the operator decides, so no node promises anything either. */
   private static boolean isDue(RuleContext context, QuorumLossDetector loss, long since) {
-    Duration patience =
+    Duration timeout =
         loss.separated()
             ? context.spec().presence().multipliedBy(2)
             : context.spec().healthTimeout();
-    return !context.spec().operatorRecovers() && context.nowNanos() - since > patience.toNanos();
+    return !context.spec().operatorRecovers() && context.nowNanos() - since > timeout.toNanos();
   }
 
   /** The candidate's own proposal, or this node's agreement with the candidate's. */

@@ -161,14 +161,12 @@ final class StoppedMemberRules {
                       new DecisionBuilder(context, 22)
                           .wait(NodeStatus.WAITING, loss.describe(), loss.doubts())));
     }
-    List<String> strangers = AddressChange.strangers(context);
-    if (!strangers.isEmpty()) {
+    List<String> unknown = AddressChange.unknownEtcds(context);
+    if (!unknown.isEmpty()) {
       return Optional.of(
           new DecisionBuilder(context, 22)
               .wait(
-                  NodeStatus.WAITING,
-                  "no member is where the data of this one lists it",
-                  strangers));
+                  NodeStatus.WAITING, "no member is where the data of this one lists it", unknown));
     }
     return AddressChange.occupant(context, context.data().members())
         .map(

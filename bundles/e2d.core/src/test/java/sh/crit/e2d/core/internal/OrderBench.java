@@ -30,7 +30,7 @@ import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.OrderService;
-import sh.crit.e2d.core.internal.order.SpaceKeeper;
+import sh.crit.e2d.core.internal.order.SpaceMaintenance;
 import sh.crit.e2d.core.internal.service.ApplianceService;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.spi.etcd.DataDirectory;
@@ -181,8 +181,8 @@ public final class OrderBench {
   }
 
   /** The keeper of the database's space, after the engine has observed everything. */
-  public SpaceKeeper spaceKeeper() {
-    return new SpaceKeeper(parts(), engine(), scheduler);
+  public SpaceMaintenance spaceKeeper() {
+    return new SpaceMaintenance(parts(), engine(), scheduler);
   }
 
   /** The service for commands and monitoring, after the engine has observed everything. */

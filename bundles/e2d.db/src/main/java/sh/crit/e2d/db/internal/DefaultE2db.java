@@ -50,8 +50,8 @@ public final class DefaultE2db implements E2db {
   private final DirectCalls quiet;
 
   private final Scope standalone;
-  private final Running running = new Running();
-  private final WholeTables whole;
+  private final CurrentTransaction running = new CurrentTransaction();
+  private final TableAdmin whole;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private DefaultE2db(E2dbConfig config) {
@@ -63,7 +63,7 @@ public final class DefaultE2db implements E2db {
     this.transactions = new Transactions(etcd, layout, config, this::refresh);
     this.maintenance = new TableMaintenance(etcd, schemas, transactions, config.operationLimit());
     this.background = new BackgroundMaintenance(etcd, maintenance);
-    this.whole = new WholeTables(maintenance, running, config.operationLimit());
+    this.whole = new TableAdmin(maintenance, running, config.operationLimit());
     this.locks = new LockService(etcd, layout);
     this.expiry = new Expiry(etcd);
     this.calls = new DirectCalls(etcd, config, transactions, this::refresh, schemas);
@@ -102,9 +102,9 @@ public final class DefaultE2db implements E2db {
             next -> {
               OpenTable changed = new OpenTable(model, layout, codec, next);
               if (options.background()) {
-                maintenance.rehearse(changed);
+                maintenance.dryRun(changed);
               } else {
-                maintenance.rehearseWithUnique(changed);
+                maintenance.dryRunWithUnique(changed);
               }
             });
     OpenTable table = new OpenTable(model, layout, codec, state);
@@ -148,14 +148,14 @@ public final class DefaultE2db implements E2db {
   @Override
   public <R, X extends Exception> R transact(Transaction.Work<R, X> work) throws X {
     ArgumentChecks.asked(work, "E2db.transact", "the work");
-    Together around = running.now();
+    SharedTransaction around = running.now();
     return around == null
         ? calls.write(Kind.TRANSACTION, attempt -> begin(attempt, work))
         : around.join(work);
   }
 
   private <R, X extends Exception> R begin(Attempt attempt, Transaction.Work<R, X> work) throws X {
-    return running.run(new Together(attempt, standalone), work);
+    return running.run(new SharedTransaction(attempt, standalone), work);
   }
 
   @Override
@@ -249,7 +249,7 @@ public final class DefaultE2db implements E2db {
    */
   private final class Joining implements Scope {
     private Scope now() {
-      Together around = running.now();
+      SharedTransaction around = running.now();
       return around == null ? standalone : around;
     }
 
@@ -275,7 +275,7 @@ public final class DefaultE2db implements E2db {
 
     @Override
     public <R> R write(Function<Attempt, R> work) {
-      Together around = running.now();
+      SharedTransaction around = running.now();
       // The function of an update may also use the database.
       return around == null
           ? calls.write(Kind.WRITE, attempt -> begin(attempt, tx -> work.apply(attempt)))

@@ -40,10 +40,15 @@ final class StoredTable implements Documents {
   private final Layout layout;
   private final Etcd etcd;
   private final E2dbConfig config;
-  private final Running running;
+  private final CurrentTransaction running;
 
   StoredTable(
-      String name, Schemas schemas, Layout layout, Etcd etcd, E2dbConfig config, Running running) {
+      String name,
+      Schemas schemas,
+      Layout layout,
+      Etcd etcd,
+      E2dbConfig config,
+      CurrentTransaction running) {
     this.name = name;
     this.schemas = schemas;
     this.layout = layout;
@@ -72,7 +77,7 @@ final class StoredTable implements Documents {
 
   /** The table with its current description. */
   private record Current(TableInfo info, OpenTable table) {
-    boolean wholly() {
+    boolean encryptsRows() {
       return info.encrypted().contains("*");
     }
 
@@ -139,7 +144,7 @@ final class StoredTable implements Documents {
   public List<Map<String, Object>> find(Map<String, String> values, int limit) {
     return read(
         now -> {
-          if (now.wholly() && values.isEmpty()) {
+          if (now.encryptsRows() && values.isEmpty()) {
             return keys(now, limit);
           }
           List<Filter<Object>> all = new ArrayList<>();
@@ -157,7 +162,7 @@ final class StoredTable implements Documents {
 
   private static Filter<Object> filter(Current now, String name, String text) {
     FieldPath field = now.model().path(name);
-    if (now.wholly() || now.info().isEncrypted(name)) {
+    if (now.encryptsRows() || now.info().isEncrypted(name)) {
       throw now.bad(name, "is encrypted, and only a program with the secret can search for it");
     }
     if (field.scalar().isEmpty()) {
@@ -185,7 +190,7 @@ final class StoredTable implements Documents {
   }
 
   private static Map<String, Object> document(Current now, KeyValue row) {
-    if (now.wholly()) {
+    if (now.encryptsRows()) {
       Map<String, Object> document = new LinkedHashMap<>();
       document.put(KEY, row.getKey().substring(now.table().rows().size()).toStringUtf8());
       document.put(ROW, ENCRYPTED);

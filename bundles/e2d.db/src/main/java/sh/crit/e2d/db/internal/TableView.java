@@ -30,9 +30,9 @@ final class TableView<T> implements E2dbTable<T> {
   private final OpenTable table;
   private final Class<T> type;
   private final Scope scope;
-  private final WholeTables whole;
+  private final TableAdmin whole;
 
-  TableView(OpenTable table, Class<T> type, Scope scope, WholeTables whole) {
+  TableView(OpenTable table, Class<T> type, Scope scope, TableAdmin whole) {
     this.table = table;
     this.type = type;
     this.scope = scope;

@@ -71,7 +71,7 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
   }
 
   /** What discovery lacks, such as credentials, for a node that starts nevertheless. */
-  static List<ConfigurationProblem> borne(LoadResult read) {
+  static List<ConfigurationProblem> tolerated(LoadResult read) {
     return read.problems().stream()
         .map(
             each ->

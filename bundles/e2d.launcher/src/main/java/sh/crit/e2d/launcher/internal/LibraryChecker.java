@@ -122,7 +122,7 @@ final class LibraryChecker implements ConfigurationChecker {
     if (hasData(named.dataDir())) {
       List<ConfigurationProblem> missing = offered.missing(type, rareSchemes, any);
       missing.addAll(
-          AvailableTypes.borne(offered.and(type, loader).load(source(choice), environment)));
+          AvailableTypes.tolerated(offered.and(type, loader).load(source(choice), environment)));
       ConfigurationLoader names = loader.with(Set.of(), scheme -> true, "");
       return new Read(names.load(source(choice), environment), missing);
     }

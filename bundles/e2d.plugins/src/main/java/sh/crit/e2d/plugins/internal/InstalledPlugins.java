@@ -168,7 +168,7 @@ final class InstalledPlugins {
               + "); remove one of the two");
       return false;
     }
-    Optional<String> rival = rival(identity);
+    Optional<String> rival = conflict(identity);
     if (rival.isPresent()) {
       entry.report(State.REFUSED, rival.get());
       return false;
@@ -193,18 +193,18 @@ final class InstalledPlugins {
   }
 
   /** Two bundles may not provide the same, because it would be open which one is used. */
-  private Optional<String> rival(BundleIdentity identity) {
+  private Optional<String> conflict(BundleIdentity identity) {
     return deployer
-        .rival(identity)
+        .conflict(identity)
         .or(
             () ->
                 installed.entrySet().stream()
                     .filter(each -> !each.getKey().equals(identity.symbolicName()))
-                    .flatMap(each -> rival(identity, each.getValue()).stream())
+                    .flatMap(each -> conflict(identity, each.getValue()).stream())
                     .findFirst());
   }
 
-  private static Optional<String> rival(BundleIdentity identity, Installed each) {
+  private static Optional<String> conflict(BundleIdentity identity, Installed each) {
     Bundle bundle = each.deployment().bundle();
     return BundleIdentity.provides(header -> bundle.getHeaders("").get(header)).stream()
         .filter(identity.provides()::contains)

@@ -38,7 +38,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * interrupted.
  */
 public final class HttpApi implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
   private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final Duration ENDLESS = Duration.ofDays(1000);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
@@ -74,7 +74,7 @@ public final class HttpApi implements AutoCloseable {
    * @param operation for errors, for example {@code discovery.hetzner}
    */
   public HttpApi(String operation) {
-    this(operation, PATIENCE);
+    this(operation, TIMEOUT);
   }
 
   /**
@@ -88,7 +88,7 @@ public final class HttpApi implements AutoCloseable {
    * @param proxies used instead of those in this process's environment
    */
   public HttpApi(String operation, Proxies proxies) {
-    this(operation, PATIENCE, proxies);
+    this(operation, TIMEOUT, proxies);
   }
 
   HttpApi(String operation, Duration timeout, Proxies proxies) {

@@ -29,7 +29,7 @@ public final class RealEtcd implements AutoCloseable {
   public static final List<String> ALONE =
       List.of("--heartbeat-interval=10", "--election-timeout=100");
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(20);
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -138,7 +138,7 @@ public final class RealEtcd implements AutoCloseable {
   /** Waits until clients are served. */
   public RealEtcd awaitServing() {
     await(name + " to serve")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .until(
             () -> {
@@ -159,7 +159,7 @@ public final class RealEtcd implements AutoCloseable {
   public RealEtcd awaitSettled() {
     awaitServing();
     await(name + " to know the cluster's version")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .until(
             () ->
@@ -176,7 +176,7 @@ public final class RealEtcd implements AutoCloseable {
   private static String send(HttpRequest.Builder request) {
     try {
       HttpResponse<String> response =
-          HTTP.send(request.timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
+          HTTP.send(request.timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
       if (response.statusCode() != 200) {
         throw new AssertionError(response.statusCode() + " " + response.body());
       }

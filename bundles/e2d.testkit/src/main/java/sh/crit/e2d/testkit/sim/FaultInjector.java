@@ -59,7 +59,7 @@ final class FaultInjector {
       case FLAPPING_PARTITION -> network.flap(random);
       case ONE_WAY_DROP -> network.block(machine, random);
       case SLOW_AND_LOSSY -> network.disturb(random);
-      case GOSSIP_TURMOIL -> network.confuse(random);
+      case GOSSIP_TURMOIL -> network.reorder(random);
       default -> operator.act(planned.fault(), machine, random);
     }
   }
@@ -73,8 +73,8 @@ final class FaultInjector {
     world.note("the faults are over");
     network.end();
     sim.failDiscovery(false);
-    sim.store().mend();
-    sim.machines().forEach(m -> m.diskContent().mend());
+    sim.store().repair();
+    sim.machines().forEach(m -> m.diskContent().repair());
     sim.machines().forEach(Machine::startAppliance);
     operator.end();
   }

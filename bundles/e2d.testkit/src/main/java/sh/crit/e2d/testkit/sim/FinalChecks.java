@@ -17,8 +17,8 @@ import sh.crit.e2d.testkit.sim.etcd.MemberData;
 /** The expected result of a schedule after all faults have ended. */
 final class FinalChecks {
   private static final long SECOND = 1_000_000_000L;
-  private static final long PATIENCE = 180 * SECOND;
-  private static final long PATIENCE_WITHOUT_GUARANTEE = 60 * SECOND;
+  private static final long TIMEOUT = 180 * SECOND;
+  private static final long TIMEOUT_WITHOUT_GUARANTEE = 60 * SECOND;
 
   private static final int ATTEMPTS = 50;
 
@@ -33,8 +33,7 @@ final class FinalChecks {
     World world = sim.world();
     long begin = world.now();
     long freeSince = begin;
-    while (world.now()
-        < (isPromised() ? freeSince + PATIENCE : begin + PATIENCE_WITHOUT_GUARANTEE)) {
+    while (world.now() < (isPromised() ? freeSince + TIMEOUT : begin + TIMEOUT_WITHOUT_GUARANTEE)) {
       world.runUntil(world.now() + SECOND);
       // The operator may only now allow the last node to continue.
       freeSince = isPromised() ? freeSince : world.now();

@@ -206,7 +206,8 @@ final class Invariants implements EtcdListener {
                 h.node() != leader
                     && (network.silentFor(Channel.GOSSIP, h.node(), leader)
                             >= Machine.HEALTH_TIMEOUT.toNanos()
-                        || network.spokeAgainFor(Channel.GOSSIP, h.node(), leader) <= ON_ITS_WAY));
+                        || network.sinceReconnection(Channel.GOSSIP, h.node(), leader)
+                            <= ON_ITS_WAY));
   }
 
   private boolean isHeld(long memberId) {

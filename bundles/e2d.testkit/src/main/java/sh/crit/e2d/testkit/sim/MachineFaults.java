@@ -22,12 +22,12 @@ final class MachineFaults {
 
   void crash(Machine machine, SeededRandom random) {
     machine.crashAppliance();
-    mend(random, 20 * SECOND, machine::startAppliance);
+    repair(random, 20 * SECOND, machine::startAppliance);
   }
 
   void powerOff(Machine machine, SeededRandom random) {
     machine.powerOff();
-    mend(random, 40 * SECOND, machine::startAppliance);
+    repair(random, 40 * SECOND, machine::startAppliance);
   }
 
   /** Longer than a member may be absent before its removal. */
@@ -40,7 +40,7 @@ final class MachineFaults {
     for (Machine machine : sim.machines()) {
       if (random.chance(0.8)) {
         machine.powerOff();
-        mend(random, 30 * SECOND, machine::startAppliance);
+        repair(random, 30 * SECOND, machine::startAppliance);
       }
     }
   }
@@ -57,7 +57,7 @@ final class MachineFaults {
       } else {
         machine.wipe(random.chance(0.5));
       }
-      mend(random, 20 * SECOND, machine::startAppliance);
+      repair(random, 20 * SECOND, machine::startAppliance);
     }
   }
 
@@ -69,7 +69,7 @@ final class MachineFaults {
     for (Machine machine : sim.machines()) {
       machine.powerOff();
       machine.wipe(random.chance(0.5));
-      mend(random, 20 * SECOND, machine::startAppliance);
+      repair(random, 20 * SECOND, machine::startAppliance);
     }
   }
 
@@ -80,7 +80,7 @@ final class MachineFaults {
     }
     machine.powerOff();
     machine.moveTo(unused());
-    mend(random, 20 * SECOND, machine::startAppliance);
+    repair(random, 20 * SECOND, machine::startAppliance);
   }
 
   /** Founders, and orders to restore a running cluster, name the nodes by their addresses. */
@@ -112,7 +112,7 @@ final class MachineFaults {
     for (int i = 0; i < machines.size(); i++) {
       machines.get(i).moveTo(addresses.get(i));
     }
-    sim.machines().forEach(m -> mend(random, 20 * SECOND, m::startAppliance));
+    sim.machines().forEach(m -> repair(random, 20 * SECOND, m::startAppliance));
   }
 
   /** The copy has the member's data, but an address of its own. */
@@ -133,7 +133,7 @@ final class MachineFaults {
   void slowDisk(Machine machine, SeededRandom random) {
     long slowest = random.between(SECOND, 8 * SECOND);
     machine.diskContent().slow(slowest);
-    mend(random, 30 * SECOND, () -> machine.diskContent().slow(0));
+    repair(random, 30 * SECOND, () -> machine.diskContent().slow(0));
   }
 
   /** All writes fail; a running etcd eventually ends because of that. */
@@ -143,7 +143,7 @@ final class MachineFaults {
     if (random.chance(0.5)) {
       machine.killEtcd();
     }
-    mend(
+    repair(
         random,
         30 * SECOND,
         () -> {
@@ -173,17 +173,17 @@ final class MachineFaults {
 
   void failDiscovery(SeededRandom random) {
     sim.failDiscovery(true);
-    mend(random, 20 * SECOND, () -> sim.failDiscovery(false));
+    repair(random, 20 * SECOND, () -> sim.failDiscovery(false));
   }
 
   void failStore(SeededRandom random) {
     int node = random.below(sim.machines().size());
     sim.store().fail(node, true);
-    mend(random, 40 * SECOND, () -> sim.store().fail(node, false));
+    repair(random, 40 * SECOND, () -> sim.store().fail(node, false));
   }
 
   /** Usually short, sometimes long. */
-  private void mend(SeededRandom random, long latest, Runnable how) {
+  private void repair(SeededRandom random, long latest, Runnable how) {
     world.after(random.between(SECOND / 5, random.chance(0.5) ? latest / 8 : latest), how);
   }
 }

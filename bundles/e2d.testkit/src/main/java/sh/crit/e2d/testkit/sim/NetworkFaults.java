@@ -19,7 +19,7 @@ final class NetworkFaults {
 
   void split(SeededRandom random) {
     apart(random);
-    mend(random, 40 * SECOND, this::heal);
+    repair(random, 40 * SECOND, this::heal);
   }
 
   /** The same split appears and disappears quickly and repeatedly. */
@@ -68,7 +68,7 @@ final class NetworkFaults {
       }
     }
     world.note("nothing passes from n%d to n%d", from.node() + 1, to + 1);
-    mend(random, 60 * SECOND, this::heal);
+    repair(random, 60 * SECOND, this::heal);
   }
 
   void disturb(SeededRandom random) {
@@ -76,13 +76,13 @@ final class NetworkFaults {
     double loss = random.below(4) * 0.1;
     world.note("messages take up to %.1f s, %.0f%% are lost", slowest / 1e9, loss * 100);
     network.disturb(slowest, loss);
-    mend(random, 30 * SECOND, network::calm);
+    repair(random, 30 * SECOND, network::calm);
   }
 
   /** Gossip messages arrive several times and in any order. */
-  void confuse(SeededRandom random) {
-    network.confuse(0.3 + random.below(4) * 0.2, random.between(SECOND / 2, 4 * SECOND));
-    mend(random, 30 * SECOND, network::sort);
+  void reorder(SeededRandom random) {
+    network.reorder(0.3 + random.below(4) * 0.2, random.between(SECOND / 2, 4 * SECOND));
+    repair(random, 30 * SECOND, network::sort);
   }
 
   private void heal() {
@@ -98,7 +98,7 @@ final class NetworkFaults {
   }
 
   /** Usually short, sometimes long. */
-  private void mend(SeededRandom random, long latest, Runnable how) {
+  private void repair(SeededRandom random, long latest, Runnable how) {
     world.after(random.between(SECOND / 5, random.chance(0.5) ? latest / 8 : latest), how);
   }
 }

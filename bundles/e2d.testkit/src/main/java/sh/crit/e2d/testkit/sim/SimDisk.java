@@ -100,7 +100,7 @@ final class SimDisk implements DataDirectory, StateStore {
       misreads = next;
     }
 
-    void mend() {
+    void repair() {
       slow(0);
       fill(false);
       misread(false);

@@ -113,14 +113,14 @@ public final class SimNetwork {
   }
 
   /** Duplicates gossip messages and delays them, so that they overtake each other. */
-  void confuse(double doubledProbability, long latestNanos) {
+  void reorder(double doubledProbability, long latestNanos) {
     doubled = doubledProbability;
     straggling = latestNanos;
   }
 
-  /** Ends {@link #confuse}. */
+  /** Ends {@link #reorder}. */
   void sort() {
-    confuse(USUALLY_DOUBLED, 0);
+    reorder(USUALLY_DOUBLED, 0);
   }
 
   /** Sends a gossip message, perhaps several times. */
@@ -160,7 +160,7 @@ public final class SimNetwork {
   }
 
   /** Returns how long ago a silence of half a minute or more ended between them. */
-  public long spokeAgainFor(Channel channel, int from, int to) {
+  public long sinceReconnection(Channel channel, int from, int to) {
     return world.now() - links.get(channel).silenceEnded[from][to];
   }
 

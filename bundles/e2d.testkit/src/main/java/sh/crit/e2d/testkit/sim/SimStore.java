@@ -47,7 +47,7 @@ final class SimStore {
     }
   }
 
-  void mend() {
+  void repair() {
     failing.clear();
   }
 

@@ -125,7 +125,7 @@ public final class Simulation {
     Decision[] last = new Decision[1];
     return (spec, seen, memory, now) -> {
       Decision d = decisionMaker.decide(spec, seen, memory, now);
-      if (last[0] == null || !isOfOneMind(last[0], d)) {
+      if (last[0] == null || !isSameDecision(last[0], d)) {
         String mind = d.situation() + " " + d.status() + ", " + d.reason() + stepOf(d);
         world.note("n%d thinks: %s %s", node + 1, mind, d.waitingFor());
       }
@@ -134,7 +134,7 @@ public final class Simulation {
     };
   }
 
-  private static boolean isOfOneMind(Decision one, Decision other) {
+  private static boolean isSameDecision(Decision one, Decision other) {
     return one.situation() == other.situation()
         && one.status() == other.status()
         && one.reason().equals(other.reason())

@@ -76,7 +76,7 @@ record CertificateChain(List<X509Certificate> certificates) {
   }
 
   /** Why a certificate is not one of an authority for nodes, to continue a message; else empty. */
-  static Optional<String> unfit(X509Certificate signer) {
+  static Optional<String> whyCannotSign(X509Certificate signer) {
     boolean[] usage = signer.getKeyUsage();
     boolean authority = signer.getVersion() < 3 || signer.getBasicConstraints() >= 0;
     if (!authority || (usage != null && !usage[SIGN_CERTIFICATES])) {
@@ -96,7 +96,7 @@ record CertificateChain(List<X509Certificate> certificates) {
 
   private static Optional<String> objection(X509Certificate signer, int below, Instant now) {
     String by = " is signed by " + signer.getSubjectX500Principal().getName() + ", which ";
-    Optional<String> unfit = unfit(signer);
+    Optional<String> unfit = whyCannotSign(signer);
     if (unfit.isPresent()) {
       return unfit.map(by::concat);
     }

@@ -65,7 +65,8 @@ public final class CertificateCheck {
 
   /** Nobody would trust what the node issues. */
   private void issuer(Path file, List<X509Certificate> authorities) {
-    List<Optional<String>> objections = authorities.stream().map(CertificateChain::unfit).toList();
+    List<Optional<String>> objections =
+        authorities.stream().map(CertificateChain::whyCannotSign).toList();
     if (!objections.contains(Optional.<String>empty())) {
       unlessEtcdRuns(Key.CA_CERT, file + " " + objections.get(0).orElseThrow());
     }

@@ -52,7 +52,7 @@ public final class EtcdBinaryCheck {
     }
     List<String> arguments = flags.stream().map(flag -> "--" + flag).toList();
     noEtcd(binary.get(), arguments)
-        .map(Otherwise::text)
+        .map(OtherOutput::text)
         .or(() -> refusal(binary.get(), arguments))
         .ifPresent(
             what ->
@@ -107,14 +107,14 @@ public final class EtcdBinaryCheck {
    * @param text its output in one line, or why it did not run
    * @param sentence the same, to continue a message after its name
    */
-  private record Otherwise(String text, String sentence) {
-    static Otherwise of(String sentence) {
-      return new Otherwise(sentence, sentence);
+  private record OtherOutput(String text, String sentence) {
+    static OtherOutput of(String sentence) {
+      return new OtherOutput(sentence, sentence);
     }
   }
 
   /** The evidence that a file is not etcd; empty if it is. */
-  private static Optional<Otherwise> noEtcd(Path binary, List<String> flags) {
+  private static Optional<OtherOutput> noEtcd(Path binary, List<String> flags) {
     List<String> line = new ArrayList<>(List.of(binary.toString()));
     line.addAll(flags);
     line.add("--version");
@@ -127,14 +127,14 @@ public final class EtcdBinaryCheck {
       return judge(ProgramOutput.of(process, TIMEOUT, MOST_BYTES));
     } catch (IOException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-      return Optional.of(Otherwise.of("does not run: " + reason));
+      return Optional.of(OtherOutput.of("does not run: " + reason));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return Optional.of(Otherwise.of("was interrupted"));
+      return Optional.of(OtherOutput.of("was interrupted"));
     }
   }
 
-  private static Optional<Otherwise> judge(ProgramOutput said) {
+  private static Optional<OtherOutput> judge(ProgramOutput said) {
     if (VERSION.matcher(said.text()).find()) {
       return Optional.empty();
     }
@@ -143,7 +143,7 @@ public final class EtcdBinaryCheck {
     String quoted = plain.length() > QUOTED ? plain.substring(0, QUOTED) + "…" : plain;
     String printed = quoted.isEmpty() ? "printed nothing" : "printed '" + quoted + "'";
     return Optional.of(
-        new Otherwise(
+        new OtherOutput(
             quoted.isEmpty() ? printed : quoted,
             "is not etcd: called with --version, it "
                 + printed

@@ -96,7 +96,7 @@ final class Contradictions {
     Certificates files = configuration.certificates();
     boolean server = files.serverCert().isPresent();
     boolean peer = files.peerCert().isPresent();
-    boolean sound = Stream.of(Key.CA_CERT, Key.CA_KEY).allMatch(values::sound);
+    boolean sound = Stream.of(Key.CA_CERT, Key.CA_KEY).allMatch(values::isValid);
     if (!values.given(Key.CA_CERT) || !sound || files.caKey().isPresent() || (server && peer)) {
       return;
     }
@@ -143,7 +143,7 @@ final class Contradictions {
 
   private void deltas(Snapshot snapshot) {
     boolean sound =
-        values.sound(Key.SNAPSHOT_DELTA_INTERVAL) && values.sound(Key.SNAPSHOT_INTERVAL);
+        values.isValid(Key.SNAPSHOT_DELTA_INTERVAL) && values.isValid(Key.SNAPSHOT_INTERVAL);
     if (!sound || snapshot.deltaInterval().isZero()) {
       return;
     }
@@ -162,7 +162,7 @@ final class Contradictions {
   }
 
   private void noBackups(Snapshot snapshot) {
-    boolean none = snapshot.file().isEmpty() && values.sound(Key.SNAPSHOT_FILE);
+    boolean none = snapshot.file().isEmpty() && values.isValid(Key.SNAPSHOT_FILE);
     Arrays.stream(Key.values())
         .filter(key -> none && key.fullName().startsWith("snapshot.") && values.given(key))
         .findFirst()
@@ -175,9 +175,9 @@ final class Contradictions {
   }
 
   private void s3(Snapshot snapshot) {
-    Optional<String> url = snapshot.file().filter(any -> values.sound(Key.SNAPSHOT_FILE));
+    Optional<String> url = snapshot.file().filter(any -> values.isValid(Key.SNAPSHOT_FILE));
     boolean amazon = url.filter(any -> any.startsWith("s3://")).isPresent();
-    Predicate<Key> given = key -> values.given(key) && values.sound(key);
+    Predicate<Key> given = key -> values.given(key) && values.isValid(key);
     if (url.isPresent() && !amazon && !snapshot.inSpaces()) {
       Stream.of(Key.S3_ENDPOINT, Key.S3_REGION, Key.S3_PATH_STYLE, Key.S3_ROLE_ARN)
           .filter(given)
@@ -193,7 +193,7 @@ final class Contradictions {
   private void bucket(Snapshot snapshot) {
     snapshot
         .file()
-        .filter(url -> url.startsWith("s3://") && values.sound(Key.SNAPSHOT_FILE))
+        .filter(url -> url.startsWith("s3://") && values.isValid(Key.SNAPSHOT_FILE))
         .map(url -> url.substring("s3://".length()).split("/", 2)[0])
         .filter(name -> !name.equals(name.toLowerCase(Locale.ROOT)))
         .ifPresent(
@@ -207,7 +207,7 @@ final class Contradictions {
   }
 
   private void seeds(Configuration configuration) {
-    boolean sound = values.sound(Key.DISCOVERY_TYPE) && values.sound(Key.INITIAL_PEERS);
+    boolean sound = values.isValid(Key.DISCOVERY_TYPE) && values.isValid(Key.INITIAL_PEERS);
     boolean fixed = configuration.discovery().type().equals("static");
     boolean several = configuration.requiredClusterSize() > 1;
     if (sound && fixed && several && configuration.discovery().initialPeers().isEmpty()) {
@@ -244,7 +244,7 @@ final class Contradictions {
       peers.stream()
           .filter(peer -> peer.port() == etcd.port() && etcd.port() != network.gossip().port())
           .findFirst()
-          .filter(peer -> values.sound(Key.INITIAL_PEERS))
+          .filter(peer -> values.isValid(Key.INITIAL_PEERS))
           .ifPresent(
               peer ->
                   refuse(
@@ -286,7 +286,7 @@ final class Contradictions {
   private void told(Key key, Listener listener) {
     String host = listener.advertised().host();
     Key blamed = values.given(Key.HOST) && !values.given(key) ? Key.HOST : key;
-    if (Address.isLoopback(host) && values.given(blamed) && values.sound(blamed)) {
+    if (Address.isLoopback(host) && values.given(blamed) && values.isValid(blamed)) {
       refuse(
           blamed,
           host
@@ -299,7 +299,7 @@ final class Contradictions {
     Duration interval = configuration.timing().healthCheckInterval();
     Duration timeout = configuration.timing().healthCheckTimeout();
     boolean sound =
-        values.sound(Key.HEALTH_CHECK_INTERVAL) && values.sound(Key.HEALTH_CHECK_TIMEOUT);
+        values.isValid(Key.HEALTH_CHECK_INTERVAL) && values.isValid(Key.HEALTH_CHECK_TIMEOUT);
     if (!sound || timeout.compareTo(interval) >= 0) {
       return;
     }
@@ -332,8 +332,8 @@ final class Contradictions {
     for (int i = 0; i < keys.size(); i++) {
       for (int j = i + 1; j < keys.size(); j++) {
         if (clash(listeners.get(i), listeners.get(j))
-            && values.sound(keys.get(i))
-            && values.sound(keys.get(j))) {
+            && values.isValid(keys.get(i))
+            && values.isValid(keys.get(j))) {
           boolean second = values.given(keys.get(j));
           Key blamed = keys.get(second ? j : i);
           Key other = keys.get(second ? i : j);

@@ -51,7 +51,7 @@ final class DiscoveryValues {
   Discovery discovery(String host, int gossipPort) {
     String chosen = values.parsed(Key.DISCOVERY_TYPE, this::type);
     Discovery discovery = new Discovery(chosen, peers(host, gossipPort), matches(chosen));
-    if (values.sound(Key.DISCOVERY_TYPE) && values.sound(Key.DISCOVERY_MATCHES)) {
+    if (values.isValid(Key.DISCOVERY_TYPE) && values.isValid(Key.DISCOVERY_MATCHES)) {
       Optional.ofNullable(offers.get(discovery.type()))
           .ifPresent(offer -> check(offer, discovery.matches()));
     }

@@ -21,7 +21,7 @@ import sh.crit.e2d.config.internal.schema.Key;
 
 /**
  * Parses the values of a draft. A wrong value is reported and replaced by its default, so that the
- * rest is still checked. {@link #sound} shows whether a value was correct.
+ * rest is still checked. {@link #isValid} shows whether a value was correct.
  */
 public final class ValueParser {
   private static final Pattern VARIABLE =
@@ -44,7 +44,7 @@ public final class ValueParser {
   }
 
   /** Whether no problem was reported for the key so far. */
-  public boolean sound(Key key) {
+  public boolean isValid(Key key) {
     return !invalid.contains(key);
   }
 

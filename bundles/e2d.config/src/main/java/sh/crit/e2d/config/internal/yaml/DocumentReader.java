@@ -87,7 +87,8 @@ public final class DocumentReader {
             .min(
                 Comparator.comparingInt(
                     each ->
-                        new DocumentReader(source, each, draft, problems).strange(document, "")))
+                        new DocumentReader(source, each, draft, problems)
+                            .countUnknownKeys(document, "")))
             .orElseThrow();
     Optional<String> apiVersion =
         header(source, document, "apiVersion", versions, unnamed.apiVersion(), problems);
@@ -102,13 +103,14 @@ public final class DocumentReader {
   }
 
   /** How many keys of a section this version does not have. */
-  private int strange(MappingNode section, String prefix) {
+  private int countUnknownKeys(MappingNode section, String prefix) {
     int count = 0;
     for (NodeTuple tuple : section.getValue()) {
       if (tuple.getKeyNode() instanceof ScalarNode key) {
         String full = known(prefix + key.getValue());
         if (sections.containsKey(full + ".")) {
-          count += tuple.getValueNode() instanceof MappingNode m ? strange(m, full + ".") : 0;
+          count +=
+              tuple.getValueNode() instanceof MappingNode m ? countUnknownKeys(m, full + ".") : 0;
         } else if (!keys.containsKey(full) && !HEADER.contains(full)) {
           count += tuple.getValueNode() instanceof MappingNode m ? m.getValue().size() + 1 : 1;
         }

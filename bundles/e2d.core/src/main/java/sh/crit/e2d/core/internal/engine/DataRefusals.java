@@ -18,7 +18,7 @@ final class DataRefusals {
       Pattern.compile("SIGBUS|input/output error|stale file handle", Pattern.CASE_INSENSITIVE);
 
   /** Storage in a network may be gone for minutes. */
-  private static final long DISK_PATIENCE = Duration.ofMinutes(10).toNanos();
+  private static final long DISK_TIMEOUT = Duration.ofMinutes(10).toNanos();
 
   private boolean refused;
   private long firstNanos;
@@ -65,7 +65,7 @@ final class DataRefusals {
       firstNanos = nowNanos;
     }
     boolean diskMayReturn =
-        UNREADABLE.matcher(exit.detail()).find() && nowNanos - firstNanos < DISK_PATIENCE;
+        UNREADABLE.matcher(exit.detail()).find() && nowNanos - firstNanos < DISK_TIMEOUT;
     return again && !diskMayReturn
         ? exit
         : new EtcdExit(Reason.CRASHED, exit.exitCode(), exit.detail());

@@ -14,6 +14,6 @@ final class ObservationNotes {
     // A removal, or an order to found an empty cluster, concerns only a node without data.
     NodeState noted =
         held ? state.withHeldData(true).withRemovedBy(0).withStartEmpty(false) : state;
-    return Recoveries.news(noted, seen).map(noted::withRecoveries).orElse(noted);
+    return Recoveries.newlyReported(noted, seen).map(noted::withRecoveries).orElse(noted);
   }
 }

@@ -26,7 +26,7 @@ final class Recoveries {
    * All known recoveries, if the other members know more than this node; otherwise empty. Applies
    * only to members that a quorum lists.
    */
-  static Optional<List<RecoveryRecord>> news(NodeState state, Observation seen) {
+  static Optional<List<RecoveryRecord>> newlyReported(NodeState state, Observation seen) {
     Optional<ClusterReading> cluster = seen.cluster().value();
     Optional<DataDescriptor> data = seen.etcd().data().value().filter(DataDescriptor::isIntact);
     if (cluster.isEmpty() || data.isEmpty() || !isMember(cluster.get(), data.get())) {

@@ -25,7 +25,7 @@ final class Downgrade {
   private static final long POLL_MILLIS = 500;
 
   /** etcd looks every four seconds whether its data has to be converted. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final EtcdCluster client;
   private final NodeControl control;
@@ -52,9 +52,9 @@ final class Downgrade {
     boolean enabled = false;
     List<Member> missing = cluster.reading().members();
     long since = control.nanos();
-    long mostPolls = PATIENCE.toMillis() / POLL_MILLIS;
+    long mostPolls = TIMEOUT.toMillis() / POLL_MILLIS;
     // A member that does not answer delays a poll, and the lock must not expire meanwhile.
-    for (long i = 0; i < mostPolls && control.nanos() - since < PATIENCE.toNanos(); i++) {
+    for (long i = 0; i < mostPolls && control.nanos() - since < TIMEOUT.toNanos(); i++) {
       if (enabled) {
         missing = missing.stream().filter(m -> !isConverted(m, minor)).toList();
         if (missing.isEmpty()) {

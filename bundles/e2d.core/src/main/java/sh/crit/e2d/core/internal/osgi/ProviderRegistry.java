@@ -40,7 +40,7 @@ final class ProviderRegistry implements Discovery {
 
   private final LongSupplier nanos;
   private final DoubleSupplier chance;
-  private final AtomicReference<Stand> stand;
+  private final AtomicReference<ProviderState> current;
   private volatile Runnable news = () -> {};
   private volatile Supplier<List<HostPort>> told = List::of;
   private volatile Supplier<List<PeerSighting>> heard = List::of;
@@ -113,19 +113,19 @@ final class ProviderRegistry implements Discovery {
    * @param sinceNanos when it was selected
    * @param found the last answer; empty before the first
    */
-  private record Stand(
+  private record ProviderState(
       Selection selection, long sinceNanos, Backoff backoff, Optional<List<HostPort>> found) {
-    Stand with(Backoff other) {
-      return new Stand(selection, sinceNanos, other, found);
+    ProviderState with(Backoff other) {
+      return new ProviderState(selection, sinceNanos, other, found);
     }
 
-    Stand having(List<HostPort> answer) {
-      return new Stand(selection, sinceNanos, Backoff.none(), Optional.of(answer));
+    ProviderState having(List<HostPort> answer) {
+      return new ProviderState(selection, sinceNanos, Backoff.none(), Optional.of(answer));
     }
   }
 
-  private Stand begin(Selection selection) {
-    return new Stand(selection, nanos.getAsLong(), Backoff.none(), Optional.empty());
+  private ProviderState begin(Selection selection) {
+    return new ProviderState(selection, nanos.getAsLong(), Backoff.none(), Optional.empty());
   }
 
   /**
@@ -135,7 +135,7 @@ final class ProviderRegistry implements Discovery {
   ProviderRegistry(LongSupplier nanos, DoubleSupplier chance) {
     this.nanos = nanos;
     this.chance = chance;
-    this.stand = new AtomicReference<>(begin(new Selection(STATIC, Map.of(), 1)));
+    this.current = new AtomicReference<>(begin(new Selection(STATIC, Map.of(), 1)));
   }
 
   /**
@@ -175,8 +175,8 @@ final class ProviderRegistry implements Discovery {
 
   synchronized void select(String type, Map<String, String> matches, int defaultPort) {
     Selection selection = new Selection(type, Map.copyOf(matches), defaultPort);
-    if (!selection.equals(stand.get().selection())) {
-      stand.set(begin(selection));
+    if (!selection.equals(current.get().selection())) {
+      current.set(begin(selection));
       watch(selection);
     }
   }
@@ -201,9 +201,9 @@ final class ProviderRegistry implements Discovery {
   }
 
   private void changed(String type) {
-    Selection selection = stand.get().selection();
+    Selection selection = current.get().selection();
     if (selection.type().equals(type)) {
-      stand.set(begin(selection));
+      current.set(begin(selection));
       watch(selection);
     }
   }
@@ -217,14 +217,14 @@ final class ProviderRegistry implements Discovery {
   }
 
   private void askAgain() {
-    stand.updateAndGet(now -> now.with(Backoff.none()));
+    current.updateAndGet(now -> now.with(Backoff.none()));
     news.run();
   }
 
   /** Asks a failing provider less and less often, and repeats its last failure in between. */
   @Override
   public List<HostPort> ask() throws E2dException {
-    Stand before = stand.get();
+    ProviderState before = current.get();
     before.backoff().check(nanos.getAsLong());
     List<HostPort> resolved;
     try {
@@ -235,11 +235,11 @@ final class ProviderRegistry implements Discovery {
           e.code() == ErrorCode.NOT_FOUND && provider(before.selection().type()).isEmpty()
               ? Backoff.none()
               : before.backoff().after(e, nanos.getAsLong(), chance.getAsDouble());
-      stand.compareAndSet(before, before.with(after));
+      current.compareAndSet(before, before.with(after));
       throw e;
     }
-    stand.compareAndSet(before, before.having(resolved));
-    if (!stand.get().selection().equals(before.selection())) {
+    current.compareAndSet(before, before.having(resolved));
+    if (!current.get().selection().equals(before.selection())) {
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
           "discovery",
@@ -251,7 +251,7 @@ final class ProviderRegistry implements Discovery {
 
   /** Asks the configured provider now, even during a pause. */
   DiscoveryView look() {
-    Selection now = stand.get().selection();
+    Selection now = current.get().selection();
     long begin = nanos.getAsLong();
     try {
       Answer answer = discover(now);
@@ -274,7 +274,7 @@ final class ProviderRegistry implements Discovery {
 
   /** Discovery problems that need the operator, one line each. */
   List<String> warnings() {
-    Stand now = stand.get();
+    ProviderState now = current.get();
     String type = now.selection().type();
     if (provider(type).isEmpty()) {
       return List.of(missing(type));
@@ -290,7 +290,7 @@ final class ProviderRegistry implements Discovery {
   }
 
   /** A cloud provider finds at least this node; a static list may leave it out. */
-  private static Optional<String> nothingFound(Stand now) {
+  private static Optional<String> nothingFound(ProviderState now) {
     Selection asked = now.selection();
     String by = asked.matches().isEmpty() ? "" : " by " + String.join(", ", asked.shown());
     return now.found().filter(List::isEmpty).isPresent() && !STATIC_TYPES.contains(asked.type())
@@ -305,7 +305,7 @@ final class ProviderRegistry implements Discovery {
   }
 
   /** Nodes that all have new addresses do not find each other at the old ones. */
-  private Optional<String> nobodyHeard(Stand now) {
+  private Optional<String> nobodyHeard(ProviderState now) {
     List<HostPort> own = told.get().stream().limit(1).toList();
     String others =
         now.found().orElse(List.of()).stream()

@@ -34,7 +34,7 @@ import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.OrderService;
 import sh.crit.e2d.core.internal.order.OrderWait;
-import sh.crit.e2d.core.internal.order.SpaceKeeper;
+import sh.crit.e2d.core.internal.order.SpaceMaintenance;
 
 /** The appliance's service for commands and monitoring, based on one engine. */
 public final class ApplianceService implements Appliance {
@@ -50,7 +50,7 @@ public final class ApplianceService implements Appliance {
   private final OrderService orders;
   private final OrderCompletion completion;
   private final ConfigReconciler reconciler;
-  private final SpaceKeeper space;
+  private final SpaceMaintenance space;
   private final MemberReport members;
   private final Supplier<DiscoveryView> discovery;
   private volatile boolean stopping;
@@ -78,7 +78,7 @@ public final class ApplianceService implements Appliance {
     this.orders = new OrderService(parts, engine);
     this.completion = new OrderCompletion(engine::snapshot, OrderWait.REAL);
     this.reconciler = new ConfigReconciler(parts, engine, orders);
-    this.space = new SpaceKeeper(parts, engine, OrderWait.REAL);
+    this.space = new SpaceMaintenance(parts, engine, OrderWait.REAL);
     this.status =
         new StatusReport(
             parts,
@@ -109,8 +109,8 @@ public final class ApplianceService implements Appliance {
         .orElse(List.of());
   }
 
-  private HealthReport.Standing standing(EngineState snapshot) {
-    return new HealthReport.Standing(
+  private HealthReport.PeerRelations standing(EngineState snapshot) {
+    return new HealthReport.PeerRelations(
         adminStates(snapshot).notices(), PeerAddressCheck.problem(snapshot.seen()));
   }
 

@@ -43,9 +43,9 @@ final class HealthReport {
    * @param address why the other members cannot reach this one at its listed address; empty when
    *     they can
    */
-  record Standing(List<String> notices, Optional<String> address) {}
+  record PeerRelations(List<String> notices, Optional<String> address) {}
 
-  HealthView of(StatusView status, Optional<Standing> standing) {
+  HealthView of(StatusView status, Optional<PeerRelations> standing) {
     List<HealthView.Check> checks = new ArrayList<>();
     checks.add(process());
     checks.add(quorum());
@@ -88,7 +88,7 @@ final class HealthReport {
   }
 
   /** A pause is intended, so it is shown but does not make a node unhealthy. */
-  private static List<HealthView.Check> of(Standing standing, boolean unlisted) {
+  private static List<HealthView.Check> of(PeerRelations standing, boolean unlisted) {
     Optional<String> address = standing.address();
     List<String> notices = standing.notices();
     return List.of(

@@ -19,7 +19,7 @@ import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.watch.Revision;
 
 /** One row in memory. */
-public final class LiveRow<T> implements Live<T>, Follower.Rows {
+public final class LiveRow<T> implements Live<T>, CacheUpdater.Rows {
   private static final Logger LOGGER = LoggerFactory.getLogger(LiveRow.class);
 
   private final OpenTable table;
@@ -27,7 +27,7 @@ public final class LiveRow<T> implements Live<T>, Follower.Rows {
   private final Class<T> type;
   private final T otherwise;
   private final ByteString key;
-  private final Follower follower;
+  private final CacheUpdater follower;
 
   /** Also the lock under which they are called, so that each sees all values in order. */
   private final List<Consumer<T>> listeners = new ArrayList<>();
@@ -43,15 +43,15 @@ public final class LiveRow<T> implements Live<T>, Follower.Rows {
     this.otherwise = otherwise;
     this.key = table.model().keyOf(table.codec().document(otherwise));
     this.row = otherwise;
-    this.follower = new Follower(table, KeyRange.of(table.row(key)), scope, this);
+    this.follower = new CacheUpdater(table, KeyRange.of(table.row(key)), scope, this);
     follower.start();
   }
 
   /** The row in the state of etcd. */
-  private record Now(Follower.Present at, Optional<KeyValue> row) {}
+  private record Now(CacheUpdater.Present at, Optional<KeyValue> row) {}
 
   @Override
-  public Follower.Present load() {
+  public CacheUpdater.Present load() {
     Now now = scope.read(table, this::read);
     set(now.row(), now.at().revision());
     return now.at();
@@ -60,7 +60,7 @@ public final class LiveRow<T> implements Live<T>, Follower.Rows {
   private Now read(Reader reader) {
     Optional<KeyValue> found =
         reader.keys(table, List.of(table.row(key))).get(0).getKvsList().stream().findFirst();
-    return new Now(new Follower.Present(reader.revision(), reader.cluster()), found);
+    return new Now(new CacheUpdater.Present(reader.revision(), reader.cluster()), found);
   }
 
   @Override

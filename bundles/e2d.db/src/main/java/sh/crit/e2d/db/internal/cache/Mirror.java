@@ -66,11 +66,11 @@ final class Mirror implements Reader {
    * A row that is decoded before the mirror changes, so that a failure leaves the mirror
    * consistent.
    */
-  private record Fresh(KeyValue row, Map<ByteString, ByteString> entries) {}
+  private record DecodedRow(KeyValue row, Map<ByteString, ByteString> entries) {}
 
   /** Replaces all rows. */
   void replace(List<KeyValue> rows) {
-    List<Fresh> fresh = read(rows.stream());
+    List<DecodedRow> fresh = read(rows.stream());
     keys.clear();
     objects.clear();
     fresh.forEach(this::put);
@@ -78,20 +78,20 @@ final class Mirror implements Reader {
 
   /** Applies the changes of one transaction. */
   void apply(List<Event> events) {
-    List<Fresh> fresh =
+    List<DecodedRow> fresh =
         read(events.stream().filter(event -> event.getType() == EventType.PUT).map(Event::getKv));
     // Deletions first: a row may take the unique value that another one gives up.
     events.forEach(event -> remove(event.getKv().getKey()));
     fresh.forEach(this::put);
   }
 
-  private List<Fresh> read(Stream<KeyValue> rows) {
+  private List<DecodedRow> read(Stream<KeyValue> rows) {
     return rows.flatMap(row -> fresh(row, document(row))).toList();
   }
 
-  private Stream<Fresh> fresh(KeyValue row, Map<String, Object> document) {
+  private Stream<DecodedRow> fresh(KeyValue row, Map<String, Object> document) {
     return condition.matches(document)
-        ? Stream.of(new Fresh(row, entries(row, document)))
+        ? Stream.of(new DecodedRow(row, entries(row, document)))
         : Stream.empty();
   }
 
@@ -111,7 +111,7 @@ final class Mirror implements Reader {
     }
   }
 
-  private void put(Fresh fresh) {
+  private void put(DecodedRow fresh) {
     keys.put(fresh.row().getKey(), fresh.row());
     fresh
         .entries()

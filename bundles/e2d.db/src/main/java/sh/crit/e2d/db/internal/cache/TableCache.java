@@ -27,7 +27,7 @@ import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.watch.Revision;
 
 /** A mirror of a table. */
-public final class TableCache<T> implements Cache<T>, Follower.Rows {
+public final class TableCache<T> implements Cache<T>, CacheUpdater.Rows {
   private static final int PAGE_BYTES = 2 << 20;
   private static final int LEAST_ROWS = 16;
 
@@ -36,7 +36,7 @@ public final class TableCache<T> implements Cache<T>, Follower.Rows {
 
   private final OpenTable table;
   private final Scope scope;
-  private final Follower follower;
+  private final CacheUpdater follower;
   private final Mirror mirror;
   private final View<T> view;
   private final ReentrantReadWriteLock mutex = new ReentrantReadWriteLock();
@@ -48,12 +48,12 @@ public final class TableCache<T> implements Cache<T>, Follower.Rows {
     this.scope = scope;
     this.mirror = new Mirror(table, new Binder(table.model()).bind(filter));
     this.view = new MirrorView<>(table, mirror);
-    this.follower = new Follower(table, OpenTable.below(table.rows()), scope, this);
+    this.follower = new CacheUpdater(table, OpenTable.below(table.rows()), scope, this);
     follower.start();
   }
 
   @Override
-  public Follower.Present load() {
+  public CacheUpdater.Present load() {
     All now = scope.read(table, this::readAll);
     change(now.at().revision(), () -> mirror.replace(now.rows()));
     return now.at();
@@ -66,7 +66,7 @@ public final class TableCache<T> implements Cache<T>, Follower.Rows {
   }
 
   /** All rows in the state of etcd. */
-  private record All(Follower.Present at, List<KeyValue> rows) {}
+  private record All(CacheUpdater.Present at, List<KeyValue> rows) {}
 
   private All readAll(Reader reader) {
     List<KeyValue> all = new ArrayList<>();
@@ -90,7 +90,7 @@ public final class TableCache<T> implements Cache<T>, Follower.Rows {
         left = new KeyRange(Keys.after(all.get(all.size() - 1).getKey()), left.to());
       }
     }
-    return new All(new Follower.Present(reader.revision(), reader.cluster()), all);
+    return new All(new CacheUpdater.Present(reader.revision(), reader.cluster()), all);
   }
 
   private void change(long revision, Runnable work) {

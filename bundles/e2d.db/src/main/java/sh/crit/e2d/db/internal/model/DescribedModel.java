@@ -73,8 +73,8 @@ public final class DescribedModel {
     }
     ValueType held = type(described.substring(open + 1, described.length() - 1), path);
     return described.startsWith("map")
-        ? new Holder.OfMap(held)
-        : new Holder.OfCollection(held, described.startsWith("set"));
+        ? new ContainerType.OfMap(held)
+        : new ContainerType.OfCollection(held, described.startsWith("set"));
   }
 
   private FieldPath path(String name) {

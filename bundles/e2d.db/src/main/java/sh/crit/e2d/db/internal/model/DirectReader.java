@@ -60,19 +60,21 @@ public final class DirectReader {
     if (type instanceof Struct struct) {
       return struct(struct, "");
     }
-    if (!(type instanceof Holder holder)) {
+    if (!(type instanceof ContainerType holder)) {
       Scalar scalar = (Scalar) type;
       return scalar.java() == String.class
           ? CompactJson::text
           : in -> scalar.fromDocument(in.scalar());
     }
     Part held = part(holder.held());
-    if (holder instanceof Holder.OfCollection many) {
+    if (holder instanceof ContainerType.OfCollection many) {
       return many.set()
           ? in -> Collections.unmodifiableSet(new LinkedHashSet<>(list(in, held)))
           : in -> Collections.unmodifiableList(list(in, held));
     }
-    return holder instanceof Holder.OfMap ? in -> map(in, held) : in -> Optional.of(held.read(in));
+    return holder instanceof ContainerType.OfMap
+        ? in -> map(in, held)
+        : in -> Optional.of(held.read(in));
   }
 
   private static Part struct(Struct type, String head) {

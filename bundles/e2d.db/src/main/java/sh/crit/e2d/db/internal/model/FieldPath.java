@@ -34,7 +34,7 @@ public record FieldPath(
     boolean nullable = false;
     boolean encrypted = false;
     for (String step : steps) {
-      if (at instanceof Holder.OfMap map) {
+      if (at instanceof ContainerType.OfMap map) {
         at = map.held();
         nullable = true;
       } else {
@@ -47,7 +47,7 @@ public record FieldPath(
         encrypted |= field.get().encrypted();
         at = field.get().type();
       }
-      at = at instanceof Holder.OfOptional optional ? optional.held() : at;
+      at = at instanceof ContainerType.OfOptional optional ? optional.held() : at;
     }
     return Optional.of(new FieldPath(owner, name, steps, at, nullable, encrypted));
   }
@@ -58,7 +58,7 @@ public record FieldPath(
 
   /** Whether it has several values. */
   public boolean collection() {
-    return leaf instanceof Holder.OfCollection;
+    return leaf instanceof ContainerType.OfCollection;
   }
 
   /**
@@ -66,7 +66,7 @@ public record FieldPath(
    * if it cannot be compared.
    */
   public Optional<Scalar> scalar() {
-    ValueType type = leaf instanceof Holder.OfCollection many ? many.held() : leaf;
+    ValueType type = leaf instanceof ContainerType.OfCollection many ? many.held() : leaf;
     return type instanceof Scalar scalar ? Optional.of(scalar) : Optional.empty();
   }
 

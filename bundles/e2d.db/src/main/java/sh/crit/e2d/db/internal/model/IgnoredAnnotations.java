@@ -89,7 +89,7 @@ public final class IgnoredAnnotations {
   }
 
   private void encrypted(String path, ValueType of) {
-    if (of instanceof Holder holder) {
+    if (of instanceof ContainerType holder) {
       encrypted(path, holder.held());
       return;
     }
@@ -131,8 +131,8 @@ public final class IgnoredAnnotations {
    * @param inMany whether the value is in a collection or map
    */
   private void indexes(String path, ValueType of, boolean inMany) {
-    boolean many = inMany || Holder.hasMany(of);
-    if (of instanceof Holder holder) {
+    boolean many = inMany || ContainerType.hasMany(of);
+    if (of instanceof ContainerType holder) {
       indexes(path, holder.held(), many);
       return;
     }

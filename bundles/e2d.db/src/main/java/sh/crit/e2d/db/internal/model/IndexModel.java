@@ -13,7 +13,7 @@ import sh.crit.e2d.db.internal.key.Parts;
 public record IndexModel(String name, boolean unique, List<FieldPath> fields, Index.Holds holds) {
 
   /** Replaces the parts of encrypted fields by hashes. */
-  public interface Hiding {
+  public interface FieldHasher {
     ByteString hide(FieldPath field, ByteString part);
   }
 
@@ -39,7 +39,7 @@ public record IndexModel(String name, boolean unique, List<FieldPath> fields, In
    * Returns the beginning of the keys of a row's entries: its values, each followed by a separator.
    * Empty if a unique constraint does not apply to the row.
    */
-  public List<ByteString> values(Map<String, Object> document, Hiding hiding) {
+  public List<ByteString> values(Map<String, Object> document, FieldHasher hiding) {
     if (many()) {
       return fields.get(0).parts(document).stream()
           .map(part -> Keys.terminated(List.of(hiding.hide(fields.get(0), part))))

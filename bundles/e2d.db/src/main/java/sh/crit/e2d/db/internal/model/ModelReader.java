@@ -231,7 +231,7 @@ public final class ModelReader {
       found.addAll(place.isEmpty() ? own : own.stream().filter(i -> !found.contains(i)).toList());
       Optional<Struct> inner = field.type().objects().filter(type -> !isRow(type));
       if (inner.isPresent()) {
-        annotated(path + ".", inner.get(), inMap || Holder.hasMap(field.type()), found);
+        annotated(path + ".", inner.get(), inMap || ContainerType.hasMap(field.type()), found);
       }
     }
   }
@@ -265,7 +265,7 @@ public final class ModelReader {
       field
           .type()
           .objects()
-          .filter(inner -> !isRow(inner) && !Holder.hasMany(field.type()))
+          .filter(inner -> !isRow(inner) && !ContainerType.hasMany(field.type()))
           .ifPresent(inner -> inherited(place + field.name() + ".", inner, found));
     }
   }
@@ -320,7 +320,7 @@ public final class ModelReader {
         throw TypeReader.bad(
             type, field, "is a collection, which can only have an index of its own");
       }
-      paths.add(hiddenIfWhollyEncrypted(path));
+      paths.add(hiddenIfRowsEncrypted(path));
     }
     String given = name.isEmpty() ? String.join("-", fields) : name;
     checkName("index", given);
@@ -328,7 +328,7 @@ public final class ModelReader {
   }
 
   /** An index beside encrypted rows must not reveal their content; keys of rows are visible. */
-  private FieldPath hiddenIfWhollyEncrypted(FieldPath path) {
+  private FieldPath hiddenIfRowsEncrypted(FieldPath path) {
     boolean inKey =
         struct
             .field(path.steps().get(0))

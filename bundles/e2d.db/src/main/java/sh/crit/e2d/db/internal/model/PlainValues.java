@@ -101,15 +101,15 @@ public final class PlainValues {
     if (value instanceof Embedded inner) {
       return stored(type, inner.values());
     }
-    if (type instanceof Holder.OfOptional optional) {
+    if (type instanceof ContainerType.OfOptional optional) {
       return isZero(value) ? null : stored(optional.held(), value);
     }
-    if (type instanceof Holder.OfCollection many) {
+    if (type instanceof ContainerType.OfCollection many) {
       List<Object> elements = new ArrayList<>();
       ((List<?>) value).forEach(element -> elements.add(stored(many.held(), element)));
       return elements;
     }
-    if (type instanceof Holder.OfMap map) {
+    if (type instanceof ContainerType.OfMap map) {
       Map<String, Object> elements = new LinkedHashMap<>();
       ((Map<?, ?>) value)
           .forEach(

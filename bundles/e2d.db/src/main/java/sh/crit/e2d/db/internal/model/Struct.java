@@ -60,7 +60,7 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
     }
     try {
       Object stored = field.type().toDocument(value);
-      if (field.nonZero() && Zeros.is(field.type(), stored)) {
+      if (field.nonZero() && ZeroValues.is(field.type(), stored)) {
         throw new IllegalArgumentException("is zero or empty but required; set it");
       }
       return stored;

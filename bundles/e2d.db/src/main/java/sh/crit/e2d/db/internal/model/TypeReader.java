@@ -160,7 +160,7 @@ final class TypeReader {
     if (nonZero) {
       mustHaveZero(owner, field, type);
     }
-    if (required && type instanceof Holder.OfOptional) {
+    if (required && type instanceof ContainerType.OfOptional) {
       throw bad(owner, name, "is both optional and required; choose one");
     }
     return new FieldModel(
@@ -176,7 +176,7 @@ final class TypeReader {
     if (Stream.of(Increment.class, Version.class).anyMatch(field::isAnnotationPresent)) {
       throw bad(owner, field.getName(), "gets its number from e2db; remove nonZero");
     }
-    if (!Zeros.exist(type)) {
+    if (!ZeroValues.exist(type)) {
       throw bad(
           owner, field.getName(), "is " + type.name() + ", which has no zero; remove nonZero");
     }
@@ -190,16 +190,16 @@ final class TypeReader {
       Type[] of = generic.getActualTypeArguments();
       Object raw = generic.getRawType();
       if (raw == Optional.class) {
-        return new Holder.OfOptional(type(owner, field, of[0]));
+        return new ContainerType.OfOptional(type(owner, field, of[0]));
       }
       if (raw == Set.class || LISTS.contains(raw)) {
-        return new Holder.OfCollection(type(owner, field, of[0]), raw == Set.class);
+        return new ContainerType.OfCollection(type(owner, field, of[0]), raw == Set.class);
       }
       if (raw == Map.class && of[0] == String.class) {
-        return new Holder.OfMap(type(owner, field, of[1]));
+        return new ContainerType.OfMap(type(owner, field, of[1]));
       }
       if (converters.containsKey(raw)) {
-        return OwnTypes.scalar(converters.get(raw));
+        return ConvertedTypes.scalar(converters.get(raw));
       }
     }
     throw unsupported(owner, field, type);
@@ -207,7 +207,7 @@ final class TypeReader {
 
   private ValueType plain(Class<?> owner, String field, Class<?> type) {
     if (converters.containsKey(type)) {
-      return OwnTypes.scalar(converters.get(type));
+      return ConvertedTypes.scalar(converters.get(type));
     }
     Optional<Scalar> scalar = Scalars.of(type);
     if (scalar.isPresent()) {

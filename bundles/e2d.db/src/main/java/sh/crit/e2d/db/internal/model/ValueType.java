@@ -7,7 +7,7 @@ import java.util.Set;
  * Converts values of a Java type to their stored form. Never called with null, because null fields
  * are omitted.
  */
-public sealed interface ValueType permits Scalar, Holder, Struct {
+public sealed interface ValueType permits Scalar, ContainerType, Struct {
   /** Returns its name for the table's description. */
   String describe();
 

@@ -38,7 +38,7 @@ final class Candidate {
     this.table = table;
     this.secret = secret;
     this.index = index;
-    this.fields = Access.fields(table, index);
+    this.fields = AccessPath.fields(table, index);
     int at = 0;
     while (at < fields.size() && takeEqual(fields.get(at), terms)) {
       at++;
@@ -98,7 +98,7 @@ final class Candidate {
 
   /** Returns the prefix of the known parts. */
   private ByteString prefix() {
-    ByteString base = Access.prefix(table, secret, index);
+    ByteString base = AccessPath.prefix(table, secret, index);
     boolean whole = index.isEmpty() && equal.size() == fields.size();
     return base.concat(whole ? Keys.join(equal) : Keys.terminated(equal));
   }
@@ -171,26 +171,26 @@ final class Candidate {
     };
   }
 
-  Access access(List<FieldPath> order) {
-    return new Access(index, ranges, gaps(order));
+  AccessPath access(List<FieldPath> order) {
+    return new AccessPath(index, ranges, gaps(order));
   }
 
-  private Gaps gaps(List<FieldPath> order) {
+  private IndexGaps gaps(List<FieldPath> order) {
     boolean sorts = !order.isEmpty() && ordered(order) && equal.size() < fields.size();
     if (nulls.isEmpty() && sorts && mayLack(fields.get(equal.size()))) {
       nulls.add(nullsAfterPrefix());
     }
     if (nulls.isEmpty() || !index.get().unique()) {
-      return nulls.isEmpty() ? Gaps.NONE : new Gaps(nulls, List.of());
+      return nulls.isEmpty() ? IndexGaps.NONE : new IndexGaps(nulls, List.of());
     }
     // Rows with a null in another field have no entry either.
     return fields.size() > 1
-        ? Gaps.NONE
-        : new Gaps(
+        ? IndexGaps.NONE
+        : new IndexGaps(
             List.of(),
             List.of(
                 OpenTable.below(table.rows()),
-                OpenTable.below(Access.prefix(table, secret, index))));
+                OpenTable.below(AccessPath.prefix(table, secret, index))));
   }
 
   List<BoundFilter.Compare> used() {

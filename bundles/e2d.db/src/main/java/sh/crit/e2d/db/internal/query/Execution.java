@@ -52,7 +52,7 @@ public final class Execution {
   /** A row and its position in the requested order. */
   record Placed(ByteString place, Row row) {}
 
-  private boolean hasGaps(Access access) {
+  private boolean hasGaps(AccessPath access) {
     List<RangeRequest.Builder> questions = access.gaps().questions();
     return !questions.isEmpty()
         && access.gaps().found(table, reader, questions, reader.ranges(table, questions));
@@ -63,7 +63,7 @@ public final class Execution {
       plan = planner.withoutIndexes(condition);
     }
     List<String> indexes =
-        plan.accesses().stream().map(Access::name).filter(name -> !name.isEmpty()).toList();
+        plan.accesses().stream().map(AccessPath::name).filter(name -> !name.isEmpty()).toList();
     int ranges = plan.accesses().stream().mapToInt(access -> access.ranges().size()).sum();
     boolean endsEarly = !plan.sort() && plan.exact() && spec.limit() >= 0;
     boolean backwards =
@@ -121,8 +121,8 @@ public final class Execution {
   /** Reads no further than the caller does, so that a transaction depends on nothing else. */
   private Stream<Placed> ordered(
       Map<ByteString, Map<String, Object>> pending, ByteString after, long wanted) {
-    Access all = plan.accesses().get(0);
-    Access access = after == null ? all : all.after(after, spec.reverse());
+    AccessPath all = plan.accesses().get(0);
+    AccessPath access = after == null ? all : all.after(after, spec.reverse());
     // Each row that was written may replace one in etcd.
     long most = Math.min(wanted, Long.MAX_VALUE - pending.size()) + pending.size();
     long needed = plan.exact() ? most : Long.MAX_VALUE;
@@ -200,7 +200,7 @@ public final class Execution {
   }
 
   private Stream<Row> fresh(
-      List<Access> accesses, Map.Entry<ByteString, Map<String, Object>> written) {
+      List<AccessPath> accesses, Map.Entry<ByteString, Map<String, Object>> written) {
     Map<String, Object> document = written.getValue();
     if (document == null || !plan.left().matches(document)) {
       return Stream.empty();
@@ -221,7 +221,7 @@ public final class Execution {
     if (!plan.exact() || !reader.pending(table).isEmpty()) {
       return rows().count();
     }
-    Access access = plan.accesses().get(0);
+    AccessPath access = plan.accesses().get(0);
     int ranges = access.ranges().size();
     List<RangeRequest.Builder> requests =
         Stream.concat(

@@ -106,7 +106,8 @@ final class Planner {
    * @param left the comparisons that are evaluated for each row
    * @param sort whether the rows must be sorted in memory
    */
-  record Plan(List<Access> accesses, List<BoundFilter> used, BoundFilter.And left, boolean sort) {
+  record Plan(
+      List<AccessPath> accesses, List<BoundFilter> used, BoundFilter.And left, boolean sort) {
     /** Whether every row in the ranges matches. */
     boolean exact() {
       return left.of().isEmpty() && accesses.size() == 1;

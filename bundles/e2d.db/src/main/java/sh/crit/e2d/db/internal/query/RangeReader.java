@@ -37,8 +37,8 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   private final OpenTable table;
   private final Reader reader;
   private final boolean reverse;
-  private final Deque<Stretch> ahead = new ArrayDeque<>();
-  private final Gaps gaps;
+  private final Deque<SubRange> ahead = new ArrayDeque<>();
+  private final IndexGaps gaps;
 
   /** The range of which only the end is wanted; null for others. */
   private final KeyRange ending;
@@ -55,10 +55,10 @@ final class RangeReader implements Iterator<List<KeyValue>> {
    * @param rows maximum number of its rows, as far as known
    * @param answer null if it has not been read
    */
-  private record Stretch(
+  private record SubRange(
       KeyRange range, long rows, RangeRequest.Builder request, RangeResponse answer) {
-    static Stretch of(KeyRange range, long rows) {
-      return new Stretch(range, range.isSingle() ? 1 : rows, null, null);
+    static SubRange of(KeyRange range, long rows) {
+      return new SubRange(range, range.isSingle() ? 1 : rows, null, null);
     }
 
     boolean isRead() {
@@ -71,7 +71,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
    *
    * @param wanted how many rows will be read, as far as known
    */
-  RangeReader(OpenTable table, Reader reader, Access access, boolean reverse, long wanted) {
+  RangeReader(OpenTable table, Reader reader, AccessPath access, boolean reverse, long wanted) {
     this.table = table;
     this.reader = reader;
     this.reverse = reverse;
@@ -83,7 +83,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     }
     this.ending = reverse && wanted != UNKNOWN && order.size() == 1 ? order.get(0) : null;
     if (ending == null) {
-      order.forEach(range -> ahead.add(Stretch.of(range, UNKNOWN)));
+      order.forEach(range -> ahead.add(SubRange.of(range, UNKNOWN)));
     } else {
       rest = ending;
       table.ends().begin(ending).ifPresent(this::takeRestFrom);
@@ -91,7 +91,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   }
 
   private void takeRestFrom(ByteString begin) {
-    ahead.add(Stretch.of(new KeyRange(begin, rest.to()), UNKNOWN));
+    ahead.add(SubRange.of(new KeyRange(begin, rest.to()), UNKNOWN));
     rest = begin.equals(rest.from()) ? null : new KeyRange(rest.from(), begin);
   }
 
@@ -107,7 +107,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
 
   /** Finds out, in the first request, whether the index cannot be used. To be called once. */
   boolean hasGaps() {
-    if (!gaps.equals(Gaps.NONE)) {
+    if (!gaps.equals(IndexGaps.NONE)) {
       if (ahead.isEmpty() && rest != null) {
         takeEndOfRest();
       }
@@ -131,11 +131,11 @@ final class RangeReader implements Iterator<List<KeyValue>> {
       takeEndOfRest();
     }
     if (!ahead.peek().isRead()) {
-      readAhead(Gaps.NONE);
+      readAhead(IndexGaps.NONE);
     }
     List<KeyValue> found = new ArrayList<>();
     do {
-      Stretch first = ahead.pop();
+      SubRange first = ahead.pop();
       // The transaction does not depend on rows that were read but not returned.
       reader.rely(table, first.request(), first.answer());
       found.addAll(first.answer().getKvsList());
@@ -152,18 +152,18 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     }
   }
 
-  private void readAhead(Gaps asked) {
-    Deque<Stretch> passed = new ArrayDeque<>();
-    List<Stretch> unread = new ArrayList<>();
+  private void readAhead(IndexGaps asked) {
+    Deque<SubRange> passed = new ArrayDeque<>();
+    List<SubRange> unread = new ArrayList<>();
     while (!ahead.isEmpty() && unread.size() < MOST_RANGES) {
-      Stretch next = ahead.pop();
+      SubRange next = ahead.pop();
       passed.push(next);
       if (!next.isRead()) {
         unread.add(next);
       }
     }
-    Iterator<Stretch> answers = read(unread, asked).iterator();
-    List<Stretch> now = new ArrayList<>();
+    Iterator<SubRange> answers = read(unread, asked).iterator();
+    List<SubRange> now = new ArrayList<>();
     passed
         .descendingIterator()
         .forEachRemaining(
@@ -176,16 +176,16 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   }
 
   /** Reads the first pieces, as many as make a page. */
-  private List<Stretch> read(List<Stretch> unread, Gaps also) {
+  private List<SubRange> read(List<SubRange> unread, IndexGaps also) {
     long room = Math.max(LEAST_ROWS, Math.min(MOST_ROWS, PAGE_BYTES / table.rowBytes()));
     long share = Math.max(1, room / Math.max(1, unread.size()));
     if (wanted < room) {
       // The first ranges may contain all rows, or none.
       room = Math.max(LEAST_ROWS, wanted);
     }
-    List<Stretch> asked = new ArrayList<>();
+    List<SubRange> asked = new ArrayList<>();
     List<RangeRequest.Builder> requests = new ArrayList<>();
-    for (Stretch one : unread) {
+    for (SubRange one : unread) {
       if (room > 0) {
         long most = one.rows() == UNKNOWN ? share : Math.min(room, one.rows());
         long limit = Math.max(1, Math.min(wanted, most));
@@ -197,10 +197,10 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     requests.addAll(also.questions());
     List<RangeResponse> answers = reader.ranges(table, requests);
     hasGaps = also.found(table, reader, requests, answers);
-    List<Stretch> read = new ArrayList<>();
+    List<SubRange> read = new ArrayList<>();
     for (int i = 0; i < asked.size(); i++) {
-      Stretch one = asked.get(i);
-      read.add(new Stretch(one.range(), one.rows(), requests.get(i), answers.get(i)));
+      SubRange one = asked.get(i);
+      read.add(new SubRange(one.range(), one.rows(), requests.get(i), answers.get(i)));
     }
     return read;
   }
@@ -214,7 +214,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   }
 
   /** Splits a range into the part that was read and the rest. */
-  private List<Stretch> split(Stretch read) {
+  private List<SubRange> split(SubRange read) {
     if (!read.answer().getMore()) {
       return List.of(read);
     }
@@ -225,6 +225,6 @@ final class RangeReader implements Iterator<List<KeyValue>> {
             ? new KeyRange(read.range().from(), last)
             : new KeyRange(Keys.after(last), read.range().to());
     long all = read.answer().getCount();
-    return List.of(read, Stretch.of(rest, all > found ? all - found : UNKNOWN));
+    return List.of(read, SubRange.of(rest, all > found ? all - found : UNKNOWN));
   }
 }

@@ -22,7 +22,7 @@ import sh.crit.e2d.db.internal.txn.Row;
 final class Scan implements Iterator<Row> {
   private final OpenTable table;
   private final Reader reader;
-  private final Access access;
+  private final AccessPath access;
   private final RangeReader ahead;
   private final Deque<Row> page = new ArrayDeque<>();
   private final boolean onlyObjects;
@@ -36,7 +36,7 @@ final class Scan implements Iterator<Row> {
   Scan(
       OpenTable table,
       Reader reader,
-      Access access,
+      AccessPath access,
       boolean reverse,
       long wanted,
       boolean onlyObjects) {

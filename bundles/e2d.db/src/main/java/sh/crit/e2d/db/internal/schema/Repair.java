@@ -69,7 +69,7 @@ final class Repair {
    * @param entries the correct content of its index entries, by their keys
    * @param former its entries that are no longer correct
    */
-  private record Wanted(
+  private record TargetRow(
       ByteString key,
       KeyValue found,
       ByteString bytes,
@@ -77,7 +77,7 @@ final class Repair {
       Set<ByteString> former) {}
 
   private static long rows(Attempt attempt, OpenTable table, List<ByteString> keys) {
-    List<Wanted> rows =
+    List<TargetRow> rows =
         attempt.look(table, keys).stream()
             .flatMap(Optional::stream)
             .map(found -> wanted(attempt, table, found))
@@ -87,7 +87,7 @@ final class Repair {
     Map<ByteString, ByteString> claimed = new HashMap<>();
     long wrong = 0;
     int at = 0;
-    for (Wanted row : rows) {
+    for (TargetRow row : rows) {
       int end = at + row.entries().size();
       wrong += repair(attempt, table, row, found.subList(at, end), claimed);
       at = end;
@@ -95,7 +95,7 @@ final class Repair {
     return wrong;
   }
 
-  private static Wanted wanted(Attempt attempt, OpenTable table, KeyValue found) {
+  private static TargetRow wanted(Attempt attempt, OpenTable table, KeyValue found) {
     ByteString key = found.getKey().substring(table.rows().size());
     TableState state = attempt.state(table);
     ByteString bytes = found.getValue();
@@ -106,7 +106,7 @@ final class Repair {
     }
     Map<ByteString, ByteString> entries = table.entries(state, key, document, bytes);
     former.removeAll(entries.keySet());
-    return new Wanted(key, found, bytes, entries, former);
+    return new TargetRow(key, found, bytes, entries, former);
   }
 
   /**
@@ -119,7 +119,7 @@ final class Repair {
   private static long repair(
       Attempt attempt,
       OpenTable table,
-      Wanted row,
+      TargetRow row,
       List<Optional<KeyValue>> entries,
       Map<ByteString, ByteString> claimed) {
     Map<ByteString, ByteString> wrong = new LinkedHashMap<>();

@@ -170,7 +170,7 @@ public final class Schemas {
   }
 
   private static Description next(Description stored, Description wanted, TableOptions options) {
-    Differences differences = new Differences(stored, wanted);
+    SchemaDiff differences = new SchemaDiff(stored, wanted);
     if (differences.none()) {
       return stored;
     }
@@ -199,7 +199,7 @@ public final class Schemas {
   }
 
   private static void refuse(
-      Description stored, Description wanted, Differences differences, boolean migrated) {
+      Description stored, Description wanted, SchemaDiff differences, boolean migrated) {
     if (wanted.version() < stored.version()) {
       throw differs(
           wanted,
@@ -260,7 +260,7 @@ public final class Schemas {
 
   private static boolean matches(Description stored, TableModel model, RowCodec codec) {
     Description own = Description.of(model, codec.codecName()).with(stored);
-    return new Differences(stored, own).none();
+    return new SchemaDiff(stored, own).none();
   }
 
   /**

@@ -139,7 +139,7 @@ public final class TableMaintenance {
    * @param next the next state of the table
    * @throws E2dbException BAD_VALUE
    */
-  public void rehearse(OpenTable next) {
+  public void dryRun(OpenTable next) {
     if (next.codec().migrates()) {
       Pages.walk(etcd, OpenTable.below(next.rows()), false, page -> migrate(next, page));
     }
@@ -150,9 +150,9 @@ public final class TableMaintenance {
    *
    * @throws E2dbException BAD_VALUE, NOT_UNIQUE
    */
-  public void rehearseWithUnique(OpenTable next) {
+  public void dryRunWithUnique(OpenTable next) {
     if (!next.hasNewUnique(next.state())) {
-      rehearse(next);
+      dryRun(next);
     } else {
       new UniqueValues(etcd, next, next.state())
           .repeated(

@@ -37,8 +37,8 @@ class RangeReaderTest {
 
   private final NavigableSet<ByteString> stored = new TreeSet<>(Keys.ORDER);
   private final OpenTable table = table();
-  private final Access all =
-      new Access(Optional.empty(), List.of(OpenTable.below(table.rows())), Gaps.NONE);
+  private final AccessPath all =
+      new AccessPath(Optional.empty(), List.of(OpenTable.below(table.rows())), IndexGaps.NONE);
   private int visited;
   private int sorted;
 

@@ -264,8 +264,8 @@ final class AwsCalls implements AutoCloseable {
 
   private E2dException refused(
       AwsService service, HttpExecuteResponse response, Optional<Xml> answer) {
-    Refusal refusal =
-        Refusal.of(
+    AwsErrors refusal =
+        AwsErrors.of(
             response.httpResponse().statusCode(),
             answer,
             response.httpResponse().firstMatchingHeader("Date"),

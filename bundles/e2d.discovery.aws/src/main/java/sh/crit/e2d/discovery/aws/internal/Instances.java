@@ -45,7 +45,7 @@ final class Instances {
     }
 
     /** Returns why it is not a peer; empty if it is one. */
-    Optional<String> unfit() {
+    Optional<String> whyExcluded() {
       if (!state.equals("running")) {
         return Optional.of("its state is " + state);
       }
@@ -86,7 +86,7 @@ final class Instances {
     List<String> leftOut = new ArrayList<>(unfit);
     for (Instance instance : found.values()) {
       instance
-          .unfit()
+          .whyExcluded()
           .ifPresentOrElse(
               why -> leftOut.add(instance.label() + ": " + why),
               () -> peers.add(new HostPort(instance.address(), port)));

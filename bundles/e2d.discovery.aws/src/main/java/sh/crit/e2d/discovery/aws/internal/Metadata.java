@@ -23,7 +23,7 @@ import software.amazon.awssdk.imds.Ec2MetadataRetryPolicy;
  * they cannot change while this process runs.
  */
 final class Metadata {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Pattern REGION = Pattern.compile("[a-z]{2,}(-[a-z0-9]+)+");
   private static final Pattern INSTANCE = Pattern.compile("i-[0-9a-f]+");
 
@@ -60,8 +60,8 @@ final class Metadata {
   private static HttpURLConnection direct(URI uri) {
     try {
       HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-      connection.setConnectTimeout((int) PATIENCE.toMillis());
-      connection.setReadTimeout((int) PATIENCE.toMillis());
+      connection.setConnectTimeout((int) TIMEOUT.toMillis());
+      connection.setReadTimeout((int) TIMEOUT.toMillis());
       connection.setInstanceFollowRedirects(false);
       return connection;
     } catch (IOException e) {

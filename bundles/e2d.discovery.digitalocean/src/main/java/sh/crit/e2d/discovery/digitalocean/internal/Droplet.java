@@ -37,7 +37,7 @@ record Droplet(Long id, String name, String status, List<String> tags, Networks 
   /**
    * Returns why it is not a peer; empty if it is one. Tags are not case-sensitive, as in the API.
    */
-  Optional<String> unfit(Set<String> wanted) {
+  Optional<String> whyExcluded(Set<String> wanted) {
     if (!"active".equals(status)) {
       return Optional.of("its status is " + status);
     }

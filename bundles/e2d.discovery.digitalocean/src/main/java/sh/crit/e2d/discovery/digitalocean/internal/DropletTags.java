@@ -50,7 +50,7 @@ public final class DropletTags implements DiscoveryProvider {
     List<HostPort> peers = new ArrayList<>();
     List<String> leftOut = new ArrayList<>();
     for (Droplet droplet : api.tagged(tags.first(), query.deadline())) {
-      Optional<String> why = droplet.unfit(tags);
+      Optional<String> why = droplet.whyExcluded(tags);
       why.ifPresentOrElse(
           reason -> leftOut.add(droplet.label() + ": " + reason),
           () -> peers.add(new HostPort(droplet.address().orElseThrow(), query.defaultPort())));

@@ -26,7 +26,7 @@ final class UninitializedMember {
   }
 
   DataDescriptor describe() throws IOException, CorruptDataException {
-    List<String> strange = strangeFiles();
+    List<String> strange = unexpectedFiles();
     if (!strange.isEmpty()) {
       return DataDescriptor.unknown(
           files.logDirectory() + ": has no log, but contains " + String.join(", ", strange));
@@ -36,7 +36,7 @@ final class UninitializedMember {
     return DataDescriptor.absent();
   }
 
-  private List<String> strangeFiles() throws IOException {
+  private List<String> unexpectedFiles() throws IOException {
     List<String> strange = new ArrayList<>();
     files.names().stream().filter(name -> !MADE_FIRST.contains(name)).forEach(strange::add);
     MemberFiles.list(files.logDirectory()).forEach(file -> strange.add("wal/" + name(file)));

@@ -32,7 +32,7 @@ final class ProcessMonitor {
   private final LogFiles files;
   private final LogTail tail;
   private final Supplier<Optional<String>> fullDisk;
-  private final ExitClues clues = new ExitClues();
+  private final ExitDiagnosis clues = new ExitDiagnosis();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread thread;
   private volatile boolean stopping;

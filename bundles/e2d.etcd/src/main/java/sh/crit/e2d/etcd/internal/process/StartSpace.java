@@ -38,7 +38,7 @@ final class StartSpace {
   }
 
   /** The place with the least room. */
-  private record Tightest(Path directory, long bytes) {}
+  private record LeastSpace(Path directory, long bytes) {}
 
   /**
    * Refuses a start that would fill the disk.
@@ -48,7 +48,7 @@ final class StartSpace {
    */
   void mustSufficeFor(EtcdLaunch.Mode mode) throws E2dException {
     long needed = mode.continues() ? TO_RUN : NEW_LOG + TO_RUN;
-    Optional<Tightest> place = tightest().filter(found -> found.bytes() < needed);
+    Optional<LeastSpace> place = tightest().filter(found -> found.bytes() < needed);
     if (place.isPresent()) {
       throw tooSmall("etcd", place.get(), needed);
     }
@@ -61,11 +61,11 @@ final class StartSpace {
   void mustSufficeForCopy(String what, Path directory, long size) throws E2dException {
     long bytes = space.at(directory);
     if (bytes < size + TO_RUN) {
-      throw tooSmall(what, new Tightest(directory, bytes), size + TO_RUN);
+      throw tooSmall(what, new LeastSpace(directory, bytes), size + TO_RUN);
     }
   }
 
-  private static E2dException tooSmall(String what, Tightest place, long needed) {
+  private static E2dException tooSmall(String what, LeastSpace place, long needed) {
     return new E2dException(
         ErrorCode.STORAGE_UNUSABLE,
         "etcd.start",
@@ -95,8 +95,8 @@ final class StartSpace {
   }
 
   /** Log and database may be on disks of their own, by a link or a mount. */
-  private Optional<Tightest> tightest() {
-    Tightest found = null;
+  private Optional<LeastSpace> tightest() {
+    LeastSpace found = null;
     for (Path directory :
         List.of(
             files.dataDir(),
@@ -105,7 +105,7 @@ final class StartSpace {
             files.member().resolve("snap"))) {
       long bytes = Files.exists(directory) ? space.at(directory) : FreeSpace.UNKNOWN;
       if (found == null || bytes < found.bytes()) {
-        found = new Tightest(directory, bytes);
+        found = new LeastSpace(directory, bytes);
       }
     }
     return Optional.ofNullable(found);

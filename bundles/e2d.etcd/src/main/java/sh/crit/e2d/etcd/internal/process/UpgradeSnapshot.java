@@ -80,13 +80,13 @@ final class UpgradeSnapshot {
   void make(EtcdBinary binary, EtcdLaunch launch)
       throws IOException, E2dException, InterruptedException {
     Set<Path> before = snapshots();
-    EtcdSettings hasty = hasty(programs.settingsForData());
+    EtcdSettings eager = withEagerSnapshots(programs.settingsForData());
     logs.begin();
     Process process =
         launcher.execute(
-            programs.arguments(binary, hasty, launch), settings.files().home(), logs.current());
+            programs.arguments(binary, eager, launch), settings.files().home(), logs.current());
     try {
-      programs.started(process.pid(), binary, hasty);
+      programs.started(process.pid(), binary, eager);
       long start = System.nanoTime();
       while (snapshots().equals(before) && System.nanoTime() - start < TIMEOUT.toNanos()) {
         if (process.waitFor(LOOK.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -103,7 +103,7 @@ final class UpgradeSnapshot {
   }
 
   /** The same settings, with a snapshot after each entry. */
-  private static EtcdSettings hasty(EtcdSettings usual) {
+  private static EtcdSettings withEagerSnapshots(EtcdSettings usual) {
     List<String> flags = new ArrayList<>(usual.flags());
     flags.removeIf(flag -> flag.startsWith(COUNT));
     flags.add(COUNT + 1);

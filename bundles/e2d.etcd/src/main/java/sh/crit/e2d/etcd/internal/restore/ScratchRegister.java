@@ -33,7 +33,9 @@ final class ScratchRegister {
     this.directory = directory;
   }
 
-  /** Adds a work directory. The caller passes the result to {@link #strike} after its deletion. */
+  /**
+   * Adds a work directory. The caller passes the result to {@link #unregister} after its deletion.
+   */
   Path enter(Path workDir) throws IOException {
     Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
     String name = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
@@ -42,7 +44,7 @@ final class ScratchRegister {
   }
 
   /** Removes an entry. */
-  void strike(Path entry) throws IOException {
+  void unregister(Path entry) throws IOException {
     Files.deleteIfExists(entry);
   }
 
@@ -75,7 +77,7 @@ final class ScratchRegister {
         new ScratchFiles(Path.of(text)).remove();
         LOGGER.atInfo().addKeyValue("directory", text).log("removed a scratch etcd left behind");
       }
-      strike(entry);
+      unregister(entry);
     } catch (IOException | InvalidPathException e) {
       LOGGER
           .atWarn()

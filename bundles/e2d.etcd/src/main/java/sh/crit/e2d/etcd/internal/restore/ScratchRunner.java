@@ -79,7 +79,7 @@ final class ScratchRunner implements AutoCloseable {
     try {
       files.create();
     } catch (IOException e) {
-      register.strike(entry);
+      register.unregister(entry);
       throw e;
     }
     running.put(entry, handle);
@@ -88,7 +88,7 @@ final class ScratchRunner implements AutoCloseable {
 
   private void leave(Path entry) {
     try {
-      register.strike(entry);
+      register.unregister(entry);
     } catch (IOException e) {
       LOGGER.debug("{} stays in the register: {}", entry, e.toString());
     }

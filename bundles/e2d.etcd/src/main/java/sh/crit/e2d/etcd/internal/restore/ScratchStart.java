@@ -13,7 +13,7 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
-import sh.crit.e2d.etcd.internal.process.ExitClues;
+import sh.crit.e2d.etcd.internal.process.ExitDiagnosis;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
@@ -98,7 +98,7 @@ final class ScratchStart {
       case SERVING -> true;
       case SILENT -> throw failure(ErrorCode.FAILED, files.workDir(), "it does not serve in time");
       case ENDED -> {
-        EtcdExit exit = ExitClues.explain(files.log(), process.exitCode());
+        EtcdExit exit = ExitDiagnosis.explain(files.log(), process.exitCode());
         if (exit.reason() != EtcdExit.Reason.PORT_TAKEN) {
           throw failure(code(exit), files.workDir(), "it has ended: " + exit.detail());
         }

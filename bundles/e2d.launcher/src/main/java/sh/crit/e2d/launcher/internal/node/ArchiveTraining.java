@@ -83,10 +83,10 @@ public final class ArchiveTraining {
     Invocation unused = CommandLine.parse(List.of("run", "-c", choice.label()));
     new EtcdFirst(layout.home(), choice, System.getenv()).start();
     if (record.isPresent()) {
-      MemberQuestion question =
-          new MemberQuestion(
+      MemberListCheck question =
+          new MemberListCheck(
               record.get(), new RestartPermit.Other(0, record.get().permit().peerUrl(), NOBODY));
-      LOG.info("Asked for its members, etcd is {}", MemberQuestion.askAll(List.of(question)));
+      LOG.info("Asked for its members, etcd is {}", MemberListCheck.askAll(List.of(question)));
     }
     if (!new OrphanedEtcd(files).stop(FOR_ETCD)) {
       throw failed("etcd was not started first", null);

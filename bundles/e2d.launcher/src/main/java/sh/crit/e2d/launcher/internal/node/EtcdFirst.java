@@ -178,13 +178,13 @@ public final class EtcdFirst {
     if (outage.isNegative() || outage.compareTo(LONGEST_OUTAGE) > 0) {
       return Optional.of("its log ends " + outage.toMinutes() + " minutes ago");
     }
-    List<MemberQuestion> questions =
-        record.permit().others().stream().map(other -> new MemberQuestion(record, other)).toList();
-    return RestartPermit.allows(MemberQuestion.askAll(questions))
+    List<MemberListCheck> questions =
+        record.permit().others().stream().map(other -> new MemberListCheck(record, other)).toList();
+    return RestartPermit.allows(MemberListCheck.askAll(questions))
         ? Optional.empty()
         : Optional.of(
             questions.stream()
-                .map(MemberQuestion::doubt)
+                .map(MemberListCheck::doubt)
                 .filter(d -> !d.isEmpty())
                 .collect(Collectors.joining("; ")));
   }
@@ -195,7 +195,7 @@ public final class EtcdFirst {
   }
 
   private static Optional<InetSocketAddress> plainClient(RestartRecord record) {
-    return MemberQuestion.flag(record.commandLine(), "--listen-client-urls=").stream()
+    return MemberListCheck.flag(record.commandLine(), "--listen-client-urls=").stream()
         .flatMap(urls -> Arrays.stream(urls.split(",", -1)))
         .filter(url -> url.startsWith("http:"))
         .map(EtcdFirst::address)

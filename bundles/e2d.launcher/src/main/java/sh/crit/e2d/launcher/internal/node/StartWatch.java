@@ -74,7 +74,7 @@ final class StartWatch {
   }
 
   /** Whether the start is over: the node serves, or cannot continue by itself. */
-  boolean isNews(Readiness latest, long now) {
+  boolean hasChanged(Readiness latest, long now) {
     Readiness status = before.filter(latest::repeats).orElse(latest);
     before = Optional.of(status);
     note(status, now);
@@ -86,13 +86,13 @@ final class StartWatch {
       tell(status.line(), now);
       return false;
     }
-    Duration patience = status.progresses() ? PROGRESS : STUCK;
+    Duration timeout = status.progresses() ? PROGRESS : STUCK;
     Duration failing = status.progresses() ? PROGRESS : FAILURE_TIMEOUT;
     boolean news =
         (status.refuses() && longer(REFUSED, stateSince, now))
             || (status.waits() && longer(WAITING, textSince, now))
             || (status.degraded() && longer(DEGRADED, stateSince, now))
-            || (status.etcdPid() == 0 && longer(patience, textSince, now))
+            || (status.etcdPid() == 0 && longer(timeout, textSince, now))
             || longer(failing, livedAt, now);
     if (!news) {
       tell(status.line(), now);

@@ -73,7 +73,7 @@ public final class Starter {
       if (now.isEmpty()) {
         watch.silent(
             "the appliance (process " + process.pid() + ") is starting", System.nanoTime());
-      } else if (watch.isNews(now.get(), System.nanoTime())) {
+      } else if (watch.hasChanged(now.get(), System.nanoTime())) {
         return Outcome.of(now.get());
       }
     }

@@ -15,15 +15,15 @@ class StartWatchTest {
 
   @Test
   void endsAtOnceAndSilentlyWhenTheNodeServes() {
-    assertFalse(watch.isNews(status("joining", 0, "a"), seconds(1)));
-    assertTrue(watch.isNews(status("running", 5, ""), seconds(2)));
+    assertFalse(watch.hasChanged(status("joining", 0, "a"), seconds(1)));
+    assertTrue(watch.hasChanged(status("running", 5, ""), seconds(2)));
     assertEquals(List.of(), said);
   }
 
   @Test
   void reportsAwaitedConditionsOnceAndNotTooOften() {
     for (int second = 0; second <= 8; second++) {
-      watch.isNews(
+      watch.hasChanged(
           status("starting", 0, second < 5 ? "reading" : "still reading"), seconds(second));
     }
     assertEquals(List.of("starting: reading", "starting: still reading"), said);
@@ -31,9 +31,9 @@ class StartWatchTest {
 
   @Test
   void endsIfTheStatusWithoutEtcdStaysTheSame() {
-    assertFalse(watch.isNews(status("starting", 0, "state.json is broken"), seconds(1)));
-    assertFalse(watch.isNews(status("starting", 0, "state.json is broken"), seconds(10)));
-    assertTrue(watch.isNews(status("starting", 0, "state.json is broken"), seconds(12)));
+    assertFalse(watch.hasChanged(status("starting", 0, "state.json is broken"), seconds(1)));
+    assertFalse(watch.hasChanged(status("starting", 0, "state.json is broken"), seconds(10)));
+    assertTrue(watch.hasChanged(status("starting", 0, "state.json is broken"), seconds(12)));
   }
 
   @Test
@@ -43,7 +43,7 @@ class StartWatchTest {
     for (; second < 90 && !news; second++) {
       List<String> waitingFor = second % 3 == 0 ? List.of() : List.of("a name that resolves");
       news =
-          watch.isNews(
+          watch.hasChanged(
               new Readiness("{}", "a", "founding", "all founders agree", 0, waitingFor, List.of()),
               seconds(second));
     }
@@ -54,8 +54,8 @@ class StartWatchTest {
   @Test
   void aLateFirstAnswerIsNoFailure() {
     watch.silent("the appliance starts", seconds(25));
-    assertFalse(watch.isNews(status("starting", 5, "etcd is starting"), seconds(30)));
-    assertTrue(watch.isNews(status("running", 5, ""), seconds(32)));
+    assertFalse(watch.hasChanged(status("starting", 5, "etcd is starting"), seconds(30)));
+    assertTrue(watch.hasChanged(status("running", 5, ""), seconds(32)));
   }
 
   @Test
@@ -75,7 +75,7 @@ class StartWatchTest {
                   0,
                   List.of("the next attempt after failure " + second),
                   List.of());
-      news = watch.isNews(status, seconds(second));
+      news = watch.hasChanged(status, seconds(second));
     }
     assertTrue(second > 15 && second < 30, "after " + second + " s");
     assertTrue(said.stream().anyMatch(line -> line.contains("after failure")), said.toString());
@@ -84,17 +84,18 @@ class StartWatchTest {
   @Test
   void waitsForAnEtcdThatStaysAlive() {
     for (int second = 0; second < 80; second++) {
-      assertFalse(watch.isNews(status("learner", 7, "catching up"), seconds(second)));
+      assertFalse(watch.hasChanged(status("learner", 7, "catching up"), seconds(second)));
     }
   }
 
   @Test
   void waitsForARestoreHoweverLongItTakes() {
     for (int second = 0; second < 1000; second++) {
-      assertFalse(watch.isNews(status("restoring", 0, "backup b7 is restored"), seconds(second)));
+      assertFalse(
+          watch.hasChanged(status("restoring", 0, "backup b7 is restored"), seconds(second)));
     }
     assertEquals(List.of("restoring: backup b7 is restored"), said);
-    assertTrue(watch.isNews(status("running", 5, ""), seconds(1001)));
+    assertTrue(watch.hasChanged(status("running", 5, ""), seconds(1001)));
   }
 
   @Test
@@ -102,11 +103,11 @@ class StartWatchTest {
     String own = "the backup store: it is still being read";
     for (int second = 0; second < 1000; second++) {
       String line = second < 500 ? own : "n2 to finish reading its backup store, for up to 30";
-      assertFalse(watch.isNews(waiting(line), seconds(second)));
+      assertFalse(watch.hasChanged(waiting(line), seconds(second)));
     }
     Readiness hangs = waiting(own + " (to found an empty cluster anyway: e2d bootstrap --new)");
-    assertFalse(watch.isNews(hangs, seconds(1000)));
-    assertTrue(watch.isNews(hangs, seconds(1016)));
+    assertFalse(watch.hasChanged(hangs, seconds(1000)));
+    assertTrue(watch.hasChanged(hangs, seconds(1016)));
   }
 
   private static Readiness waiting(String line) {
@@ -115,9 +116,9 @@ class StartWatchTest {
 
   @Test
   void givesNodesThatFoundAClusterMoreTime() {
-    assertFalse(watch.isNews(status("founding", 0, "n2 has agreed"), seconds(1)));
-    assertFalse(watch.isNews(status("founding", 0, "n2 has agreed"), seconds(50)));
-    assertTrue(watch.isNews(status("founding", 0, "n2 has agreed"), seconds(62)));
+    assertFalse(watch.hasChanged(status("founding", 0, "n2 has agreed"), seconds(1)));
+    assertFalse(watch.hasChanged(status("founding", 0, "n2 has agreed"), seconds(50)));
+    assertTrue(watch.hasChanged(status("founding", 0, "n2 has agreed"), seconds(62)));
   }
 
   /** Java itself may need half a minute where all nodes of a cluster start on one machine. */
@@ -127,7 +128,7 @@ class StartWatchTest {
       Readiness status =
           new Readiness(
               "{}", "a", "founding", "", 0, List.of("n" + second % 3 + " to agree"), List.of());
-      assertFalse(watch.isNews(status, seconds(second)));
+      assertFalse(watch.hasChanged(status, seconds(second)));
     }
   }
 

@@ -177,7 +177,7 @@ public final class Deployer {
   }
 
   /** Why a plugin conflicts with a bundle of the appliance that has another name. */
-  public Optional<String> rival(BundleIdentity plugin) {
+  public Optional<String> conflict(BundleIdentity plugin) {
     return shipped.all().stream()
         .filter(bundle -> !plugin.symbolicName().equals(bundle.getSymbolicName()))
         .flatMap(

@@ -11,7 +11,7 @@ import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.shell.internal.format.OrderText;
-import sh.crit.e2d.shell.internal.format.Quoted;
+import sh.crit.e2d.shell.internal.format.ShellQuoting;
 
 /**
  * The operator's orders. A plan is a normal answer; a confirmed order that was not carried out is a
@@ -88,13 +88,13 @@ final class OrderHandler {
   private static String typed(Call call) {
     StringBuilder typed = new StringBuilder(call.command().fullName());
     if (!call.name().isEmpty()) {
-      typed.append(' ').append(Quoted.word(call.name()));
+      typed.append(' ').append(ShellQuoting.word(call.name()));
     }
     for (Flag flag : List.of(Flag.NEW, Flag.FROM, Flag.ALL, Flag.WITHOUT_BACKUP)) {
       if (call.has(flag)) {
         typed.append(' ').append(flag.longName());
         if (!flag.value().isEmpty()) {
-          typed.append(' ').append(Quoted.word(call.value(flag)));
+          typed.append(' ').append(ShellQuoting.word(call.value(flag)));
         }
       }
     }

@@ -18,7 +18,7 @@ import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.shell.internal.format.BackupText;
 import sh.crit.e2d.shell.internal.format.OrderText;
-import sh.crit.e2d.shell.internal.format.Quoted;
+import sh.crit.e2d.shell.internal.format.ShellQuoting;
 
 /**
  * {@code restore}: restores the running cluster from a backup or, with {@link Flag#TO}, unpacks a
@@ -65,7 +65,7 @@ final class RestoreHandler {
     String typed =
         Command.RESTORE.fullName()
             + " "
-            + Quoted.word(id)
+            + ShellQuoting.word(id)
             + (call.has(Flag.WITHOUT_BACKUP) ? " " + Flag.WITHOUT_BACKUP.longName() : "");
     return OrderHandler.order(Order.Kind.RESTORE, id, typed, services, call, progress);
   }

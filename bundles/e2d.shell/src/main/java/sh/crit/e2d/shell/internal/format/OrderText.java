@@ -16,7 +16,8 @@ public final class OrderText {
     }
     page.line(TextStyle.WARN, "not done yet: " + view.order() + ", plan " + view.planId());
     view.effects().forEach(effect -> page.item(TextStyle.PLAIN, effect));
-    String confirming = screen.caller() + view.order() + " --confirm " + Quoted.word(view.planId());
+    String confirming =
+        screen.caller() + view.order() + " --confirm " + ShellQuoting.word(view.planId());
     return page.copyable(TextStyle.STRONG, "to confirm: " + confirming).text();
   }
 }

@@ -76,7 +76,7 @@ final class TextBuilder {
   private void paragraph(String first, String indent, TextStyle tone, String text) {
     int room = screen.width() == 0 ? 0 : Math.max(1, screen.width() - indent.length());
     String lead = first;
-    for (String part : Wrap.lines(TextLayout.clean(text), room)) {
+    for (String part : WordWrap.lines(TextLayout.clean(text), room)) {
       lines.add(lead + screen.paint(tone, part));
       lead = indent;
     }

@@ -33,7 +33,7 @@ public record TextLayout(int width, boolean colours, String caller) {
 
   /** The same terminal, for commands that need the configuration file of their node. */
   public TextLayout withConfig(String file) {
-    return file.isEmpty() ? this : calledBy(PROGRAM + "-c " + Quoted.word(file) + " ");
+    return file.isEmpty() ? this : calledBy(PROGRAM + "-c " + ShellQuoting.word(file) + " ");
   }
 
   /**

@@ -213,10 +213,10 @@ class TextTest {
 
   @Test
   void quotesWordsForShells() {
-    assertEquals("n-1.example.org", Quoted.word("n-1.example.org"));
-    assertEquals("'$(reboot)'", Quoted.word("$(reboot)"));
-    assertEquals("'it'\\''s'", Quoted.word("it's"));
-    assertEquals("''", Quoted.word(""));
+    assertEquals("n-1.example.org", ShellQuoting.word("n-1.example.org"));
+    assertEquals("'$(reboot)'", ShellQuoting.word("$(reboot)"));
+    assertEquals("'it'\\''s'", ShellQuoting.word("it's"));
+    assertEquals("''", ShellQuoting.word(""));
   }
 
   @Test
@@ -231,6 +231,6 @@ class TextTest {
   void doesNotBreakLongWords() {
     assertEquals(
         List.of("see", "https://example.org/long", "now"),
-        Wrap.lines("see https://example.org/long now", 10));
+        WordWrap.lines("see https://example.org/long now", 10));
   }
 }

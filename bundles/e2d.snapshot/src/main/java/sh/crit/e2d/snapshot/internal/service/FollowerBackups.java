@@ -92,10 +92,10 @@ final class FollowerBackups {
       since = timing.elapsed();
       return false;
     }
-    return timing.elapsed().minus(since).compareTo(patience(newest)) >= 0;
+    return timing.elapsed().minus(since).compareTo(timeout(newest)) >= 0;
   }
 
-  private Duration patience(Optional<Entry> newest) {
+  private Duration timeout(Optional<Entry> newest) {
     if (newest.isEmpty() && settings.isFolder()) {
       // It may be on this node's own disk. The leader's node needs no longer than until this look.
       return Duration.ZERO;

@@ -51,7 +51,7 @@ final class S3Connection {
    * Returns credentials from the SDK's chain: properties, environment, web identity, profile,
    * container, machine.
    */
-  AwsCredentials ofSurroundings() {
+  AwsCredentials ofEnvironment() {
     // They are renewed before they expire, outside of the lock, because that may take a while.
     AwsCredentialsProvider asked = chain();
     try {

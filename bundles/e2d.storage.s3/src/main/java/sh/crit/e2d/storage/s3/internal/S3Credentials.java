@@ -115,7 +115,7 @@ final class S3Credentials {
     @Override
     public AwsCredentials resolveCredentials() {
       try {
-        return shared.ofSurroundings();
+        return shared.ofEnvironment();
       } catch (SdkClientException e) {
         throw new Missing(
             "give this machine a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", e);

@@ -253,7 +253,7 @@ class S3CredentialsTest {
       }
       assertEquals(
           "AKAMAZON",
-          CompletableFuture.supplyAsync(shared::ofSurroundings)
+          CompletableFuture.supplyAsync(shared::ofEnvironment)
               .get(20, TimeUnit.SECONDS)
               .accessKeyId());
     }
@@ -265,13 +265,13 @@ class S3CredentialsTest {
     property("aws.accessKeyId", "AKAMAZON");
     property("aws.secretAccessKey", Cloud.SECRET);
     S3Connection shared = new S3Connection(new Proxies(Map.of()));
-    assertEquals("AKAMAZON", shared.ofSurroundings().accessKeyId());
+    assertEquals("AKAMAZON", shared.ofEnvironment().accessKeyId());
     System.clearProperty("aws.accessKeyId");
     System.clearProperty("aws.secretAccessKey");
 
-    assertThrows(SdkClientException.class, shared::ofSurroundings);
+    assertThrows(SdkClientException.class, shared::ofEnvironment);
 
-    assertEquals("AKMACHINE", shared.ofSurroundings().accessKeyId());
+    assertEquals("AKMACHINE", shared.ofEnvironment().accessKeyId());
   }
 
   /** A session's ARN omits the path of its role. */

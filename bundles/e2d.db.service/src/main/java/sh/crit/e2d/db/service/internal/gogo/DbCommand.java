@@ -57,7 +57,7 @@ abstract class DbCommand implements Function {
     private static final long serialVersionUID = 1L;
 
     BadUsage(String message) {
-      super(Text.clean(message));
+      super(DocumentText.clean(message));
     }
 
     @Override
@@ -76,7 +76,7 @@ abstract class DbCommand implements Function {
     private static final long serialVersionUID = 1L;
 
     CommandFailure(String message, Throwable cause) {
-      super(Text.clean(message), cause);
+      super(DocumentText.clean(message), cause);
     }
 
     @Override

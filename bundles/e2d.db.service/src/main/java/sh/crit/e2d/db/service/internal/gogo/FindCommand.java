@@ -42,6 +42,6 @@ public final class FindCommand extends DbCommand {
       }
     }
     List<Map<String, Object>> found = db.documents(words.get(0)).find(values, arguments.limit());
-    return arguments.json() ? Text.array(found) : Text.lines(found);
+    return arguments.json() ? DocumentText.array(found) : DocumentText.lines(found);
   }
 }

@@ -32,7 +32,7 @@ public final class GetCommand extends DbCommand {
     String[] key = words.subList(1, words.size()).toArray(String[]::new);
     return db.documents(words.get(0))
         .get(key)
-        .map(Text::line)
+        .map(DocumentText::line)
         .orElseThrow(
             () ->
                 new CommandFailure(

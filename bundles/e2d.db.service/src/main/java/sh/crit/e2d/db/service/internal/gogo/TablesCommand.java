@@ -41,7 +41,7 @@ public final class TablesCommand extends DbCommand {
     }
     List<TableInfo> tables = db.tables();
     if (arguments.json()) {
-      return Text.array(tables.stream().map(table -> document(db, table)).toList());
+      return DocumentText.array(tables.stream().map(table -> document(db, table)).toList());
     }
     List<List<String>> rows = new ArrayList<>(List.of(TITLES));
     tables.forEach(table -> rows.add(row(db, table)));

@@ -14,13 +14,13 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.testkit.cloud.FakeAws;
 
 /** Amazon's errors are reported with a remedy. */
-class RefusalTest {
+class AwsErrorsTest {
   private static final Optional<String> DATE = Optional.of("Tue, 24 Nov 2026 03:00:00 GMT");
 
-  private static Refusal of(int status, String code, Optional<String> date, String now)
+  private static AwsErrors of(int status, String code, Optional<String> date, String now)
       throws Exception {
     byte[] xml = FakeAws.error(code, "said").getBytes(StandardCharsets.UTF_8);
-    return Refusal.of(
+    return AwsErrors.of(
         status, Optional.of(Xml.read(new ByteArrayInputStream(xml))), date, Instant.parse(now));
   }
 
@@ -51,7 +51,7 @@ class RefusalTest {
   @ParameterizedTest
   @ValueSource(strings = {"RequestLimitExceeded", "Throttling", "SlowDown", "ThrottledException"})
   void throttlingHasManyNames(String code) throws Exception {
-    Refusal refusal = of(503, code, DATE, "2026-11-24T03:00:00Z");
+    AwsErrors refusal = of(503, code, DATE, "2026-11-24T03:00:00Z");
 
     assertEquals(ErrorCode.REFUSED_FOR_NOW, refusal.code());
     assertTrue(refusal.words().startsWith("has received too many requests (503 " + code));

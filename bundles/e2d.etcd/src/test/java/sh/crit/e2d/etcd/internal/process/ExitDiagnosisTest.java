@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdExit.Reason;
 
-class ExitCluesTest {
-  private final ExitClues clues = new ExitClues();
+class ExitDiagnosisTest {
+  private final ExitDiagnosis clues = new ExitDiagnosis();
   private Optional<String> fullDisk = Optional.empty();
 
   private EtcdExit after(int exitCode, String... lines) {
@@ -79,7 +79,8 @@ class ExitCluesTest {
             .reason());
     assertEquals(
         new EtcdExit(Reason.CRASHED, 2, "panic: runtime error: index out of range"),
-        new ExitCluesTest().after(2, "panic: runtime error: index out of range", "goroutine 1:"));
+        new ExitDiagnosisTest()
+            .after(2, "panic: runtime error: index out of range", "goroutine 1:"));
   }
 
   @Test
@@ -87,10 +88,10 @@ class ExitCluesTest {
     String removal =
         entry("warn", "server error", "the member has been permanently removed from the cluster");
     assertEquals(Reason.REMOVED, after(0, removal).reason());
-    assertEquals(Reason.REMOVED, new ExitCluesTest().after(-1, removal).reason());
+    assertEquals(Reason.REMOVED, new ExitDiagnosisTest().after(-1, removal).reason());
     assertEquals(
         Reason.REMOVED,
-        new ExitCluesTest()
+        new ExitDiagnosisTest()
             .after(1, removal, entry("fatal", "listener failed", "server is stopping"))
             .reason());
   }
@@ -123,7 +124,7 @@ class ExitCluesTest {
         "no space left on /data: 0 bytes free; last log line: panic: assertion failed",
         panic.detail());
     for (int code : new int[] {1, 0, -1}) {
-      ExitCluesTest silent = new ExitCluesTest();
+      ExitDiagnosisTest silent = new ExitDiagnosisTest();
       silent.fullDisk = fullDisk;
       assertEquals(Reason.DISK_FULL, silent.after(code, entry("info", "serving", "")).reason());
     }

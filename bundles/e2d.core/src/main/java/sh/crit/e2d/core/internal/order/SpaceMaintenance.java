@@ -29,8 +29,8 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  * Looks after the space in etcd's database. Each node defragments its own member, one after the
  * other, the leader last; the leader's node lifts the alarm of a full database.
  */
-public final class SpaceKeeper {
-  private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
+public final class SpaceMaintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(SpaceMaintenance.class);
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /** How long members before this one in the order are waited for: their nodes may be paused. */
@@ -60,7 +60,7 @@ public final class SpaceKeeper {
   private volatile Optional<SpaceView> view = Optional.empty();
   private volatile String lowerQuota = "";
 
-  public SpaceKeeper(EngineParts parts, Engine engine, OrderWait wait) {
+  public SpaceMaintenance(EngineParts parts, Engine engine, OrderWait wait) {
     this.parts = parts;
     this.engine = engine;
     this.control = new NodeControl(parts, engine, wait);
@@ -241,7 +241,8 @@ public final class SpaceKeeper {
     Stream<String> returning =
         isLiftedLately(parts.scheduler().nanos()) ? Stream.of(lowerQuota) : Stream.empty();
     return Stream.concat(
-            returning.filter(line -> !line.isEmpty()), view.flatMap(SpaceKeeper::warning).stream())
+            returning.filter(line -> !line.isEmpty()),
+            view.flatMap(SpaceMaintenance::warning).stream())
         .toList();
   }
 

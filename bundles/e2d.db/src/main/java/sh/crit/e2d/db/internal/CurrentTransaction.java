@@ -9,26 +9,26 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Transaction;
 
 /** Knows in which transaction of a database each thread works. */
-final class Running {
-  private static final Logger LOGGER = LoggerFactory.getLogger(Running.class);
+final class CurrentTransaction {
+  private static final Logger LOGGER = LoggerFactory.getLogger(CurrentTransaction.class);
 
   /** The innermost transaction of the thread, of whichever database. */
-  private static final ThreadLocal<Together> ANY = new ThreadLocal<>();
+  private static final ThreadLocal<SharedTransaction> ANY = new ThreadLocal<>();
 
   /** Not static, because a transaction of another database may run inside of it. */
   @SuppressWarnings("ThreadLocalUsage")
-  private final ThreadLocal<Together> own = new ThreadLocal<>();
+  private final ThreadLocal<SharedTransaction> own = new ThreadLocal<>();
 
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
   /** Returns the transaction whose work this thread runs; null if there is none. */
-  Together now() {
+  SharedTransaction now() {
     return own.get();
   }
 
   /** Runs the work of a transaction, up to its commit. */
-  <R, X extends Exception> R run(Together begun, Transaction.Work<R, X> work) throws X {
-    Together around = ANY.get();
+  <R, X extends Exception> R run(SharedTransaction begun, Transaction.Work<R, X> work) throws X {
+    SharedTransaction around = ANY.get();
     reportAnother();
     own.set(begun);
     ANY.set(begun);

@@ -1,8 +1,8 @@
 package sh.crit.e2d.shell.internal.format;
 
 /** Quotes words so that shells of the operating system and Gogo read them literally. */
-public final class Quoted {
-  private Quoted() {}
+public final class ShellQuoting {
+  private ShellQuoting() {}
 
   /** The word, with quotes if it needs them. */
   public static String word(String word) {

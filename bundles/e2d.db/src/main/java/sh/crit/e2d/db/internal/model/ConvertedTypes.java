@@ -10,8 +10,8 @@ import sh.crit.e2d.db.E2dbException.Reason;
  * Types that a program stores as another one. Nothing in etcd tells them from that one, so programs
  * with and without the converter share a table.
  */
-public final class OwnTypes {
-  private OwnTypes() {}
+public final class ConvertedTypes {
+  private ConvertedTypes() {}
 
   /**
    * Checks the types of a converter.

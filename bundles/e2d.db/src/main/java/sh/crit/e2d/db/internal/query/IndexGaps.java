@@ -16,8 +16,8 @@ import sh.crit.e2d.db.internal.txn.Reader;
  * @param nulls the entries of such rows
  * @param equal ranges that have the same number of keys if there are no such rows
  */
-record Gaps(List<KeyRange> nulls, List<KeyRange> equal) {
-  static final Gaps NONE = new Gaps(List.of(), List.of());
+record IndexGaps(List<KeyRange> nulls, List<KeyRange> equal) {
+  static final IndexGaps NONE = new IndexGaps(List.of(), List.of());
 
   /** Returns the requests that find out whether there are such rows. */
   List<RangeRequest.Builder> questions() {

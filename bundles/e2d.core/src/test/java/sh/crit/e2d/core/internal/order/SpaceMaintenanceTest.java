@@ -18,7 +18,7 @@ import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 
 /** Member 1 is the node's own. */
-class SpaceKeeperTest {
+class SpaceMaintenanceTest {
   private static final long MIB = 1 << 20;
   private static final long QUOTA = 2048 * MIB;
   private static final DatabaseFile HOLLOW = new DatabaseFile(500 * MIB, 100 * MIB, QUOTA);
@@ -26,7 +26,7 @@ class SpaceKeeperTest {
 
   private final OrderBench bench = new OrderBench();
 
-  SpaceKeeperTest() {
+  SpaceMaintenanceTest() {
     bench.onDisk = Observations.intact(false);
     bench.running = true;
     bench.state = bench.state.withName("n1");
@@ -98,7 +98,7 @@ class SpaceKeeperTest {
   void theLeaderIsLastButDoesNotWaitForever() {
     leads(1);
     bench.etcds.files.put(3L, HOLLOW);
-    SpaceKeeper keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = bench.spaceKeeper();
 
     keeper.look();
     assertEquals(List.of(), bench.etcds.defragmented);
@@ -118,7 +118,7 @@ class SpaceKeeperTest {
 
   @Test
   void doesNotRepeatWhatGainsNothing() {
-    SpaceKeeper keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = bench.spaceKeeper();
     keeper.look();
     bench.etcds.files.put(1L, HOLLOW);
 
@@ -133,7 +133,7 @@ class SpaceKeeperTest {
 
   @Test
   void triesAgainSoonAfterABackup() {
-    SpaceKeeper keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = bench.spaceKeeper();
     bench.etcds.backedUp = true;
     keeper.look();
     bench.etcds.backedUp = false;
@@ -149,7 +149,7 @@ class SpaceKeeperTest {
     bench.etcds.problems = FULL;
     bench.etcds.files.put(1L, new DatabaseFile(100 * MIB, 100 * MIB, QUOTA));
     bench.etcds.files.put(2L, new DatabaseFile(QUOTA, QUOTA, QUOTA));
-    SpaceKeeper keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = bench.spaceKeeper();
 
     keeper.look();
     bench.etcds.problems = FULL;
@@ -171,7 +171,7 @@ class SpaceKeeperTest {
     leads(1);
     bench.etcds.problems = FULL;
     bench.etcds.files.put(1L, new DatabaseFile(100 * MIB, 100 * MIB, QUOTA));
-    SpaceKeeper keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = bench.spaceKeeper();
     keeper.look();
     assertEquals(List.of(), keeper.warnings());
 
@@ -188,7 +188,7 @@ class SpaceKeeperTest {
 
   @Test
   void predictsWhenTheQuotaIsReached() {
-    SpaceKeeper keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = bench.spaceKeeper();
     for (int hour = 0; hour <= 4; hour++) {
       bench.etcds.files.put(1L, new DatabaseFile(QUOTA, (1000 + 20 * hour) * MIB, QUOTA));
       keeper.look();
@@ -204,7 +204,7 @@ class SpaceKeeperTest {
 
   @Test
   void warnsOfADatabaseThatIsNearlyFull() {
-    SpaceKeeper keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = bench.spaceKeeper();
     bench.etcds.files.put(1L, new DatabaseFile(QUOTA, 1700 * MIB, QUOTA));
     keeper.look();
 

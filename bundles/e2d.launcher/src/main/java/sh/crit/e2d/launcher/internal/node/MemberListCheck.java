@@ -28,7 +28,7 @@ import sh.crit.e2d.spi.etcd.RestartPermit.Answer;
 import sh.crit.e2d.spi.etcd.RestartRecord;
 
 /** Asks another member's etcd at its peer port whether it lists the same members. */
-final class MemberQuestion {
+final class MemberListCheck {
   private static final String ID = "\\{\"id\":";
 
   /** Right after a power failure most members are silent, and each start waits for that. */
@@ -49,15 +49,15 @@ final class MemberQuestion {
   /** Why an answer is doubtful, in one line. */
   private volatile String doubt = "";
 
-  MemberQuestion(RestartRecord record, RestartPermit.Other other) {
+  MemberListCheck(RestartRecord record, RestartPermit.Other other) {
     this.record = record;
     this.other = other;
   }
 
   /** Asks all at once. */
-  static List<Answer> askAll(List<MemberQuestion> questions) {
+  static List<Answer> askAll(List<MemberListCheck> questions) {
     List<FutureTask<Answer>> asked = new ArrayList<>();
-    for (MemberQuestion question : questions) {
+    for (MemberListCheck question : questions) {
       FutureTask<Answer> task = new FutureTask<>(question::ask);
       new Thread(task, "e2d-ask").start();
       asked.add(task);

@@ -17,7 +17,7 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
  * @param ranges ascending, without overlap
  * @param gaps must have no rows, or the index cannot be used
  */
-record Access(Optional<IndexModel> index, List<KeyRange> ranges, Gaps gaps) {
+record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps gaps) {
 
   /** Returns the fields that the keys consist of. */
   static List<FieldPath> fields(OpenTable table, Optional<IndexModel> index) {
@@ -43,7 +43,7 @@ record Access(Optional<IndexModel> index, List<KeyRange> ranges, Gaps gaps) {
   }
 
   /** Returns the ranges without everything up to this position, in the order of the scan. */
-  Access after(ByteString place, boolean reverse) {
+  AccessPath after(ByteString place, boolean reverse) {
     List<KeyRange> left =
         ranges.stream()
             .map(
@@ -54,7 +54,7 @@ record Access(Optional<IndexModel> index, List<KeyRange> ranges, Gaps gaps) {
                             : new KeyRange(Keys.after(place), range.to())))
             .filter(range -> !range.isEmpty())
             .toList();
-    return new Access(index, left, gaps);
+    return new AccessPath(index, left, gaps);
   }
 
   String name() {

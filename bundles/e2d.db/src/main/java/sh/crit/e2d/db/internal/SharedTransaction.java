@@ -17,7 +17,7 @@ import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.lock.HeldLock;
 
 /** Runs all operations in one transaction. Threads take turns in it. */
-final class Together implements Scope, Transaction {
+final class SharedTransaction implements Scope, Transaction {
   private final Attempt attempt;
   private final Scope home;
   private final ReentrantLock turn = new ReentrantLock();
@@ -26,7 +26,7 @@ final class Together implements Scope, Transaction {
   /** Why a part of it failed; null if none has. For the thread that runs the work. */
   private Throwable failure;
 
-  Together(Attempt attempt, Scope home) {
+  SharedTransaction(Attempt attempt, Scope home) {
     this.attempt = attempt;
     this.home = home;
   }

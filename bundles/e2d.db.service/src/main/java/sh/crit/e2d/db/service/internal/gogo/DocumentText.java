@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.db.internal.codec.JsonCodec;
 
 /** Formats documents as JSON that is safe for terminals. */
-final class Text {
+final class DocumentText {
   /**
    * Characters that could move the cursor or change the writing direction. JSON escapes those below
    * a space.
@@ -16,7 +16,7 @@ final class Text {
   private static final Pattern CONTROLS =
       Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f\\u2028-\\u202e\\u2066-\\u2069]");
 
-  private Text() {}
+  private DocumentText() {}
 
   static String clean(String text) {
     return CONTROLS
@@ -31,11 +31,11 @@ final class Text {
 
   /** An array of documents, each on a line of its own. */
   static String array(List<Map<String, Object>> documents) {
-    return documents.stream().map(Text::line).collect(Collectors.joining(",\n ", "[", "]"));
+    return documents.stream().map(DocumentText::line).collect(Collectors.joining(",\n ", "[", "]"));
   }
 
   /** Prints one document per line. */
   static String lines(List<Map<String, Object>> documents) {
-    return documents.stream().map(Text::line).collect(Collectors.joining("\n"));
+    return documents.stream().map(DocumentText::line).collect(Collectors.joining("\n"));
   }
 }

@@ -11,7 +11,7 @@ import java.util.Set;
  * The differences between a model and the table in etcd, grouped by what is needed to change the
  * table.
  */
-final class Differences {
+final class SchemaDiff {
   private static final Map<String, Integer> WIDTH =
       Map.of("int8", 1, "int16", 2, "int32", 3, "int64", 4, "float32", 11, "float64", 12);
 
@@ -35,7 +35,7 @@ final class Differences {
   private final Set<String> newIndexes = new LinkedHashSet<>();
   private final Set<String> oldIndexes = new LinkedHashSet<>();
 
-  Differences(Description stored, Description model) {
+  SchemaDiff(Description stored, Description model) {
     this.stored = stored;
     this.model = model;
     same("the codec", stored.codec(), model.codec());

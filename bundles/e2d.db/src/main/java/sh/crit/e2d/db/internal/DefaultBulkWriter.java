@@ -18,7 +18,7 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Scope;
 
 /** Writes rows in transactions that are as large as possible. */
-final class Bulk<T> implements BulkWriter<T> {
+final class DefaultBulkWriter<T> implements BulkWriter<T> {
   /** Operations for the token, the description, the sequence and the deletion marker. */
   private static final int OVERHEAD = 4;
 
@@ -27,13 +27,13 @@ final class Bulk<T> implements BulkWriter<T> {
 
   private final OpenTable table;
   private final Scope scope;
-  private final Running running;
+  private final CurrentTransaction running;
   private final Deque<Step> waiting = new ArrayDeque<>();
   private final int usual;
   private long written;
   private boolean failed;
 
-  Bulk(OpenTable table, Scope scope, Running running, int operationLimit) {
+  DefaultBulkWriter(OpenTable table, Scope scope, CurrentTransaction running, int operationLimit) {
     this.table = table;
     this.scope = scope;
     this.running = running;

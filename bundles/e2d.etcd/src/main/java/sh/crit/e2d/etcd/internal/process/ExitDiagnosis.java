@@ -18,7 +18,7 @@ import sh.crit.e2d.api.model.EtcdExit.Reason;
  * <p>Only entries that accompany an end count: fatal entries, panics, refused flags. Warnings and
  * errors are normal, and a client may put any word into a message.
  */
-public final class ExitClues {
+public final class ExitDiagnosis {
   /**
    * A rule.
    *
@@ -96,7 +96,7 @@ public final class ExitClues {
    * @throws IOException if the log exists and cannot be read
    */
   public static EtcdExit explain(Path log, int exitCode) throws IOException {
-    ExitClues clues = new ExitClues();
+    ExitDiagnosis clues = new ExitDiagnosis();
     Consumer<String> lines = line -> clues.accept(LogLine.parse(line));
     LogTail tail = new LogTail(log, 0);
     tail.drain(lines);

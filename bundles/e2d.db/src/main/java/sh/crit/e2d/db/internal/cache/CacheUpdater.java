@@ -14,8 +14,8 @@ import sh.crit.e2d.db.internal.watch.Revision;
 import sh.crit.e2d.db.internal.watch.TableFeed;
 
 /** Keeps rows in memory up to date, in a thread of its own. */
-final class Follower implements AutoCloseable {
-  private static final Logger LOGGER = LoggerFactory.getLogger(Follower.class);
+final class CacheUpdater implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(CacheUpdater.class);
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PAUSE_MILLIS = 1000;
 
@@ -49,7 +49,7 @@ final class Follower implements AutoCloseable {
     long revision();
   }
 
-  Follower(OpenTable table, KeyRange range, Scope scope, Rows rows) {
+  CacheUpdater(OpenTable table, KeyRange range, Scope scope, Rows rows) {
     this.table = table;
     this.scope = scope;
     this.rows = rows;

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Breaks text at spaces so that it fits a width. */
-final class Wrap {
-  private Wrap() {}
+final class WordWrap {
+  private WordWrap() {}
 
   /**
    * The lines of a text.

@@ -18,18 +18,20 @@ import java.util.stream.Stream;
 import sh.crit.e2d.db.internal.key.Parts;
 
 /** Types that contain values of another type. */
-sealed interface Holder extends ValueType {
+sealed interface ContainerType extends ValueType {
   /** Returns the type of the contained values. */
   ValueType held();
 
   /** Whether the objects of a type are in a map. */
   static boolean hasMap(ValueType type) {
-    return type instanceof OfMap || (type instanceof Holder holder && hasMap(holder.held()));
+    return type instanceof OfMap || (type instanceof ContainerType holder && hasMap(holder.held()));
   }
 
   /** Whether the objects of a type are in a collection or a map. */
   static boolean hasMany(ValueType type) {
-    return type instanceof OfOptional optional ? hasMany(optional.held()) : type instanceof Holder;
+    return type instanceof OfOptional optional
+        ? hasMany(optional.held())
+        : type instanceof ContainerType;
   }
 
   /** The classes of unmodifiable collections, also of copies that a record's constructor makes. */
@@ -53,7 +55,7 @@ sealed interface Holder extends ValueType {
   }
 
   /** An optional; omitted from the document when empty. */
-  record OfOptional(ValueType held) implements Holder {
+  record OfOptional(ValueType held) implements ContainerType {
     @Override
     public String describe() {
       return held.describe();
@@ -92,7 +94,7 @@ sealed interface Holder extends ValueType {
   }
 
   /** A list, set or collection; read as unmodifiable. */
-  record OfCollection(ValueType held, boolean set) implements Holder {
+  record OfCollection(ValueType held, boolean set) implements ContainerType {
     @Override
     public String describe() {
       return (set ? "set<" : "list<") + held.describe() + ">";
@@ -165,7 +167,7 @@ sealed interface Holder extends ValueType {
   }
 
   /** A map with text keys; read as unmodifiable. */
-  record OfMap(ValueType held) implements Holder {
+  record OfMap(ValueType held) implements ContainerType {
     @Override
     public String describe() {
       return "map<" + held.describe() + ">";

@@ -6,24 +6,24 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** The values that {@code @Required(nonZero = true)} refuses, in their stored form. */
-final class Zeros {
+final class ZeroValues {
   private static final Map<String, Predicate<Object>> BY_TYPE =
       Map.ofEntries(
-          Map.entry("int8", Zeros::isNumber),
-          Map.entry("int16", Zeros::isNumber),
-          Map.entry("int32", Zeros::isNumber),
-          Map.entry("int64", Zeros::isNumber),
-          Map.entry("float32", Zeros::isNumber),
-          Map.entry("float64", Zeros::isNumber),
-          Map.entry("integer", Zeros::isDecimal),
-          Map.entry("decimal", Zeros::isDecimal),
+          Map.entry("int8", ZeroValues::isNumber),
+          Map.entry("int16", ZeroValues::isNumber),
+          Map.entry("int32", ZeroValues::isNumber),
+          Map.entry("int64", ZeroValues::isNumber),
+          Map.entry("float32", ZeroValues::isNumber),
+          Map.entry("float64", ZeroValues::isNumber),
+          Map.entry("integer", ZeroValues::isDecimal),
+          Map.entry("decimal", ZeroValues::isDecimal),
           Map.entry("bool", Boolean.FALSE::equals),
           Map.entry("char", "\0"::equals),
           Map.entry("string", ""::equals),
           Map.entry("bytes", ""::equals),
           Map.entry("duration", "PT0S"::equals));
 
-  private Zeros() {}
+  private ZeroValues() {}
 
   private static boolean isNumber(Object stored) {
     return stored instanceof Number number && number.doubleValue() == 0;
@@ -34,11 +34,11 @@ final class Zeros {
   }
 
   static boolean exist(ValueType type) {
-    return type instanceof Holder || BY_TYPE.containsKey(type.describe());
+    return type instanceof ContainerType || BY_TYPE.containsKey(type.describe());
   }
 
   static boolean is(ValueType type, Object stored) {
-    return type instanceof Holder
+    return type instanceof ContainerType
         ? List.of(List.of(), Map.of()).contains(stored)
         : BY_TYPE.get(type.describe()).test(stored);
   }

@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.http.Reply;
  * @param words the message after the name of the service
  * @param isOfCredentials whether other credentials may help
  */
-record Refusal(ErrorCode code, String words, boolean isOfCredentials) {
+record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {
   private static final Duration TOLERATED = Duration.ofMinutes(4);
   private static final Set<String> THROTTLED =
       Set.of(
@@ -53,13 +53,14 @@ record Refusal(ErrorCode code, String words, boolean isOfCredentials) {
    * @param answer empty if it cannot be parsed
    * @param date the {@code Date} header of the answer
    */
-  static Refusal of(int status, Optional<Xml> answer, Optional<String> date, Instant now) {
+  static AwsErrors of(int status, Optional<Xml> answer, Optional<String> date, Instant now) {
     String code = answer.flatMap(xml -> xml.first("Code")).orElse("");
     String said = said(status, code, answer.flatMap(xml -> xml.first("Message")).orElse(""));
     if (THROTTLED.contains(code) || status == 429) {
-      return new Refusal(ErrorCode.REFUSED_FOR_NOW, "has received too many requests" + said, false);
+      return new AwsErrors(
+          ErrorCode.REFUSED_FOR_NOW, "has received too many requests" + said, false);
     } else if (FORBIDDEN.contains(code)) {
-      return new Refusal(
+      return new AwsErrors(
           ErrorCode.BAD_CONFIGURATION,
           "denies access"
               + said
@@ -67,7 +68,7 @@ record Refusal(ErrorCode code, String words, boolean isOfCredentials) {
               + " autoscaling:DescribeAutoScalingInstances",
           true);
     } else if (UNKNOWN.contains(code) || status == 401) {
-      return new Refusal(
+      return new AwsErrors(
           ErrorCode.BAD_CONFIGURATION,
           "rejects the credentials"
               + said
@@ -77,14 +78,14 @@ record Refusal(ErrorCode code, String words, boolean isOfCredentials) {
                           + " for which they are valid"),
           true);
     } else if (EXPIRED.contains(code)) {
-      return new Refusal(
+      return new AwsErrors(
           ErrorCode.REFUSED_FOR_NOW,
           "reports that the request has expired"
               + said
               + clock(date, now).orElse("; renew the credentials, or set the clock"),
           true);
     }
-    return new Refusal(ErrorCode.UNREACHABLE, "failed" + said, false);
+    return new AwsErrors(ErrorCode.UNREACHABLE, "failed" + said, false);
   }
 
   private static String said(int status, String code, String message) {

@@ -6,9 +6,9 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Scope;
 
 /** The work on a table that takes several transactions. */
-record WholeTables(TableMaintenance maintenance, Running running, int operationLimit) {
+record TableAdmin(TableMaintenance maintenance, CurrentTransaction running, int operationLimit) {
   <T> BulkWriter<T> bulk(OpenTable table, Scope home) {
-    return new Bulk<>(table, home, running, operationLimit);
+    return new DefaultBulkWriter<>(table, home, running, operationLimit);
   }
 
   boolean drop(OpenTable table) {
