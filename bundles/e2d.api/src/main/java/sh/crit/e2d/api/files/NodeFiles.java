@@ -15,6 +15,7 @@ import java.util.HexFormat;
  * dataDir/e2d/            files of e2d: state.json, backups.seen, appliance.pid, etcd.pid,
  * control.sock, log/, cache/
  * dataDir/e2d/pki/        certificates that the node issues to itself, with their keys
+ * dataDir/e2d/history/    time lines of the status page; may be lost at any time
  * dataDir/e2d/aside/      member data that was moved aside, by time and reason
  * dataDir/e2d/restore/    backups that are being unpacked; may be lost at any time
  * dataDir/e2d/restore.db  a backup's database, while other nodes need it; may be lost at any time
@@ -113,6 +114,11 @@ public record NodeFiles(Path dataDir) {
   /** Log files of the appliance and of etcd. */
   public Path logs() {
     return home().resolve("log");
+  }
+
+  /** What the status page shows of the past, and the alerts that were sent; may be lost. */
+  public Path history() {
+    return home().resolve("history");
   }
 
   /** The OSGi framework's storage; may be lost at any time. */

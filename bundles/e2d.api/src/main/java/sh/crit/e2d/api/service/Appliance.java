@@ -65,6 +65,11 @@ public interface Appliance {
    */
   OrderView order(Order order, Consumer<String> progress) throws E2dException;
 
+  /** The last orders that this node began to carry out since its core started, newest first. */
+  default List<PastOrderView> pastOrders() {
+    return List.of();
+  }
+
   /**
    * Lists the other nodes that have backups newer than this one in stores that this node does not
    * see, one line each. Leaves out nodes that do not answer.

@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate and key of a client. They are read from their files for each connection, so a
- * renewed certificate is used without a restart. While the files are unusable, for example half
- * written, the client keeps the last ones.
+ * The certificate and key of a client or server. They are read from their files for each
+ * connection, so a renewed certificate is used without a restart. While the files are unusable, for
+ * example half written, the last ones are kept.
  *
  * <p>Java's own key managers take keys from a key store, which encrypts them first: that takes a
  * good part of a second while a node starts. Safe for use by several threads.
  */
 public final class ReloadingKeyManager extends X509ExtendedKeyManager {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingKeyManager.class);
-  private static final String ALIAS = "client";
+  private static final String ALIAS = "own";
 
   private final Path certFile;
   private final Path keyFile;
@@ -66,12 +66,12 @@ public final class ReloadingKeyManager extends X509ExtendedKeyManager {
     return choose(keyTypes);
   }
 
-  /** Ignores the issuers, because the server checks the certificate anyway. */
+  /** Ignores the issuers, because the other side checks the certificate anyway. */
   private String choose(String... keyTypes) {
     try {
       current = read();
     } catch (IOException | GeneralSecurityException e) {
-      LOGGER.warn("the etcd client continues with its previous certificate: {}", e.getMessage());
+      LOGGER.warn("the previous certificate stays in use: {}", e.getMessage());
     }
     return Arrays.asList(keyTypes).contains(current.key().getAlgorithm()) ? ALIAS : null;
   }
@@ -91,15 +91,18 @@ public final class ReloadingKeyManager extends X509ExtendedKeyManager {
     return current.key();
   }
 
-  /** Empty, because this is for clients only. */
   @Override
   public String[] getServerAliases(String keyType, Principal[] issuers) {
-    return new String[0];
+    return new String[] {ALIAS};
   }
 
-  /** Null, because this is for clients only. */
   @Override
   public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
-    return null;
+    return choose(keyType);
+  }
+
+  @Override
+  public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+    return choose(keyType);
   }
 }

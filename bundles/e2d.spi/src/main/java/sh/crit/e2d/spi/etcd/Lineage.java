@@ -187,6 +187,45 @@ public final class Lineage {
                     + " or later before 3.6: members that joined as learners may count again");
   }
 
+  /**
+   * The upgrade that a cluster needs most.
+   *
+   * @param members the current versions of all members
+   * @return one line; empty if none is known to be due
+   */
+  public static Optional<String> due(List<String> members) {
+    List<Version> all =
+        members.stream().map(Lineage::parse).flatMap(Optional::stream).distinct().sorted().toList();
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    Version lowest = all.get(0);
+    if (all.size() > 1) {
+      return Optional.of(
+          "the members run different versions; upgrade all to " + all.get(all.size() - 1).text());
+    }
+    return doubt(lowest).or(() -> beforeNextLine(lowest));
+  }
+
+  private static Optional<String> beforeNextLine(Version now) {
+    String next = now.major() + "." + (now.minor() + 1);
+    if (now.line().equals("3.4")) {
+      return Optional.of("upgrade to " + BEST.text() + " or a later " + next);
+    }
+    return Optional.ofNullable(next.equals("3.6") ? BEST : LEAST.get(next))
+        .map(
+            least ->
+                now.compareTo(least) < 0
+                    ? "upgrade to "
+                        + least.text()
+                        + " or a later "
+                        + now.line()
+                        + "; "
+                        + next
+                        + " can follow then"
+                    : "the cluster is ready for " + next);
+  }
+
   /** Known problems of a version; empty if there are none. */
   public static Optional<String> doubt(String next) {
     return parse(next).flatMap(Lineage::doubt);

@@ -12,16 +12,18 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 
 /**
  * Receives the operator's orders. Each call makes a new plan, and carries it out if it is the plan
- * that the operator confirmed. Keeps nothing between two calls.
+ * that the operator confirmed. Keeps no plan between two calls.
  */
 public final class OrderService {
   private static final Logger LOG = LoggerFactory.getLogger(OrderService.class);
 
+  private final OrderLog log;
   private final PreOrderBackup backup;
   private final NodeOrders node;
   private final MemberOrders members;
@@ -36,6 +38,7 @@ public final class OrderService {
   /** With another way to wait, for simulators. */
   public OrderService(EngineParts parts, Engine engine, OrderWait wait) {
     NodeControl control = new NodeControl(parts, engine, wait);
+    this.log = new OrderLog(parts.scheduler()::wallClock);
     this.backup = new PreOrderBackup(parts.preChangeBackup(), control);
     this.node = new NodeOrders(control);
     this.members = new MemberOrders(control);
@@ -67,7 +70,13 @@ public final class OrderService {
               + " check the plan again");
     }
     LOG.info("ordered: {}", commandLine);
-    return new OrderView(commandLine, true, "", carriedOut(order, prepared, progress));
+    List<String> effects = log.record(commandLine, () -> carriedOut(order, prepared, progress));
+    return new OrderView(commandLine, true, "", effects);
+  }
+
+  /** Like {@link sh.crit.e2d.api.service.Appliance#pastOrders}. */
+  public List<PastOrderView> past() {
+    return log.newestFirst();
   }
 
   /**

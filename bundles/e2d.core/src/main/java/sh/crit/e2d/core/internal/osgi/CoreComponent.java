@@ -40,15 +40,14 @@ import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.brain.Brain;
-import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.Engine;
-import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.ThreadScheduler;
@@ -57,7 +56,6 @@ import sh.crit.e2d.core.internal.restore.StoreRestorer;
 import sh.crit.e2d.core.internal.service.ApplianceService;
 import sh.crit.e2d.core.internal.state.FileStateStore;
 import sh.crit.e2d.core.internal.state.LostFiles;
-import sh.crit.e2d.files.LastMachine;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.etcd.DataDirectory;
@@ -84,7 +82,6 @@ import sh.crit.e2d.spi.snapshot.Backups;
 @Designate(ocd = CoreConfig.class)
 public final class CoreComponent implements Appliance {
   private static final Logger LOG = LoggerFactory.getLogger(CoreComponent.class);
-  private static final int DEFAULT_GOSSIP_PORT = 7980;
 
   private final String instance = UUID.randomUUID().toString();
   private final ProviderRegistry providers =
@@ -136,7 +133,7 @@ public final class CoreComponent implements Appliance {
     lost = new LostFiles(files, store, () -> process.state().running());
     secured = gossip.state().secured();
     select(config);
-    engine = new Engine(engineConfig(config), parts, Brain::decide);
+    engine = new Engine(EngineConfigs.of(config, instance, secured), parts, Brain::decide);
     appliance =
         new ApplianceService(
             parts,
@@ -164,13 +161,9 @@ public final class CoreComponent implements Appliance {
    * the cluster.
    */
   private StoreRestorer.Peers others(CoreConfig config, Questions questions, Gossip gossip) {
-    Asker asker = isGuarded(config) ? Asker.CLUSTER : Asker.ANYBODY;
+    Asker asker = EngineConfigs.isGuarded(config) ? Asker.CLUSTER : Asker.ANYBODY;
     return new StoreRestorer.Peers(
         questions, asker, () -> heard(gossip), this::seen, System::nanoTime);
-  }
-
-  private static boolean isGuarded(CoreConfig config) {
-    return Stream.of(config.peerUrl(), config.clientUrl()).anyMatch(u -> u.startsWith("https:"));
   }
 
   private static List<NodeInfo> heard(Gossip gossip) {
@@ -290,7 +283,7 @@ public final class CoreComponent implements Appliance {
     try {
       select(config);
     } finally {
-      engine.reconfigure(engineConfig(config));
+      engine.reconfigure(EngineConfigs.of(config, instance, secured));
     }
   }
 
@@ -307,33 +300,7 @@ public final class CoreComponent implements Appliance {
     providers.select(
         config.discoveryType(),
         ProviderRegistry.matches(config.discoveryMatches()),
-        gossip(config).port());
-  }
-
-  private EngineConfig engineConfig(CoreConfig config) {
-    return new EngineConfig(
-        config.name(),
-        instance,
-        MachineId.read(Path.of("/etc/machine-id"), gossip(config).host()),
-        config.peerUrl(),
-        config.clientUrl(),
-        gossip(config),
-        ClusterSpec.of(
-                config.requiredClusterSize(),
-                config.clusterToken(),
-                Duration.ofMillis(config.bootstrapTimeoutMillis()),
-                Duration.ofMillis(config.healthCheckTimeoutMillis()))
-            .withOperatorRecovering(config.recovery().equals("manual"))
-            .withSendingBackups(!isGuarded(config) || secured)
-            .withDataOfAnotherMachine(
-                LastMachine.isAnother(new NodeFiles(Path.of(config.dataDir())).machine())),
-        config.backupUrl(),
-        Duration.ofMillis(config.healthCheckIntervalMillis()),
-        config.defragmenting());
-  }
-
-  private static HostPort gossip(CoreConfig config) {
-    return HostPort.parse(config.gossipAddress(), DEFAULT_GOSSIP_PORT);
+        EngineConfigs.gossip(config).port());
   }
 
   @Override
@@ -374,6 +341,11 @@ public final class CoreComponent implements Appliance {
   @Override
   public OrderView order(Order order, Consumer<String> progress) throws E2dException {
     return appliance.order(order, progress);
+  }
+
+  @Override
+  public List<PastOrderView> pastOrders() {
+    return appliance.pastOrders();
   }
 
   @Override

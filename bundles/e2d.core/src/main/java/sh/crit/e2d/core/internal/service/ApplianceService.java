@@ -21,6 +21,7 @@ import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
@@ -193,6 +194,11 @@ public final class ApplianceService implements Appliance {
   @Override
   public Optional<SpaceView> space() {
     return space.view();
+  }
+
+  @Override
+  public List<PastOrderView> pastOrders() {
+    return orders.past();
   }
 
   @Override

@@ -75,6 +75,7 @@ public final class ChannelPool implements AutoCloseable {
           new LinkedBlockingQueue<>(),
           DaemonThreads.named("e2d-etcd-lookup"));
   private final Map<String, ManagedChannel> byUrl = new LinkedHashMap<>(16, 0.75f, true);
+  private final LastStatuses statuses = new LastStatuses();
   private final List<ManagedChannel> retired = new ArrayList<>();
 
   /** URLs of etcds that this process runs for itself. Once stopped, they do not come back. */
@@ -210,6 +211,16 @@ public final class ChannelPool implements AutoCloseable {
       release(socket);
     }
     return socket;
+  }
+
+  /** Opens a connection for one short request, which the caller closes. */
+  Socket connectForHttp1(String url, Duration silence) throws IOException, E2dException {
+    requireOpen(url);
+    return Http2Connector.forHttp1(endpoint(url), pem, silence);
+  }
+
+  LastStatuses statuses() {
+    return statuses;
   }
 
   /** Whether a member sends something over a connection of {@link #connect}. */

@@ -20,6 +20,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
 
 /** Manages the members of clusters, and provides the other clients over the same connections. */
 public final class EtcdClient implements EtcdCluster, AutoCloseable {
@@ -101,6 +102,11 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
     return new LockClient(any);
   }
 
+  /** Returns the client for figures of members; as {@link #content}. */
+  EtcdStatistics statistics() {
+    return new StatisticsClient(channels, this::convert);
+  }
+
   /** Returns the client for changes of keys; as {@link #content}. */
   public EtcdChanges changes() {
     return new ChangesClient(channels);
@@ -128,8 +134,11 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
 
   @Override
   public MemberStatus status(String endpoint, Duration deadline) throws E2dException {
-    StatusResponse status =
-        new MemberCalls("etcd.status", endpoint, channels, Deadline.after(deadline)).status();
+    return convert(
+        new MemberCalls("etcd.status", endpoint, channels, Deadline.after(deadline)).status());
+  }
+
+  private MemberStatus convert(StatusResponse status) {
     return new MemberStatus(
         status.getHeader().getClusterId(),
         status.getHeader().getMemberId(),

@@ -39,11 +39,24 @@ final class Http2Connector {
   /** Does the same on a socket that is connected, and closes it after a failure. */
   static Socket over(Socket socket, Endpoint endpoint, PemFiles pem, Duration silence)
       throws IOException, E2dException {
+    return over(socket, endpoint, pem, silence, "h2");
+  }
+
+  /** Opens a connection as {@link #to} does, for what etcd serves by HTTP/1. */
+  static Socket forHttp1(Endpoint endpoint, PemFiles pem, Duration silence)
+      throws IOException, E2dException {
+    return over(
+        connect(endpoint.target(), Deadline.after(silence)), endpoint, pem, silence, "http/1.1");
+  }
+
+  private static Socket over(
+      Socket socket, Endpoint endpoint, PemFiles pem, Duration silence, String protocol)
+      throws IOException, E2dException {
     int timeout = (int) Math.max(1, Math.min(silence.toMillis(), Integer.MAX_VALUE));
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(timeout);
-      return endpoint.tls() ? secured(socket, endpoint, pem) : socket;
+      return endpoint.tls() ? secured(socket, endpoint, pem, protocol) : socket;
     } catch (IOException | E2dException | RuntimeException e) {
       socket.close();
       throw e;
@@ -87,7 +100,7 @@ final class Http2Connector {
     }
   }
 
-  private static Socket secured(Socket socket, Endpoint endpoint, PemFiles pem)
+  private static Socket secured(Socket socket, Endpoint endpoint, PemFiles pem, String protocol)
       throws IOException, E2dException {
     try {
       SSLSocket secured =
@@ -96,7 +109,7 @@ final class Http2Connector {
                   .getSocketFactory()
                   .createSocket(socket, endpoint.name().host(), endpoint.name().port(), true);
       SSLParameters parameters = secured.getSSLParameters();
-      parameters.setApplicationProtocols(new String[] {"h2"});
+      parameters.setApplicationProtocols(new String[] {protocol});
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       secured.setSSLParameters(parameters);
       secured.startHandshake();

@@ -86,11 +86,19 @@ final class MemberCalls {
 
   /** Returns the member's status, which proves that it can be reached. */
   StatusResponse status() throws E2dException {
-    return call(
-        ErrorCode.UNREACHABLE,
-        channel ->
-            timed(MaintenanceGrpc.newBlockingStub(channel))
-                .status(StatusRequest.getDefaultInstance()));
+    try {
+      StatusResponse status =
+          call(
+              ErrorCode.UNREACHABLE,
+              channel ->
+                  timed(MaintenanceGrpc.newBlockingStub(channel))
+                      .status(StatusRequest.getDefaultInstance()));
+      channels.statuses().answered(url, status);
+      return status;
+    } catch (E2dException e) {
+      channels.statuses().failed(url);
+      throw e;
+    }
   }
 
   /**

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
 
@@ -69,6 +71,26 @@ class EtcdClientTlsTest {
     try (EtcdClient client = client(other, "server")) {
       String message = assertUnreachable(client).getMessage();
       assertTrue(message.contains("path"), message);
+    }
+  }
+
+  @Test
+  void statisticsHaveMetricsAndTheLastStatusWhileEtcdAnswers() throws Exception {
+    pki.issue("client", TestPki.Form.PKCS8_EC);
+    try (EtcdClient client = client(pki, "client")) {
+      EtcdStatistics statistics = client.statistics();
+      assertEquals(Optional.empty(), statistics.lastStatus(etcd.clientUrl));
+      long cluster = client.read(List.of(etcd.clientUrl), TIME).clusterId();
+
+      assertEquals(cluster, statistics.lastStatus(etcd.clientUrl).orElseThrow().clusterId());
+      assertEquals(
+          List.of("etcd_server_has_leader 1"),
+          statistics.metrics(etcd.clientUrl, List.of("etcd_server_has_leader"), TIME));
+
+      etcd.kill();
+      assertThrows(E2dException.class, () -> client.status(etcd.clientUrl, TIME));
+      assertEquals(Optional.empty(), statistics.lastStatus(etcd.clientUrl));
+      assertThrows(E2dException.class, () -> statistics.metrics(etcd.clientUrl, List.of(), TIME));
     }
   }
 

@@ -1,0 +1,33 @@
+package sh.crit.e2d.spi.etcd;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+
+/**
+ * Figures of members, for monitoring.
+ *
+ * <p><b>Lifecycle.</b> As that of {@link EtcdCluster}. <b>Threading.</b> Any thread. <b>Errors.</b>
+ * See the methods. <b>Cancellation.</b> Interrupt the thread.
+ */
+public interface EtcdStatistics {
+  /**
+   * The status that a member gave when it was last asked, by anybody in this appliance. Returns at
+   * once, and asks nobody.
+   *
+   * @return empty if it gave no answer then, or was never asked
+   */
+  Optional<EtcdCluster.MemberStatus> lastStatus(String endpoint);
+
+  /**
+   * Reads some of a member's metrics.
+   *
+   * @param prefixes how the names of the wanted ones begin
+   * @param silence how long the member may send nothing
+   * @return their lines in Prometheus' text format
+   * @throws E2dException UNREACHABLE, also if the member serves no metrics at this URL
+   */
+  List<String> metrics(String endpoint, List<String> prefixes, Duration silence)
+      throws E2dException;
+}
