@@ -74,6 +74,7 @@
     <aws.version>2.41.28</aws.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <prometheus.version>1.3.6</prometheus.version>
+    <uplot.version>1.6.30</uplot.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.38</logback.version>
 
@@ -81,6 +82,8 @@
     <jmh.version>1.37</jmh.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <selenium.version>4.55.0</selenium.version>
+    <axe.version>4.11.1</axe.version>
     <paxexam.version>4.14.0</paxexam.version>
 
     <surefire.version>3.5.3</surefire.version>
@@ -168,6 +171,14 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version></dependency>
+      <dependency>
+        <groupId>com.deque.html.axe-core</groupId>
+        <artifactId>selenium</artifactId>
+        <version>${axe.version}</version>
+        <!-- Wanted for its script alone. -->
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency>
         <groupId>org.gaul</groupId>

@@ -43,8 +43,11 @@ listen:
   client: 127.0.0.1:2379
   peer: 127.0.0.1:2380
   gossip: 127.0.0.1:7980
-  # Where /health, /ready and /metrics are served, to whoever asks. Default: nowhere (live).
-#  web: 127.0.0.1:7981
+  # Where /health, /ready and /metrics are served, to whoever asks. Default: on loopback, with the status
+  # page; "e2d page" tells where. "off" for nowhere (live).
+#  web: 0.0.0.0:7981
+  # Where other machines get the status page, with TLS and a certificate or a token. Default: nowhere (live).
+#  page: 0.0.0.0:7982
 
 # PEM files. "e2d certs init" makes the authority, which secures gossip and backups, and signs the
 # certificates that the node makes for its etcd.
@@ -107,3 +110,11 @@ listen:
 #    pathStyle: true
 #    roleArn: arn:aws:iam::123456789012:role/etcd-backup
 #    roleSessionName: node-1
+
+# Who is told when the cluster is in trouble for longer than "after"; the same on all nodes (live).
+#alerts:
+#  webhook: https://hooks.example/etcd
+  # json, slack or alertmanager. Default: by the URL.
+#  format: json
+#  command: 'logger -p daemon.err "$ALERT_SUMMARY"'
+#  after: 1m

@@ -23,6 +23,8 @@
     <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><optional>true</optional></dependency>
     <!-- For BundleFramework alone; who uses that names it too. -->
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId><optional>true</optional></dependency>
+    <!-- For Chromium alone; who uses that names it too, and axe-core. -->
+    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>
     <!-- For LowPriority alone; every module's tests have it. -->
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>

@@ -42,6 +42,12 @@ public enum Command {
       "discover",
       "runs discovery and shows which nodes it finds and leaves out",
       ""),
+  PAGE(
+      Group.QUESTION,
+      "page",
+      "shows the address of the status page, and how to reach it by ssh",
+      ""),
+  TEST_ALERT(Group.QUESTION, "test-alert", "sends a test alert to the configured receivers", ""),
   PLUGINS(Group.QUESTION, "plugins", "lists the files in plugins/ and their state", ""),
   SNAPSHOT(
       Group.BACKUP,

@@ -14,7 +14,7 @@ import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 /**
  * A node's configuration, with every default and address resolved. It may be printed, because it
- * contains paths of keys, and its only secret omits itself.
+ * contains paths of keys, and its secrets omit themselves.
  *
  * @param name the member name; empty if the node should choose and keep one
  * @param dataDir absolute and normalised
@@ -33,7 +33,9 @@ import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
  * @param snapshot how backups are made
  * @param pluginSigners the PEM file with the certificates of permitted plugin signers, absolute;
  *     empty if plugins need no signature
- * @param webAddress the address for health and metrics; empty for none
+ * @param webAddress the configured address for health, metrics and the status page
+ * @param page the further addresses of the status page
+ * @param alerts where alerts go
  */
 public record Configuration(
     String name,
@@ -52,7 +54,9 @@ public record Configuration(
     Discovery discovery,
     Snapshot snapshot,
     Optional<Path> pluginSigners,
-    Optional<HostPort> webAddress) {
+    Optional<HostPort> webAddress,
+    StatusPage page,
+    Alerts alerts) {
   public Configuration {
     etcdFlags = Collections.unmodifiableMap(new LinkedHashMap<>(etcdFlags));
   }
@@ -241,6 +245,37 @@ public record Configuration(
       boolean pathStyle,
       String roleArn,
       String roleSessionName) {}
+
+  /**
+   * The further addresses of the status page.
+   *
+   * @param loopback where it is served unless the web address includes loopback; empty for nowhere
+   * @param secure where it is served with TLS; empty for nowhere
+   */
+  public record StatusPage(Optional<HostPort> loopback, Optional<HostPort> secure) {}
+
+  /**
+   * The receivers of alerts.
+   *
+   * @param webhook empty for none
+   * @param format of what the webhook gets
+   * @param command a line of the shell; empty for none
+   * @param after how long a change has to last
+   */
+  public record Alerts(String webhook, AlertFormat format, String command, Duration after) {
+    /** Omits the receivers, which may contain credentials. */
+    @Override
+    public String toString() {
+      return format + " after " + after;
+    }
+  }
+
+  /** What a webhook gets. */
+  public enum AlertFormat {
+    JSON,
+    SLACK,
+    ALERTMANAGER
+  }
 
   /** The resulting configurations for Config Admin, by PID. Values are never null. */
   public Map<String, Map<String, Object>> toPids() {

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.internal.machine.AddressCheck;
@@ -154,17 +155,15 @@ public final class Preflight {
       check.free(network.peer(), loaded.origin(Key.LISTEN_PEER));
     }
     check.free(network.gossip(), loaded.origin(Key.LISTEN_GOSSIP));
-    loaded
-        .configuration()
-        .webAddress()
-        .map(web -> new Listener(web.host(), web, false))
-        .ifPresent(web -> web(web, loaded, problems));
+    Configuration all = loaded.configuration();
+    all.webAddress().ifPresent(at -> web(at, Key.LISTEN_WEB, loaded, problems));
+    all.page().secure().ifPresent(at -> web(at, Key.LISTEN_PAGE, loaded, problems));
   }
 
-  /** Without metrics a node serves all the same. */
-  private void web(Listener web, LoadResult.Loaded loaded, Problems problems) {
+  /** Without metrics and page a node serves all the same. */
+  private void web(HostPort at, Key key, LoadResult.Loaded loaded, Problems problems) {
     Problems found = new Problems(loaded.version());
-    new AddressCheck(hosts, found).free(web, loaded.origin(Key.LISTEN_WEB));
+    new AddressCheck(hosts, found).free(new Listener(at.host(), at, false), loaded.origin(key));
     found.errors().forEach(each -> problems.warn(each.origin(), each.message()));
   }
 

@@ -182,6 +182,11 @@ class ConfigurationTest {
     Map<String, Map<String, Object>> pids = Loading.valid("snapshot: {file: file:///b/s}").toPids();
     Map<String, Set<String>> keys =
         Map.of(
+            "sh.crit.e2d.web",
+            Set.of(
+                ("host port loopbackAddress secureAddress advertisedHost dataDir caCert caKey cert key"
+                        + " backupIntervalMillis alertWebhook alertFormat alertCommand alertAfterMillis")
+                    .split(" ")),
             "sh.crit.e2d.core",
             Set.of(
                 "name",

@@ -139,8 +139,7 @@ class FuzzTest {
   private static void check(LoadResult result, int seed) {
     if (result instanceof LoadResult.Loaded loaded) {
       int backups = loaded.configuration().snapshot().file().isPresent() ? 1 : 0;
-      int web = loaded.configuration().webAddress().isPresent() ? 1 : 0;
-      assertEquals(8 + backups + web, loaded.configuration().toPids().size());
+      assertEquals(9 + backups, loaded.configuration().toPids().size());
       return;
     }
     for (String line : Loading.lines(result.problems())) {

@@ -1,7 +1,14 @@
 package sh.crit.e2d.web.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.sun.net.httpserver.HttpExchange;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.zip.GZIPOutputStream;
 
 /**
  * An HTTP response.
@@ -13,15 +20,48 @@ import com.google.gson.GsonBuilder;
 record Answer(int code, String type, String body) {
   private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
+  /** Shorter bodies fit into one packet anyway. */
+  private static final int COMPRESSED_FROM = 1200;
+
   static final int OK = 200;
   static final int UNAVAILABLE = 503;
+  static final String JSON = "application/json; charset=utf-8";
 
   static Answer json(boolean ok, Object content) {
-    return new Answer(
-        ok ? OK : UNAVAILABLE, "application/json; charset=utf-8", GSON.toJson(content) + "\n");
+    return new Answer(ok ? OK : UNAVAILABLE, JSON, GSON.toJson(content) + "\n");
   }
 
   static Answer text(int code, String line) {
     return new Answer(code, "text/plain; charset=utf-8", line + "\n");
+  }
+
+  void send(HttpExchange exchange) throws IOException {
+    send(exchange, body.getBytes(UTF_8));
+  }
+
+  /** Sends it with gzip if the client takes that. */
+  void sendCompressed(HttpExchange exchange) throws IOException {
+    String accepted = exchange.getRequestHeaders().getFirst("Accept-Encoding");
+    if (body.length() < COMPRESSED_FROM
+        || accepted == null
+        || !accepted.matches(".*\\bgzip *(,.*)?")) {
+      send(exchange);
+      return;
+    }
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (OutputStream gzip = new GZIPOutputStream(packed)) {
+      gzip.write(body.getBytes(UTF_8));
+    }
+    exchange.getResponseHeaders().set("Content-Encoding", "gzip");
+    send(exchange, packed.toByteArray());
+  }
+
+  private void send(HttpExchange exchange, byte[] bytes) throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", type);
+    boolean empty = exchange.getRequestMethod().equals("HEAD") || bytes.length == 0;
+    exchange.sendResponseHeaders(code, empty ? -1 : bytes.length);
+    if (!empty) {
+      exchange.getResponseBody().write(bytes);
+    }
   }
 }

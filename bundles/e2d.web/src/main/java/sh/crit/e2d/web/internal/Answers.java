@@ -4,6 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,17 +14,40 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.web.internal.monitor.Sources;
 
-/** The answer to each path. Any thread; may block while etcd is asked. */
+/** Health, readiness and metrics. Any thread; may block while etcd is asked. */
 final class Answers {
   private static final String NOT_READY = "the core of the appliance is not active";
 
   private final Sources sources;
-  private final Metrics metrics;
+  private final String version;
+  private final Duration cached;
+  private final Map<String, CachedAnswer> byPath = new HashMap<>();
 
-  Answers(Sources sources, String version) {
+  /**
+   * @param cached for how long all clients get the same answer: they must not be able to ask etcd
+   *     as often as they like
+   */
+  Answers(Sources sources, String version, Duration cached) {
     this.sources = sources;
-    this.metrics = new Metrics(sources, version);
+    this.version = version;
+    this.cached = cached;
+    paths().forEach(path -> byPath.put(path, new CachedAnswer()));
+  }
+
+  /** One request computes it for all. */
+  private final class CachedAnswer {
+    private Answer last;
+    private long atNanos;
+
+    synchronized Answer get(String path) {
+      if (last == null || System.nanoTime() - atNanos >= cached.toNanos()) {
+        last = compute(path);
+        atNanos = System.nanoTime();
+      }
+      return last;
+    }
   }
 
   static List<String> paths() {
@@ -30,11 +55,15 @@ final class Answers {
   }
 
   /**
-   * Computes the answer.
+   * Returns the answer.
    *
    * @param path one of {@link #paths()}
    */
   Answer of(String path) {
+    return byPath.get(path).get(path);
+  }
+
+  private Answer compute(String path) {
     return switch (path) {
       case "/health" -> health();
       case "/ready" -> ready();
@@ -71,7 +100,7 @@ final class Answers {
   private Answer metrics() {
     try {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      String type = metrics.write(out);
+      String type = new Metrics(sources, version).write(out);
       return new Answer(Answer.OK, type, out.toString(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory cannot fail", e);

@@ -17,6 +17,7 @@ import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
  * The metrics of this node in Prometheus' text format. Times are seconds since 1970, so that

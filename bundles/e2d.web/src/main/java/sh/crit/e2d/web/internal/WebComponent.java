@@ -1,96 +1,131 @@
 package sh.crit.e2d.web.internal;
 
+import static org.osgi.service.component.annotations.ReferenceCardinality.OPTIONAL;
+import static org.osgi.service.component.annotations.ReferencePolicyOption.GREEDY;
+
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
-import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
-import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.DeliveryView;
+import sh.crit.e2d.api.service.Monitoring;
+import sh.crit.e2d.api.service.PageView;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.spi.crypto.ClusterKeys;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.web.internal.monitor.Sources;
 
-/** Serves health and metrics if an address is configured. */
+/**
+ * Serves health, metrics and the status page, and sends alerts. It stays while other services come
+ * and go.
+ */
 @Component(
-    service = WarningSource.class,
+    service = {WarningSource.class, Monitoring.class},
     immediate = true,
     configurationPid = "sh.crit.e2d.web",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = WebComponent.Config.class)
-public final class WebComponent implements WarningSource, Sources {
-  private final AtomicReference<Appliance> appliance = new AtomicReference<>();
-  private final AtomicReference<Snapshots> snapshots = new AtomicReference<>();
-  private final WebServer server;
+@Designate(ocd = WebConfig.class)
+public final class WebComponent implements WarningSource, Monitoring, Sources {
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile Appliance appliance;
 
-  /** The configuration with the PID {@code sh.crit.e2d.web}. */
-  @ObjectClassDefinition(name = "e2d web", description = "Where health and metrics are served")
-  public @interface Config {
-    @AttributeDefinition(description = "The address to listen on; 0.0.0.0 for every interface")
-    String host() default "127.0.0.1";
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile Snapshots snapshots;
 
-    @AttributeDefinition(description = "The port to listen on")
-    int port() default 7981;
-  }
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile EtcdCluster cluster;
 
-  /** Starts the server. While it cannot listen, it tries again and reports a warning. */
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile EtcdStatistics statistics;
+
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile Gossip gossip;
+
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile Questions questions;
+
+  /** Only a reference: a node that needs no tokens must not load the cryptography for them. */
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile ServiceReference<ClusterKeys> keys;
+
+  private volatile WebService service;
+
   @Activate
-  public WebComponent(BundleContext context, Config config) {
+  void activate(BundleContext context, WebConfig config) {
     String version = Optional.ofNullable(context.getProperty("e2d.version")).orElse("");
-    server = new WebServer(new HostPort(config.host(), config.port()), new Answers(this, version));
-    server.start();
-  }
-
-  @Reference(
-      cardinality = ReferenceCardinality.OPTIONAL,
-      policy = ReferencePolicy.DYNAMIC,
-      policyOption = ReferencePolicyOption.GREEDY)
-  void setAppliance(Appliance now) {
-    appliance.set(now);
-  }
-
-  void unsetAppliance(Appliance before) {
-    appliance.compareAndSet(before, null);
-  }
-
-  @Reference(
-      cardinality = ReferenceCardinality.OPTIONAL,
-      policy = ReferencePolicy.DYNAMIC,
-      policyOption = ReferencePolicyOption.GREEDY)
-  void setSnapshots(Snapshots now) {
-    snapshots.set(now);
-  }
-
-  void unsetSnapshots(Snapshots before) {
-    snapshots.compareAndSet(before, null);
+    // An earlier version of e2d.config does not name the directory.
+    String dataDir =
+        config.dataDir().isEmpty() ? context.getProperty("e2d.dataDir") : config.dataDir();
+    service =
+        new WebService(
+            config,
+            new NodeFiles(Path.of(dataDir)),
+            version,
+            this,
+            () -> Optional.ofNullable(keys).map(context::getService));
   }
 
   @Deactivate
   void close() {
-    server.close();
+    service.close();
   }
 
   @Override
   public Optional<Appliance> appliance() {
-    return Optional.ofNullable(appliance.get());
+    return Optional.ofNullable(appliance);
   }
 
   @Override
   public Optional<Snapshots> snapshots() {
-    return Optional.ofNullable(snapshots.get());
+    return Optional.ofNullable(snapshots);
+  }
+
+  @Override
+  public Optional<EtcdCluster> cluster() {
+    return Optional.ofNullable(cluster);
+  }
+
+  @Override
+  public Optional<EtcdStatistics> statistics() {
+    return Optional.ofNullable(statistics);
+  }
+
+  @Override
+  public Optional<Gossip> gossip() {
+    return Optional.ofNullable(gossip);
+  }
+
+  @Override
+  public Optional<Questions> questions() {
+    return Optional.ofNullable(questions);
   }
 
   @Override
   public List<String> warnings() {
-    return server.problem().stream().toList();
+    return service.warnings();
+  }
+
+  @Override
+  public PageView page() throws E2dException {
+    return service.page();
+  }
+
+  @Override
+  public List<DeliveryView> testAlert() throws E2dException {
+    return service.testAlert();
   }
 }

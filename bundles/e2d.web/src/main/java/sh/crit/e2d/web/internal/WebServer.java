@@ -1,125 +1,144 @@
 package sh.crit.e2d.web.internal;
 
-import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.web.internal.monitor.Viewers;
 
 /**
- * The HTTP server. If its address is in use, it tries again later, and nothing else is affected.
- * Any thread.
+ * An HTTP server at one address. If it cannot listen, it tries again later, and nothing else is
+ * affected. Any thread.
  */
 final class WebServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
-  private static final int THREADS = 3;
 
-  /** Timeouts for requests and responses, in seconds; the JDK's server has none by default. */
-  private static final List<String> TIMEOUTS =
-      List.of("sun.net.httpserver.maxReqTime", "sun.net.httpserver.maxRspTime");
+  static final Duration LONGEST_ANSWER = Duration.ofMinutes(1);
 
-  private static final String TIMEOUT_SECONDS = "10";
-  private static final int WAITING_CONNECTIONS = 20;
+  /** The JDK's server has no timeouts by default, and checks those that it gets every second. */
+  private static final Map<String, Long> PROPERTIES =
+      Map.of(
+          "sun.net.httpserver.maxReqTime",
+          10L,
+          "sun.net.httpserver.maxRspTime",
+          LONGEST_ANSWER.toSeconds(),
+          "sun.net.httpserver.timerMillis",
+          5000L);
 
-  private static final Duration RETRY = Duration.ofSeconds(5);
+  /** Beside those of open pages. Threads end when they are idle. */
+  private static final int THREADS = 16;
 
-  /** Health asks etcd, and clients must not be able to ask etcd as often as they like. */
-  private static final Duration CACHED = Duration.ofSeconds(1);
+  private static final int WAITING_CONNECTIONS = 50;
 
-  private final HostPort address;
+  private final String key;
+  private final Opener opener;
+  private final HttpHandler handler;
   private final Duration retry;
-  private final Map<String, CachedAnswer> answers = new LinkedHashMap<>();
-  private final ScheduledExecutorService threads =
-      Executors.newScheduledThreadPool(
-          THREADS,
-          task -> {
-            Thread thread = new Thread(task, "e2d-web");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ThreadPoolExecutor threads =
+      new ThreadPoolExecutor(
+          Viewers.MOST + THREADS,
+          Viewers.MOST + THREADS,
+          5,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          DaemonThreads.named("e2d-web"));
+  private final ScheduledExecutorService retries =
+      Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("e2d-web-retry"));
   private HttpServer server;
-  private boolean closed;
   private volatile Optional<String> problem = Optional.empty();
 
-  WebServer(HostPort address, Answers answers) {
-    this(address, answers, RETRY, CACHED);
+  /** Binds a server. */
+  interface Opener {
+    HttpServer open() throws IOException;
   }
 
   /**
-   * @param retry how long until an address that is taken is tried again
-   * @param cached for how long all clients get the same answer
+   * @param key of the configuration, for messages
+   * @param retry how long until it tries again
    */
-  WebServer(HostPort address, Answers answers, Duration retry, Duration cached) {
-    this.address = address;
+  WebServer(String key, Opener opener, HttpHandler handler, Duration retry) {
+    this.key = key;
+    this.opener = opener;
+    this.handler = handler;
     this.retry = retry;
-    for (String path : Answers.paths()) {
-      this.answers.put(path, new CachedAnswer(() -> answers.of(path), cached));
-    }
+    threads.allowCoreThreadTimeOut(true);
   }
 
-  /** An answer that all clients get for a while; one request computes it for all. Any thread. */
-  private static final class CachedAnswer {
-    private final Supplier<Answer> source;
-    private final Duration cached;
-    private Answer last;
-    private long atNanos;
+  static Opener plain(HostPort address) {
+    return () -> HttpServer.create(free(address), WAITING_CONNECTIONS);
+  }
 
-    CachedAnswer(Supplier<Answer> source, Duration cached) {
-      this.source = source;
-      this.cached = cached;
-    }
-
-    synchronized Answer get() {
-      if (last == null || System.nanoTime() - atNanos >= cached.toNanos()) {
-        last = source.get();
-        atNanos = System.nanoTime();
+  /** For an address that nobody has asked for, and that another node of this machine may have. */
+  static Opener plainOrFreePort(HostPort address) {
+    return () -> {
+      try {
+        return plain(address).open();
+      } catch (IOException e) {
+        LOG.debug("another port is taken: {}", e.getMessage());
+        return HttpServer.create(new InetSocketAddress(address.host(), 0), WAITING_CONNECTIONS);
       }
-      return last;
+    };
+  }
+
+  static Opener secure(HostPort address, String caCert, String cert, String key) {
+    return () -> {
+      PageTls tls = PageTls.of(caCert, cert, key);
+      HttpsServer server = HttpsServer.create(free(address), WAITING_CONNECTIONS);
+      server.setHttpsConfigurator(tls);
+      return server;
+    };
+  }
+
+  /**
+   * Tries an address first, because the JDK's server leaves its socket open when it cannot bind.
+   */
+  private static InetSocketAddress free(HostPort address) throws IOException {
+    InetSocketAddress resolved = new InetSocketAddress(address.host(), address.port());
+    try (ServerSocket trial = new ServerSocket()) {
+      trial.bind(resolved);
+      return resolved;
+    } catch (IOException e) {
+      throw new IOException("cannot listen on " + address + " (" + e.getMessage() + ")", e);
     }
   }
 
   /** Listens, or tries again later. */
   synchronized void start() {
-    if (closed) {
+    if (threads.isShutdown()) {
       return;
     }
-    TIMEOUTS.stream()
-        .filter(property -> System.getProperty(property) == null)
-        .forEach(property -> System.setProperty(property, TIMEOUT_SECONDS));
+    PROPERTIES.forEach((name, value) -> System.getProperties().putIfAbsent(name, value.toString()));
     try {
-      HttpServer fresh =
-          HttpServer.create(
-              new InetSocketAddress(address.host(), address.port()), WAITING_CONNECTIONS);
-      fresh.createContext("/", this::serve);
-      fresh.setExecutor(threads);
-      fresh.start();
-      server = fresh;
+      server = opener.open();
+      server.createContext("/", handler);
+      server.setExecutor(threads);
+      server.start();
       problem = Optional.empty();
-      LOG.info("health and metrics are served at http://{}", address);
+      LOG.info(
+          "{}: listening on {}",
+          key,
+          new HostPort(server.getAddress().getHostString(), server.getAddress().getPort()));
     } catch (IOException | IllegalArgumentException e) {
-      String now =
-          "listen.web: cannot listen on "
-              + address
-              + " ("
-              + e.getMessage()
-              + "), so health and metrics are not served; retrying";
+      String now = key + ": " + e.getMessage() + ", so nothing is served there; retrying";
       if (problem.isEmpty()) {
         LOG.warn("{}", now);
       }
       problem = Optional.of(now);
-      var unused = threads.schedule(this::start, retry.toMillis(), TimeUnit.MILLISECONDS);
+      var unused = retries.schedule(this::start, retry.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -128,47 +147,14 @@ final class WebServer implements AutoCloseable {
     return problem;
   }
 
-  /** The port; 0 while the server does not listen. */
-  synchronized int port() {
-    return server == null ? 0 : server.getAddress().getPort();
-  }
-
-  private void serve(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      send(exchange, answer(exchange));
-    } catch (RuntimeException | Error e) {
-      LOG.error("could not answer a request for {}", exchange.getRequestURI().getPath(), e);
-      throw e;
-    }
-  }
-
-  private Answer answer(HttpExchange exchange) {
-    String method = exchange.getRequestMethod();
-    CachedAnswer known = answers.get(exchange.getRequestURI().getPath());
-    if (known == null) {
-      return Answer.text(404, "the available paths are " + String.join(", ", answers.keySet()));
-    }
-    if (!method.equals("GET") && !method.equals("HEAD")) {
-      exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-      return Answer.text(405, "only GET and HEAD are supported");
-    }
-    return known.get();
-  }
-
-  private static void send(HttpExchange exchange, Answer answer) throws IOException {
-    byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-    exchange.getResponseHeaders().set("Content-Type", answer.type());
-    exchange.getResponseHeaders().set("Cache-Control", "no-store");
-    boolean head = exchange.getRequestMethod().equals("HEAD");
-    exchange.sendResponseHeaders(answer.code(), head || body.length == 0 ? -1 : body.length);
-    if (!head) {
-      exchange.getResponseBody().write(body);
-    }
+  /** Where it listens; empty while it does not. */
+  synchronized Optional<InetSocketAddress> address() {
+    return Optional.ofNullable(server).map(HttpServer::getAddress);
   }
 
   @Override
   public synchronized void close() {
-    closed = true;
+    retries.shutdownNow();
     threads.shutdownNow();
     if (server != null) {
       server.stop(0);

@@ -1,2 +1,2 @@
-/** Health, readiness and metrics over HTTP. */
+/** Serves health, metrics and the status page over HTTP. */
 package sh.crit.e2d.web.internal;

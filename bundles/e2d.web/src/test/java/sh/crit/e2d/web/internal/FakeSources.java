@@ -1,11 +1,14 @@
 package sh.crit.e2d.web.internal;
 
-import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
@@ -16,21 +19,61 @@ import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.web.internal.monitor.Sources;
 
-/** An appliance with two members, one of which does not answer, and one backup. */
-final class FakeSources implements Sources, Appliance {
-  final AtomicInteger healthAsked = new AtomicInteger();
-  volatile boolean there = true;
-  volatile boolean backups = true;
-  volatile boolean healthy = true;
-  volatile NodeStatus state = NodeStatus.RUNNING;
+/** An appliance with three members, one of which does not answer, and one backup. */
+public final class FakeSources implements Sources, Appliance, EtcdStatistics {
+  public final AtomicInteger healthAsked = new AtomicInteger();
+  public final AtomicInteger statusAsked = new AtomicInteger();
+  public final FakeStore store = new FakeStore();
+  public volatile boolean there = true;
+  public volatile boolean backups = true;
+  public volatile boolean healthy = true;
+  public volatile NodeStatus state = NodeStatus.RUNNING;
+  public volatile Optional<Gossip> gossip = Optional.empty();
+  public volatile Optional<Questions> questions = Optional.empty();
 
-  /** The time of the last restore test, and when the next backup is due. */
-  volatile String drilled = "";
+  /** What stands wherever a text comes from a user or another node. */
+  private final String words;
+
+  private final String started = Instant.now().toString();
+
+  public FakeSources() {
+    this("n2");
+  }
+
+  public FakeSources(String words) {
+    this.words = words;
+    remember("");
+  }
+
+  /**
+   * @param drilled the time of the last restore test, and when the next backup is due
+   */
+  void remember(String drilled) {
+    BackupView newest =
+        FakeStore.backup("b1", Instant.parse("2026-01-01T00:00:00Z"), 8, drilled, "damaged");
+    store.state =
+        new Snapshots.State(
+            "file:///b",
+            newest,
+            "",
+            drilled,
+            words,
+            "2025-12-31T00:00:00Z",
+            "2026-01-02T00:00:00Z",
+            2);
+  }
 
   @Override
   public Optional<Appliance> appliance() {
@@ -39,11 +82,63 @@ final class FakeSources implements Sources, Appliance {
 
   @Override
   public Optional<Snapshots> snapshots() {
-    return backups ? Optional.of(new FakeSnapshots()) : Optional.empty();
+    return backups ? Optional.of(store) : Optional.empty();
+  }
+
+  @Override
+  public Optional<EtcdCluster> cluster() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<EtcdStatistics> statistics() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Optional<Gossip> gossip() {
+    return gossip;
+  }
+
+  @Override
+  public Optional<Questions> questions() {
+    return questions;
+  }
+
+  @Override
+  public Optional<MemberStatus> lastStatus(String endpoint) {
+    return members().stream()
+        .filter(member -> member.clientUrl().equals(endpoint) && member.revision() > 0)
+        .findFirst()
+        .map(
+            member ->
+                new MemberStatus(
+                    1,
+                    Long.parseLong(member.id()),
+                    1,
+                    2,
+                    20,
+                    member.revision(),
+                    4096,
+                    false,
+                    "3.5.30",
+                    List.of(),
+                    "",
+                    "",
+                    1024,
+                    1 << 20));
+  }
+
+  @Override
+  public List<String> metrics(String endpoint, List<String> prefixes, Duration silence) {
+    return prefixes.stream()
+        .flatMap(name -> Stream.of(name + "{le=\"0.002\"} 10", name + "{le=\"+Inf\"} 10"))
+        .toList();
   }
 
   @Override
   public StatusView status() {
+    statusAsked.incrementAndGet();
     return new StatusView(
         "n1",
         state,
@@ -65,8 +160,8 @@ final class FakeSources implements Sources, Appliance {
         List.of(
             new CertificateView(
                 "server", "/pki/server.crt", "CN=e2d", "2030-01-01T00:00:00Z", "", "", true)),
-        List.of("n2"),
-        List.of("gossip is not secured"));
+        List.of(words),
+        List.of("not answering: " + words));
   }
 
   @Override
@@ -77,26 +172,28 @@ final class FakeSources implements Sources, Appliance {
   @Override
   public List<MemberView> members() {
     return List.of(
-        new MemberView(
-            "n1",
-            "1",
-            "http://127.0.0.1:2380",
-            "",
-            MemberView.Role.LEADER,
-            MemberView.Status.HEALTHY,
-            9,
-            4096,
-            Optional.empty()),
-        new MemberView(
-            "n2",
-            "2",
-            "http://127.0.0.2:2380",
-            "",
-            MemberView.Role.VOTER,
-            MemberView.Status.UNREACHABLE,
-            0,
-            0,
-            Optional.empty()));
+        member(1, "n1", MemberView.Role.LEADER, 9),
+        member(2, words, MemberView.Role.VOTER, 0),
+        member(3, "n3", MemberView.Role.VOTER, 7));
+  }
+
+  /**
+   * @param revision 0 for one that does not answer
+   */
+  public static MemberView member(int id, String name, MemberView.Role role, long revision) {
+    String host = "http://127.0.0." + id;
+    MemberView.Status status =
+        revision > 0 ? MemberView.Status.HEALTHY : MemberView.Status.UNREACHABLE;
+    return new MemberView(
+        name,
+        HexId.format(id),
+        host + ":2380",
+        host + ":2379",
+        role,
+        status,
+        revision,
+        revision > 0 ? 4096 : 0,
+        Optional.empty());
   }
 
   @Override
@@ -107,18 +204,27 @@ final class FakeSources implements Sources, Appliance {
 
   @Override
   public List<ExplanationView> explain(int limit) {
-    return List.of(
-        new ExplanationView(
-            17, "2026-01-01T00:00:00Z", 2, "restart", "", List.of(), "done", List.of()));
+    return IntStream.range(0, Math.min(limit, 12))
+        .mapToObj(
+            i ->
+                new ExplanationView(
+                    17 - i, started, 2, "restart " + i, words, List.of(), "done", List.of()))
+        .toList();
   }
 
   @Override
-  public DiscoveryView discover() {
-    throw new UnsupportedOperationException();
+  public List<PastOrderView> pastOrders() {
+    return List.of(new PastOrderView(started, "remove " + words, words));
   }
 
   @Override
   public PlanView plan() {
+    return new PlanView(
+        16, "remove " + words, words, List.of(words), List.of(words), List.of(words));
+  }
+
+  @Override
+  public DiscoveryView discover() {
     throw new UnsupportedOperationException();
   }
 
@@ -130,75 +236,5 @@ final class FakeSources implements Sources, Appliance {
   @Override
   public void shutdown() {
     throw new UnsupportedOperationException();
-  }
-
-  private final class FakeSnapshots implements Snapshots {
-    @Override
-    public State state() {
-      BackupView newest =
-          new BackupView(
-              "b1",
-              "file:///b",
-              "2026-01-01T00:00:00Z",
-              8,
-              4096,
-              1024,
-              "",
-              "gzip",
-              "none",
-              "",
-              "c1",
-              "3.5.30",
-              "",
-              drilled,
-              "damaged");
-      return new State(
-          "file:///b", newest, "", drilled, "", "2025-12-31T00:00:00Z", "2026-01-02T00:00:00Z", 2);
-    }
-
-    @Override
-    public List<BackupView> list() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public BackupView make(boolean replaceNewer, Consumer<String> progress) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public BackupView safeguard(Consumer<String> progress) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public BackupView verify(String id, Consumer<String> progress) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Drill drill(String id, Consumer<String> progress) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public List<BackupView> prune(boolean dryRun) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public BackupView copy(String id, String url, Consumer<String> progress) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public BackupView unpack(String id, Instant at, Path to, Consumer<String> progress) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Target find(String id, Instant at) {
-      throw new UnsupportedOperationException();
-    }
   }
 }

@@ -32,7 +32,7 @@ class MetricsPageTest {
   @BeforeEach
   void ask() throws IOException {
     FakeSources sources = new FakeSources();
-    sources.drilled = "2026-01-03T00:00:00Z";
+    sources.remember("2026-01-03T00:00:00Z");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new Metrics(sources, "1.2.3").write(out);
     metrics = out.toString(StandardCharsets.UTF_8);

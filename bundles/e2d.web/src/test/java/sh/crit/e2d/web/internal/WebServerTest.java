@@ -19,13 +19,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.testkit.net.FreePorts;
+import sh.crit.e2d.web.internal.monitor.Monitor;
+import sh.crit.e2d.web.internal.monitor.Viewers;
 
 /** Over real HTTP, with a fake appliance. */
 class WebServerTest {
@@ -34,13 +41,27 @@ class WebServerTest {
   private final FakeSources sources = new FakeSources();
   private final HttpClient client = HttpClient.newHttpClient();
   private WebServer server;
+  private Monitor monitor;
+  @TempDir Path dir;
 
   private void serve(Duration cached) {
     serve(new HostPort("127.0.0.1", FreePorts.next()), cached);
   }
 
   private void serve(HostPort address, Duration cached) {
-    server = new WebServer(address, new Answers(sources, "1.2.3"), Duration.ofMillis(50), cached);
+    monitor =
+        new Monitor(
+            sources,
+            new Monitor.Setup("1.2.3", dir, Duration.ZERO, List.of(), Duration.ZERO),
+            InstantSource.system());
+    PageAccess access = new PageAccess(new PageTokens(Optional::empty, "", InstantSource.system()));
+    Routes routes = new Routes(new Answers(sources, "1.2.3", cached), monitor, access);
+    server =
+        new WebServer(
+            "listen.web",
+            WebServer.plain(address),
+            exchange -> routes.serve(exchange, true),
+            Duration.ofMillis(50));
     server.start();
   }
 
@@ -48,11 +69,12 @@ class WebServerTest {
   void close() {
     if (server != null) {
       server.close();
+      monitor.close();
     }
   }
 
   private HttpResponse<String> ask(String method, String path) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + server.port() + path);
+    URI uri = URI.create("http://127.0.0.1:" + server.address().orElseThrow().getPort() + path);
     return client.send(
         HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody()).build(),
         BodyHandlers.ofString());
@@ -153,12 +175,46 @@ class WebServerTest {
   @Test
   void otherPathsAndMethodsAreRejected() throws Exception {
     serve(NOT_CACHED);
-    assertEquals(404, get("/").statusCode());
-    assertEquals("the available paths are /health, /ready, /metrics\n", get("/metrics/x").body());
+    for (String path :
+        List.of("/none.js", "/../page/page.js", "/%2e%2e/META-INF/MANIFEST.MF", "/page.js/")) {
+      assertEquals(404, get(path).statusCode(), path);
+    }
+    assertEquals(405, ask("POST", "/").statusCode());
+    assertEquals(
+        "the available paths are /, /health, /ready, /metrics\n", get("/metrics/x").body());
     assertEquals(405, ask("POST", "/health").statusCode());
     assertEquals("GET, HEAD", ask("POST", "/health").headers().firstValue("Allow").orElse(""));
     assertEquals(200, ask("HEAD", "/health").statusCode());
     assertEquals("", ask("HEAD", "/health").body());
+  }
+
+  @Test
+  void theStreamSendsEachChangeAndNoMorePagesThanTheLimit() throws Exception {
+    serve(NOT_CACHED);
+    URI events =
+        URI.create("http://127.0.0.1:" + server.address().orElseThrow().getPort() + "/events");
+    try (Stream<String> stream =
+        client.send(HttpRequest.newBuilder(events).build(), BodyHandlers.ofLines()).body()) {
+      Iterator<String> overviews = stream.filter(line -> line.startsWith("data: {")).iterator();
+      skipTo(overviews, "n2 does not answer");
+      sources.there = false;
+      skipTo(overviews, "e2d is starting");
+
+      IntStream.range(1, Viewers.MOST).forEach(i -> assertTrue(monitor.viewers().enter()));
+      assertEquals(503, get("/events").statusCode());
+      assertEquals(200, get("/metrics").statusCode());
+    }
+    await("the closed page to free its place")
+        .atMost(Duration.ofMinutes(1))
+        .until(monitor.viewers()::enter);
+  }
+
+  /** Fails when the stream ends. */
+  private static void skipTo(Iterator<String> overviews, String words) {
+    String overview = "";
+    while (!overview.contains(words)) {
+      overview = overviews.next();
+    }
   }
 
   @Test
@@ -180,6 +236,6 @@ class WebServerTest {
       assertTrue(problem.contains("cannot listen on"), problem);
     }
     await().atMost(Duration.ofMinutes(1)).until(() -> server.problem().isEmpty());
-    assertTrue(server.port() > 0);
+    assertTrue(server.address().isPresent());
   }
 }

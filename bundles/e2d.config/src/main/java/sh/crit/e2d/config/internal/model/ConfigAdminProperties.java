@@ -31,7 +31,7 @@ public final class ConfigAdminProperties {
   private static final String S3 = "sh.crit.e2d.storage.s3";
 
   /** PIDs that exist only if they are configured. */
-  public static final Set<String> OPTIONAL = Set.of(SNAPSHOT, WEB, CERTIFICATES);
+  public static final Set<String> OPTIONAL = Set.of(SNAPSHOT, CERTIFICATES);
 
   private ConfigAdminProperties() {}
 
@@ -49,8 +49,7 @@ public final class ConfigAdminProperties {
     all.put(DB, db(from));
     all.put(PLUGINS, Map.of("signers", text(from.pluginSigners())));
     from.snapshot().file().ifPresent(url -> all.put(SNAPSHOT, snapshot(from, url)));
-    from.webAddress()
-        .ifPresent(web -> all.put(WEB, Map.of("host", web.host(), "port", web.port())));
+    all.put(WEB, web(from));
     all.put(CORE, core(from));
     return all;
   }
@@ -129,6 +128,28 @@ public final class ConfigAdminProperties {
     properties.put("user", from.etcdUser().name());
     properties.put("password", from.etcdUser().password());
     return properties;
+  }
+
+  /** The page shows the certificate of the node's etcd, because there is no other. */
+  private static Map<String, Object> web(Configuration from) {
+    Certificates certificates = from.certificates();
+    Map<String, Object> web = new LinkedHashMap<>();
+    web.put("host", from.webAddress().map(HostPort::host).orElse(""));
+    web.put("port", from.webAddress().map(HostPort::port).orElse(0));
+    web.put("loopbackAddress", from.page().loopback().map(HostPort::toString).orElse(""));
+    web.put("secureAddress", from.page().secure().map(HostPort::toString).orElse(""));
+    web.put("advertisedHost", from.network().client().advertised().host());
+    web.put("dataDir", from.dataDir().toString());
+    web.put("caCert", text(certificates.caCert()));
+    web.put("caKey", text(certificates.caKey()));
+    web.put("cert", text(certificates.serverCert()));
+    web.put("key", text(certificates.serverKey()));
+    web.put("backupIntervalMillis", from.snapshot().interval().toMillis());
+    web.put("alertWebhook", from.alerts().webhook());
+    web.put("alertFormat", word(from.alerts().format()));
+    web.put("alertCommand", from.alerts().command());
+    web.put("alertAfterMillis", from.alerts().after().toMillis());
+    return web;
   }
 
   private static Map<String, Object> gossip(Configuration from) {

@@ -135,7 +135,9 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
         fresh.discovery(),
         snapshot,
         fresh.pluginSigners(),
-        fresh.webAddress());
+        fresh.webAddress(),
+        fresh.page(),
+        fresh.alerts());
   }
 
   /**

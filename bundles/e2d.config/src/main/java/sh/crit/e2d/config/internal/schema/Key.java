@@ -66,8 +66,10 @@ public enum Key {
   LISTEN_PEER("listen.peer", "peerAddr", LITERAL, "0.0.0.0:2380", "E2D_PEER_ADDR"),
   /** Where e2d listens for the other nodes. */
   LISTEN_GOSSIP("listen.gossip", "gossipAddr", LITERAL, "0.0.0.0:7980", "E2D_GOSSIP_ADDR"),
-  /** Where health and metrics are served over HTTP; by default not at all. */
+  /** Where health, metrics and the status page are served over HTTP; by default on loopback. */
   LISTEN_WEB("listen.web", "webAddr", LITERAL, "", "E2D_WEB_ADDR"),
+  /** Where the status page is served with TLS; by default nowhere. */
+  LISTEN_PAGE("listen.page", LITERAL, "", "E2D_PAGE_ADDR"),
   /** PEM file with the certificate of the authority. */
   CA_CERT("tls.caCert", "caCert", TEXT, "", "E2D_CA_CERT"),
   /** PEM file with the key of the authority, which also secures gossip and encrypts backups. */
@@ -151,6 +153,14 @@ public enum Key {
   /** Name of the sessions of {@link #S3_ROLE_ARN}. */
   S3_ROLE_SESSION_NAME(
       "snapshot.s3.roleSessionName", Key.SAME, TEXT, "", "E2D_AWS_ROLE_SESSION_NAME"),
+  /** URL that alerts are posted to. */
+  ALERTS_WEBHOOK("alerts.webhook", TEXT, "", "E2D_ALERTS_WEBHOOK"),
+  /** {@code json}, {@code slack} or {@code alertmanager}; by default the URL decides. */
+  ALERTS_FORMAT("alerts.format", TEXT, "", "E2D_ALERTS_FORMAT"),
+  /** Line of the shell that is run for each alert. */
+  ALERTS_COMMAND("alerts.command", SECRET, "", "E2D_ALERTS_COMMAND"),
+  /** How long a change has to last before it is sent. */
+  ALERTS_AFTER("alerts.after", LITERAL, "1m", "E2D_ALERTS_AFTER"),
   /** PEM file with the certificates of permitted plugin signers. */
   PLUGINS_SIGNERS("plugins.signers", Key.SAME, TEXT, "", "E2D_PLUGINS_SIGNERS");
 
@@ -227,10 +237,13 @@ public enum Key {
 
   /**
    * Whether its value is never shown. The token is not a secret by design, but people expect a
-   * token to be hidden.
+   * token to be hidden. Receivers of alerts have their credentials in the URL or the command.
    */
   public boolean hidden() {
-    return this == CLUSTER_TOKEN || this == ETCD_PASSWORD;
+    return this == CLUSTER_TOKEN
+        || this == ETCD_PASSWORD
+        || this == ALERTS_WEBHOOK
+        || this == ALERTS_COMMAND;
   }
 
   /** Its default as written in a file; empty if there is none, or if it depends on the machine. */

@@ -49,6 +49,7 @@ final class Contradictions {
     needs(Key.ETCD_USER, Key.ETCD_PASSWORD, "the password of this user");
     needs(Key.ETCD_PASSWORD, Key.ETCD_USER, "the user of this password");
     plaintext(configuration);
+    page(configuration);
     halfSecured(configuration);
     encryption(configuration);
     compression(configuration.snapshot());
@@ -61,6 +62,19 @@ final class Contradictions {
     reach(configuration, apart);
     timing(configuration);
     ports(configuration);
+  }
+
+  private void page(Configuration configuration) {
+    if (configuration.page().secure().isPresent()
+        && configuration.certificates().serverCert().isEmpty()) {
+      refuse(
+          Key.LISTEN_PAGE,
+          "is served with TLS only; set "
+              + problems.nameOf(Key.CA_CERT)
+              + " and "
+              + problems.nameOf(Key.CA_KEY)
+              + ", or reach the page by ssh: e2d page");
+    }
   }
 
   private void needs(Key has, Key wants, String file) {
@@ -322,13 +336,12 @@ final class Contradictions {
                 configuration.network().client(),
                 configuration.network().peer(),
                 configuration.network().gossip()));
-    configuration
-        .webAddress()
-        .ifPresent(
-            web -> {
-              keys.add(Key.LISTEN_WEB);
-              listeners.add(new Listener(web.host(), web, false));
-            });
+    for (Key key : List.of(Key.LISTEN_WEB, Key.LISTEN_PAGE)) {
+      Optional<HostPort> at =
+          key == Key.LISTEN_WEB ? configuration.webAddress() : configuration.page().secure();
+      at.ifPresent(address -> keys.add(key));
+      at.ifPresent(address -> listeners.add(new Listener(address.host(), address, false)));
+    }
     for (int i = 0; i < keys.size(); i++) {
       for (int j = i + 1; j < keys.size(); j++) {
         if (clash(listeners.get(i), listeners.get(j))

@@ -66,6 +66,7 @@ public final class Interpreter {
     Discovery discovery =
         new DiscoveryValues(draft, values, provided, environment)
             .discovery(networkValues.host(), network.gossip().port());
+    Optional<HostPort> web = networkValues.web();
     Configuration configuration =
         new Configuration(
             values.word(Key.NAME, LONGEST_NAME),
@@ -78,18 +79,24 @@ public final class Interpreter {
             values.path(Key.ETCD_BINARY),
             new EtcdFlags(draft, values, problems).flags(),
             values.flag(Key.ETCD_DEFRAGMENT),
-            new Configuration.User(
-                values.parsed(Key.ETCD_USER, name -> name),
-                values.parsed(Key.ETCD_PASSWORD, password -> password)),
+            user(),
             values.parsed(Key.RECOVERY, Interpreter::recovery),
             timing(),
             discovery,
             snapshot(),
             values.file(Key.PLUGINS_SIGNERS),
-            networkValues.web());
+            web,
+            networkValues.page(network, web),
+            new AlertValues(values).alerts());
     resolve(configuration);
     new Contradictions(draft, values, problems).check(configuration, networkValues::isApart);
     return configuration;
+  }
+
+  private Configuration.User user() {
+    return new Configuration.User(
+        values.parsed(Key.ETCD_USER, name -> name),
+        values.parsed(Key.ETCD_PASSWORD, password -> password));
   }
 
   /** The value of each key in the configuration, including defaults. */
@@ -111,7 +118,10 @@ public final class Interpreter {
     values.resolve(Key.LISTEN_CLIENT, bound(to.network().client()));
     values.resolve(Key.LISTEN_PEER, bound(to.network().peer()));
     values.resolve(Key.LISTEN_GOSSIP, bound(to.network().gossip()));
-    values.resolve(Key.LISTEN_WEB, to.webAddress());
+    values.resolve(
+        Key.LISTEN_WEB,
+        to.webAddress().or(to.page()::loopback).map(HostPort::toString).orElse("off"));
+    values.resolve(Key.LISTEN_PAGE, to.page().secure());
     values.resolve(Key.SERVER_CERT, to.certificates().serverCert());
     values.resolve(Key.SERVER_KEY, to.certificates().serverKey());
     values.resolve(Key.PEER_CERT, to.certificates().peerCert());

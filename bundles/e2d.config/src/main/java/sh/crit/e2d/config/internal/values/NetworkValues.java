@@ -14,6 +14,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Configuration.Network;
+import sh.crit.e2d.config.Configuration.StatusPage;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Items;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
@@ -24,6 +25,12 @@ import sh.crit.e2d.config.internal.schema.Key;
 final class NetworkValues {
   /** The default port of {@code listen.web}. */
   private static final int WEB_PORT = 7981;
+
+  /** The default port of {@code listen.page}. */
+  private static final int SECURE_PAGE_PORT = 7982;
+
+  /** Not above that of gossip: further nodes on one machine commonly take the next ports. */
+  private static final int LOOPBACK_PAGE_PORT = 7979;
 
   private static final Logger LOG = LoggerFactory.getLogger(NetworkValues.class);
 
@@ -128,14 +135,38 @@ final class NetworkValues {
 
   /** Empty unless an address is set, because it is served without certificates. */
   Optional<HostPort> web() {
-    if (!values.given(Key.LISTEN_WEB)) {
+    return optional(Key.LISTEN_WEB, WEB_PORT);
+  }
+
+  /** Nodes that share a machine have a loopback address each, and serve their pages there. */
+  StatusPage page(Network network, Optional<HostPort> web) {
+    boolean covered =
+        web.map(HostPort::host)
+            .filter(at -> Address.isLoopback(at) || Address.isUnspecified(at))
+            .isPresent();
+    String gossipHost = network.gossip().bindHost();
+    List<Integer> taken =
+        List.of(network.client().port(), network.peer().port(), network.gossip().port());
+    int port = LOOPBACK_PAGE_PORT;
+    while (taken.contains(port)) {
+      port--;
+    }
+    HostPort loopback =
+        new HostPort(Address.isLoopback(gossipHost) ? gossipHost : "127.0.0.1", port);
+    return new StatusPage(
+        Optional.of(loopback).filter(at -> !covered && !values.isOff(Key.LISTEN_WEB)),
+        optional(Key.LISTEN_PAGE, SECURE_PAGE_PORT));
+  }
+
+  private Optional<HostPort> optional(Key key, int defaultPort) {
+    if (!values.given(key) || values.isOff(key)) {
       return Optional.empty();
     }
     Address address =
         values.parsed(
-            Key.LISTEN_WEB,
-            new Address(Address.ANY, WEB_PORT),
-            text -> Address.parse(text, WEB_PORT));
+            key,
+            new Address(Address.ANY, defaultPort),
+            text -> Address.parse(MessageText.isDigits(text) ? ":" + text : text, defaultPort));
     Listener listener = listener(address, host, false);
     return Optional.of(new HostPort(listener.bindHost(), listener.port()));
   }

@@ -30,7 +30,7 @@ public final class ValueParser {
   private static final Duration SHORTEST = Duration.ofMillis(100);
   private static final Duration MAX_DURATION = Duration.ofDays(365);
 
-  /** How people switch off what happens at intervals. */
+  /** How people switch something off. */
   private static final Set<String> NEVER = Set.of("off", "no", "false", "never", "none");
 
   private final Draft draft;
@@ -50,6 +50,14 @@ public final class ValueParser {
 
   public boolean given(Key key) {
     return draft.has(key);
+  }
+
+  /** Whether the value of a scalar key is a word such as {@code off}. */
+  public boolean isOff(Key key) {
+    return draft
+        .scalar(key)
+        .filter(value -> NEVER.contains(value.text().toLowerCase(Locale.ROOT)))
+        .isPresent();
   }
 
   /** Replaces the value of a key that also depends on other keys. */

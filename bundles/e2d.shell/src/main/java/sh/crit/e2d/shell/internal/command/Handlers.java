@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.PageView;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.PluginView;
 import sh.crit.e2d.api.service.Snapshots;
@@ -18,6 +20,7 @@ import sh.crit.e2d.shell.internal.format.BackupText;
 import sh.crit.e2d.shell.internal.format.DiscoveryText;
 import sh.crit.e2d.shell.internal.format.ExplainText;
 import sh.crit.e2d.shell.internal.format.MembersText;
+import sh.crit.e2d.shell.internal.format.MonitoringText;
 import sh.crit.e2d.shell.internal.format.PlanText;
 import sh.crit.e2d.shell.internal.format.PluginsText;
 import sh.crit.e2d.shell.internal.format.StatusText;
@@ -38,6 +41,7 @@ public final class Handlers {
   private static List<Handler<?>> all() {
     List<Handler<?>> all = new ArrayList<>(questions());
     all.add(HealthHandler.of());
+    all.addAll(monitoring());
     all.addAll(backups());
     all.add(RestoreHandler.of());
     Command.ofNode().stream()
@@ -94,6 +98,22 @@ public final class Handlers {
             (services, call, progress) -> services.requirePlugins().plugins(),
             plugin -> plugin.state() == PluginView.State.ACTIVE,
             PluginsText::of));
+  }
+
+  private static List<Handler<?>> monitoring() {
+    return List.of(
+        Handler.one(
+            Command.PAGE,
+            PageView.class,
+            (services, call, progress) -> services.requireMonitoring().page(),
+            page -> true,
+            MonitoringText::page),
+        Handler.list(
+            Command.TEST_ALERT,
+            DeliveryView.class,
+            (services, call, progress) -> services.requireMonitoring().testAlert(),
+            delivery -> delivery.problem().isEmpty(),
+            MonitoringText::deliveries));
   }
 
   private static List<Handler<?>> backups() {

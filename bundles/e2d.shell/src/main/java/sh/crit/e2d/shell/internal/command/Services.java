@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.command;
 
 import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.api.service.Snapshots;
@@ -22,6 +23,9 @@ public interface Services {
 
   /** The other nodes, while core and gossip are active. */
   Optional<Nodes> nodes();
+
+  /** The status page and alerts, while e2d.web is active. */
+  Optional<Monitoring> monitoring();
 
   /**
    * The appliance.
@@ -67,6 +71,20 @@ public interface Services {
    */
   default Nodes requireNodes() throws CommandFailure {
     return nodes().orElseThrow(Services::notReady);
+  }
+
+  /**
+   * The status page and alerts.
+   *
+   * @throws CommandFailure if e2d.web is not active, for example at the start
+   */
+  default Monitoring requireMonitoring() throws CommandFailure {
+    return monitoring()
+        .orElseThrow(
+            () ->
+                CommandFailure.unavailable(
+                    "the status page and alerts are not available: e2d.web has not started yet or is stopping;"
+                        + " try again soon"));
   }
 
   private static CommandFailure notReady() {

@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.api.service.Snapshots;
@@ -33,6 +34,7 @@ public final class ServicesRef implements Services {
   private final AtomicReference<Long> goneNanos = new AtomicReference<>();
   private final AtomicReference<Snapshots> snapshots = new AtomicReference<>();
   private final AtomicReference<Plugins> plugins = new AtomicReference<>();
+  private final AtomicReference<Monitoring> monitoring = new AtomicReference<>();
   private final AtomicReference<Nodes> nodes = new AtomicReference<>();
 
   /** {@inheritDoc} Waits for one that is being replaced. */
@@ -68,6 +70,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<Plugins> plugins() {
     return Optional.ofNullable(plugins.get());
+  }
+
+  @Override
+  public Optional<Monitoring> monitoring() {
+    return Optional.ofNullable(monitoring.get());
   }
 
   @Override
@@ -127,5 +134,18 @@ public final class ServicesRef implements Services {
   /** Removes the nodes, unless others have replaced them already. */
   public void unbindNodes(Nodes service) {
     nodes.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY)
+  public void bindMonitoring(Monitoring service) {
+    monitoring.set(service);
+  }
+
+  /** Removes the service, unless another one has replaced it already. */
+  public void unbindMonitoring(Monitoring service) {
+    monitoring.compareAndSet(service, null);
   }
 }

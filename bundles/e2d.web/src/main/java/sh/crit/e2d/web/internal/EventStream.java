@@ -1,0 +1,64 @@
+package sh.crit.e2d.web.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+import sh.crit.e2d.web.internal.monitor.Viewers;
+
+/** Sends one page its overviews as server-sent events. */
+final class EventStream {
+  /**
+   * The server ends any answer after {@link WebServer#LONGEST_ANSWER}; the browser then asks again.
+   */
+  private static final Duration LIFE = WebServer.LONGEST_ANSWER.minusSeconds(10);
+
+  /**
+   * By these the page knows that the node lives, and its time; and the node that the page is open.
+   */
+  private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+
+  private EventStream() {}
+
+  /** Blocks until the stream ends. */
+  static void serve(HttpExchange exchange, Viewers viewers) throws IOException {
+    String type = "text/event-stream; charset=utf-8";
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      new Answer(Answer.OK, type, "").send(exchange);
+    } else if (!viewers.enter()) {
+      Answer.text(
+              Answer.UNAVAILABLE, Viewers.MOST + " pages are open on this node; use another node")
+          .send(exchange);
+    } else {
+      try {
+        exchange.getResponseHeaders().set("Content-Type", type);
+        // Otherwise nginx holds events back.
+        exchange.getResponseHeaders().set("X-Accel-Buffering", "no");
+        exchange.sendResponseHeaders(Answer.OK, 0);
+        write(exchange.getResponseBody(), viewers);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } finally {
+        viewers.leave();
+      }
+    }
+  }
+
+  /** JSON has no line ends within its strings, so no text can end an event or begin one. */
+  private static void write(OutputStream out, Viewers viewers)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + LIFE.toNanos();
+    String shown = "";
+    out.write("retry: 100\n\n".getBytes(UTF_8));
+    while (System.nanoTime() - end < 0) {
+      Optional<String> next = viewers.next(shown, HEARTBEAT);
+      shown = next.orElse(shown);
+      String time = "event: time\ndata: " + System.currentTimeMillis() + "\n\n";
+      out.write((time + next.map(json -> "data: " + json + "\n\n").orElse("")).getBytes(UTF_8));
+      out.flush();
+    }
+  }
+}

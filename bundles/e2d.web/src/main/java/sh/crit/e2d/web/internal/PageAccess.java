@@ -1,0 +1,143 @@
+package sh.crit.e2d.web.internal;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsExchange;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Decides who sees the page: on loopback everybody, with TLS whoever has a certificate or a token
+ * of the cluster, otherwise nobody. Any thread.
+ */
+final class PageAccess {
+  private static final Pattern HOST =
+      Pattern.compile("(?:\\[([0-9a-f:.]+)]|([a-z0-9._-]+?)\\.?)(?::\\d{1,5})?");
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|::1");
+  private static final Pattern IN_QUERY = Pattern.compile("(?:^|&)token=([^&]*)");
+
+  /** With this prefix browsers take the cookie only from this host, and only with TLS. */
+  private static final String COOKIE = "__Host-e2d";
+
+  private static final Pattern IN_COOKIE = Pattern.compile("(?:^|;) *" + COOKIE + "=([^;]*)");
+  private static final Pattern BEARER = Pattern.compile("(?i)^bearer +(\\S+)");
+  private static final int DNS_NAME = 2;
+  private static final int IP_ADDRESS = 7;
+
+  private final PageTokens tokens;
+
+  PageAccess(PageTokens tokens) {
+    this.tokens = tokens;
+  }
+
+  /** The answer for a request that does not get what it asks for; empty for one that does. */
+  Optional<Answer> check(HttpExchange exchange) {
+    boolean local = isLocal(exchange.getLocalAddress(), exchange.getRemoteAddress());
+    if (!local && !(exchange instanceof HttpsExchange)) {
+      return Optional.of(
+          Answer.text(
+              403,
+              "the status page needs loopback or TLS; e2d page tells how to reach it. The paths here are "
+                  + String.join(", ", Answers.paths())));
+    }
+    if (!isOwnHost(exchange)) {
+      return Optional.of(
+          Answer.text(
+              421, "the Host header is no name of this node; use an address that e2d page prints"));
+    }
+    return exchange instanceof HttpsExchange secure ? authenticate(secure) : Optional.empty();
+  }
+
+  static boolean isLocal(InetSocketAddress server, InetSocketAddress client) {
+    return server.getAddress().isLoopbackAddress() && client.getAddress().isLoopbackAddress();
+  }
+
+  /** Otherwise any web site could point a name of its own at this address, and read the page. */
+  private static boolean isOwnHost(HttpExchange exchange) {
+    List<String> headers = exchange.getRequestHeaders().getOrDefault("Host", List.of());
+    Matcher host = HOST.matcher(headers.size() == 1 ? headers.get(0).toLowerCase(Locale.ROOT) : "");
+    if (!host.matches()) {
+      return false;
+    }
+    String name = host.group(1) == null ? host.group(2) : host.group(1);
+    return LOOPBACK.matcher(name).matches()
+        || (exchange instanceof HttpsExchange secure && isNamed(name, secure.getSSLSession()));
+  }
+
+  private static boolean isNamed(String host, SSLSession session) {
+    try {
+      Collection<List<?>> names =
+          ((X509Certificate) session.getLocalCertificates()[0]).getSubjectAlternativeNames();
+      String plain =
+          host.contains(":") ? InetAddress.getByName("[" + host + "]").getHostAddress() : host;
+      return names != null
+          && names.stream()
+              .filter(name -> name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS))
+              .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
+              .anyMatch(
+                  name -> name.equals(plain) || name.equals(plain.replaceFirst("^[^.]+", "*")));
+    } catch (CertificateParsingException | UnknownHostException e) {
+      return false;
+    }
+  }
+
+  private Optional<Answer> authenticate(HttpsExchange exchange) {
+    Optional<String> linked =
+        token(IN_QUERY, Stream.ofNullable(exchange.getRequestURI().getRawQuery()));
+    if (linked.isPresent()) {
+      // Into a cookie, so that it is neither on the screen nor on a printed report.
+      exchange
+          .getResponseHeaders()
+          .set(
+              "Set-Cookie",
+              COOKIE + "=" + linked.get() + "; Path=/; Secure; HttpOnly; SameSite=Lax");
+      exchange.getResponseHeaders().set("Location", "./");
+      return Optional.of(Answer.text(303, "the page is at /"));
+    }
+    if (hasCertificate(exchange.getSSLSession())
+        || token(IN_COOKIE, headers(exchange, "Cookie")).isPresent()
+        || token(BEARER, headers(exchange, "Authorization")).isPresent()) {
+      return Optional.empty();
+    }
+    exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"e2d\"");
+    return Optional.of(
+        Answer.text(
+            401,
+            "this needs a client certificate of the cluster, or a token that has not expired; e2d page prints a link with one"));
+  }
+
+  private static Stream<String> headers(HttpExchange exchange, String name) {
+    return exchange.getRequestHeaders().getOrDefault(name, List.of()).stream();
+  }
+
+  /** The first token in the texts, if it is valid. */
+  private Optional<String> token(Pattern place, Stream<String> texts) {
+    return texts
+        .flatMap(text -> place.matcher(text).results())
+        .map(found -> found.group(1))
+        .findFirst()
+        .filter(tokens::accepts);
+  }
+
+  /** The handshake has verified it, but a session may outlive it. */
+  private static boolean hasCertificate(SSLSession session) {
+    try {
+      ((X509Certificate) session.getPeerCertificates()[0]).checkValidity();
+      return true;
+    } catch (SSLPeerUnverifiedException | CertificateException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package sh.crit.e2d.web.internal;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+import sh.crit.e2d.client.tls.ReloadingKeyManager;
+import sh.crit.e2d.client.tls.TlsClient;
+
+/** TLS for the page. Its files are read for each handshake, so renewals need no restart. */
+final class PageTls extends HttpsConfigurator {
+  /** How long a client may resume a session, also after its authority was replaced. */
+  private static final Duration SESSIONS = Duration.ofMinutes(5);
+
+  private PageTls(SSLContext context) {
+    super(context);
+  }
+
+  /**
+   * @throws IOException if a file is not configured or not usable
+   */
+  static PageTls of(String caCert, String cert, String key) throws IOException {
+    if (caCert.isEmpty() || cert.isEmpty()) {
+      throw new IOException("the node has no certificate; its first one takes a restart");
+    }
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(
+          new KeyManager[] {new ReloadingKeyManager(Path.of(cert), Path.of(key))},
+          new TrustManager[] {new ReloadingTrust(Path.of(caCert))},
+          null);
+      context.getServerSessionContext().setSessionTimeout((int) SESSIONS.toSeconds());
+      return new PageTls(context);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** A client without a certificate may have a token. */
+  @Override
+  public void configure(HttpsParameters connection) {
+    SSLParameters parameters = getSSLContext().getDefaultSSLParameters();
+    parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+    parameters.setWantClientAuth(true);
+    connection.setSSLParameters(parameters);
+  }
+
+  private record ReloadingTrust(Path file) implements X509TrustManager {
+    private X509TrustManager current() throws CertificateException {
+      try {
+        return (X509TrustManager) TlsClient.trust(file).getTrustManagers()[0];
+      } catch (IOException | GeneralSecurityException e) {
+        throw new CertificateException(e.getMessage(), e);
+      }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      current().checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      throw new CertificateException("this is a server");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      try {
+        return current().getAcceptedIssuers();
+      } catch (CertificateException e) {
+        return new X509Certificate[0];
+      }
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package sh.crit.e2d.web.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.crypto.ClusterKeys;
+
+/**
+ * Tokens that open the page of every node for some hours: their end, signed with a key that is
+ * derived from the CA's. Nothing is stored. Any thread.
+ */
+final class PageTokens {
+  private static final Logger LOG = LoggerFactory.getLogger(PageTokens.class);
+  static final Duration LIFE = Duration.ofHours(12);
+  private static final String ALGORITHM = "HmacSHA256";
+  private static final int KEY_BYTES = 32;
+  private static final Pattern FORM = Pattern.compile("(\\d{1,12})\\.[\\w-]{43}");
+
+  private final Supplier<Optional<ClusterKeys>> keys;
+  private final String caKey;
+  private final InstantSource clock;
+
+  /**
+   * @param caKey its file; empty if the node has none, and so no tokens
+   */
+  PageTokens(Supplier<Optional<ClusterKeys>> keys, String caKey, InstantSource clock) {
+    this.keys = keys;
+    this.caKey = caKey;
+    this.clock = clock;
+  }
+
+  /** A token that is valid until then; empty without a key. */
+  Optional<String> issue(Instant end) {
+    return secrets().stream().findFirst().map(secret -> sign(secret, end.getEpochSecond()));
+  }
+
+  boolean accepts(String token) {
+    Matcher form = FORM.matcher(token);
+    if (!form.matches()) {
+      return false;
+    }
+    long end = Long.parseLong(form.group(1));
+    return clock.instant().getEpochSecond() < end
+        && secrets().stream()
+            .anyMatch(
+                secret ->
+                    MessageDigest.isEqual(
+                        sign(secret, end).getBytes(UTF_8), token.getBytes(UTF_8)));
+  }
+
+  /** Read each time, so that tokens end with the key that signed them. */
+  private List<byte[]> secrets() {
+    Optional<ClusterKeys> service = keys.get();
+    try {
+      return caKey.isEmpty() || service.isEmpty()
+          ? List.of()
+          : service.get().deriveAll(Path.of(caKey), "page", KEY_BYTES);
+    } catch (E2dException e) {
+      LOG.debug("there are no tokens for the page: {}", e.getMessage());
+      return List.of();
+    }
+  }
+
+  private static String sign(byte[] secret, long end) {
+    try {
+      Mac mac = Mac.getInstance(ALGORITHM);
+      mac.init(new SecretKeySpec(secret, ALGORITHM));
+      byte[] signature = mac.doFinal(Long.toString(end).getBytes(UTF_8));
+      return end + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package sh.crit.e2d.web.internal;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.web.internal.monitor.Monitor;
+
+/** Answers requests. All paths only read. Any thread. */
+final class Routes {
+  private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
+
+  /** Trusted types make the browser refuse any text that a script would turn into markup. */
+  private static final String POLICY =
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
+          + " form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+
+  private final Answers answers;
+  private final Monitor monitor;
+  private final PageAccess access;
+
+  Routes(Answers answers, Monitor monitor, PageAccess access) {
+    this.answers = answers;
+    this.monitor = monitor;
+    this.access = access;
+  }
+
+  /**
+   * @param open whether health and metrics are for everybody, and not only for those who see the
+   *     page
+   */
+  void serve(HttpExchange exchange, boolean open) throws IOException {
+    try (exchange) {
+      Headers headers = exchange.getResponseHeaders();
+      headers.set("Cache-Control", "no-store");
+      headers.set("Content-Security-Policy", POLICY);
+      headers.set("X-Content-Type-Options", "nosniff");
+      headers.set("Referrer-Policy", "no-referrer");
+      headers.set("Cross-Origin-Resource-Policy", "same-origin");
+      route(exchange, String.valueOf(exchange.getRequestURI().getPath()), open);
+    } catch (RuntimeException | Error e) {
+      LOG.error("could not answer a request for {}", exchange.getRequestURI().getRawPath(), e);
+      throw e;
+    }
+  }
+
+  private void route(HttpExchange exchange, String path, boolean open) throws IOException {
+    boolean monitoring = Answers.paths().contains(path);
+    Optional<Answer> file = PageFiles.at(path);
+    if (!monitoring && file.isEmpty() && !path.equals("/events") && !path.equals("/history")) {
+      Answer.text(404, "the available paths are /, " + String.join(", ", Answers.paths()))
+          .send(exchange);
+      return;
+    }
+    if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
+      exchange.getResponseHeaders().set("Allow", "GET, HEAD");
+      Answer.text(405, "only GET and HEAD are supported").send(exchange);
+      return;
+    }
+    Optional<Answer> refusal = monitoring && open ? Optional.empty() : access.check(exchange);
+    if (refusal.isPresent()) {
+      refusal.get().send(exchange);
+    } else if (monitoring) {
+      answers.of(path).send(exchange);
+    } else if (path.equals("/events")) {
+      EventStream.serve(exchange, monitor.viewers());
+    } else {
+      file.orElseGet(() -> new Answer(Answer.OK, Answer.JSON, monitor.history()))
+          .sendCompressed(exchange);
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package sh.crit.e2d.web.internal.alert;
+
+import sh.crit.e2d.web.internal.history.TimelineEvent;
+
+/**
+ * What is sent to the receivers. Nodes tell each other the last one, so any field may be missing.
+ *
+ * @param topic {@link #CLUSTER} or {@link #BACKUP}
+ * @param level {@code fine}, which resolves the alert before it, {@code degraded} or {@code
+ *     waiting}
+ * @param cause the kind of trouble and whom it concerns, without anything that changes while it
+ *     lasts
+ * @param summary one sentence
+ * @param help what helps; may be empty
+ * @param command the command for that; may be empty
+ * @param since when it began, ISO-8601 in UTC
+ * @param cluster its ID; empty if there is none
+ * @param node the sender
+ */
+public record Alert(
+    String topic,
+    String level,
+    String cause,
+    String summary,
+    String help,
+    String command,
+    String since,
+    String cluster,
+    String node) {
+  /** The sentence on top of the status page. */
+  public static final String CLUSTER = "cluster";
+
+  /** The age of the newest verified backup. */
+  public static final String BACKUP = "backup";
+
+  /** The level and the cause if all is well. */
+  public static final String FINE = "fine";
+
+  public Alert {
+    topic = TimelineEvent.cut(topic);
+    level = TimelineEvent.cut(level);
+    cause = TimelineEvent.cut(cause);
+    summary = TimelineEvent.cut(summary);
+    help = TimelineEvent.cut(help);
+    command = TimelineEvent.cut(command);
+    since = TimelineEvent.cut(since);
+    cluster = TimelineEvent.cut(cluster);
+    node = TimelineEvent.cut(node);
+  }
+
+  boolean isFiring() {
+    return !level.equals(FINE);
+  }
+
+  /** In the words of Prometheus. */
+  String status() {
+    return isFiring() ? "firing" : "resolved";
+  }
+
+  String severity() {
+    return level.equals("waiting") || topic.equals(BACKUP) ? "critical" : "warning";
+  }
+}

@@ -1,0 +1,207 @@
+package sh.crit.e2d.web.internal.alert;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.service.DeliveryView;
+import sh.crit.e2d.spi.http.Reply;
+
+/**
+ * Decides when an alert is sent. Every node follows the state; the one whose turn it is sends what
+ * has differed from the last alert for long enough. An alert counts as sent when one receiver has
+ * taken it, and the others get it again until a newer one replaces it. Any thread.
+ */
+public final class Alerter {
+  private static final Logger LOG = LoggerFactory.getLogger(Alerter.class);
+  private static final long RETRY = Duration.ofSeconds(30).toNanos();
+  private static final long REPEAT = Duration.ofMinutes(1).toNanos();
+
+  /** The time that a new sender takes to hear what the one before it has sent. */
+  private static final long HANDOVER = Duration.ofSeconds(3).toNanos();
+
+  private final List<Receiver> receivers;
+  private final long after;
+  private final SentAlerts sent;
+  private final Executor calls;
+  private final LongSupplier nanos;
+  private final Map<String, Long> differsSince = new HashMap<>();
+  private final Map<List<String>, Delivery> deliveries = new HashMap<>();
+  private final Map<String, String> problems = new TreeMap<>();
+  private OptionalLong senderSince = OptionalLong.empty();
+
+  /** The last attempt to bring an alert of one topic to one receiver. */
+  private static final class Delivery {
+    SentAlert what;
+    Optional<Alert> ended = Optional.empty();
+    long atNanos;
+    boolean running;
+    boolean taken;
+  }
+
+  /**
+   * @param after how long a change has to last
+   * @param calls runs deliveries, which block
+   */
+  public Alerter(
+      List<Receiver> receivers,
+      Duration after,
+      SentAlerts sent,
+      Executor calls,
+      LongSupplier nanos) {
+    this.receivers = List.copyOf(receivers);
+    this.after = after.toNanos();
+    this.sent = sent;
+    this.calls = calls;
+    this.nanos = nanos;
+  }
+
+  public boolean hasReceivers() {
+    return !receivers.isEmpty();
+  }
+
+  /** Whether a change is not sent yet, so that it matters what other nodes send. */
+  public synchronized boolean isPending() {
+    return !differsSince.isEmpty();
+  }
+
+  /**
+   * Takes the current state, and sends what is due.
+   *
+   * @param current one for each topic whose state is known
+   * @param sender whether it is this node's turn
+   */
+  public synchronized void look(List<Alert> current, boolean sender) {
+    long now = nanos.getAsLong();
+    senderSince = sender ? OptionalLong.of(senderSince.orElse(now)) : OptionalLong.empty();
+    differsSince.keySet().retainAll(current.stream().map(Alert::topic).toList());
+    for (Alert alert : hasReceivers() ? current : List.<Alert>of()) {
+      Optional<SentAlert> last = sent.last(alert.topic());
+      if (last.map(s -> s.alert().cause()).orElse(Alert.FINE).equals(alert.cause())) {
+        differsSince.remove(alert.topic());
+      } else {
+        differsSince.putIfAbsent(alert.topic(), now);
+      }
+      if (now - senderSince.orElse(now) >= HANDOVER) {
+        Long since = differsSince.get(alert.topic());
+        boolean due = since != null && now - since >= after;
+        for (Receiver receiver : receivers) {
+          Delivery delivery =
+              deliveries.computeIfAbsent(
+                  List.of(alert.topic(), receiver.key()), key -> new Delivery());
+          if (due) {
+            send(receiver, delivery, alert, last, now);
+          } else {
+            last.ifPresent(former -> sendAgain(receiver, delivery, former, now));
+          }
+        }
+      }
+    }
+  }
+
+  private void send(
+      Receiver receiver, Delivery delivery, Alert alert, Optional<SentAlert> last, long now) {
+    long number = last.map(SentAlert::number).orElse(0L) + 1;
+    boolean tried = delivery.what != null && delivery.what.number() == number;
+    if (!delivery.running && (!tried || now - delivery.atNanos >= RETRY)) {
+      delivery.ended = last.map(SentAlert::alert).filter(Alert::isFiring);
+      start(receiver, delivery, new SentAlert(number, alert), now);
+    }
+  }
+
+  private void sendAgain(Receiver receiver, Delivery delivery, SentAlert last, long now) {
+    boolean same = last.equals(delivery.what);
+    // This node has sent it, but to this receiver an earlier one was still under way.
+    boolean missed =
+        !same && deliveries.values().stream().anyMatch(other -> last.equals(other.what));
+    boolean failed = same && !delivery.taken && now - delivery.atNanos >= RETRY;
+    boolean repeats =
+        receiver.needsRepetition()
+            && last.alert().isFiring()
+            && (!same || now - delivery.atNanos >= REPEAT);
+    if (!delivery.running && (missed || failed || repeats)) {
+      if (missed) {
+        delivery.ended =
+            Optional.ofNullable(delivery.what).map(SentAlert::alert).filter(Alert::isFiring);
+      } else if (!failed) {
+        delivery.ended = Optional.empty();
+      }
+      start(receiver, delivery, last, now);
+    }
+  }
+
+  private void start(Receiver receiver, Delivery delivery, SentAlert what, long now) {
+    delivery.what = what;
+    delivery.atNanos = now;
+    delivery.running = true;
+    Optional<Alert> ended = delivery.ended;
+    calls.execute(() -> finish(delivery, deliver(receiver, what.alert(), ended)));
+  }
+
+  private synchronized void finish(Delivery delivery, DeliveryView result) {
+    delivery.running = false;
+    delivery.taken = result.problem().isEmpty();
+    if (delivery.taken && !sent.all().contains(delivery.what)) {
+      LOG.info("an alert was sent: {}", Reply.line(delivery.what.alert().summary()));
+      sent.add(delivery.what);
+      differsSince.remove(delivery.what.alert().topic());
+    }
+  }
+
+  private DeliveryView deliver(Receiver receiver, Alert alert, Optional<Alert> ended) {
+    String problem;
+    try {
+      problem = receiver.deliver(alert, ended);
+    } catch (RuntimeException e) {
+      // Its message might contain the receiver's secret.
+      problem = "failed with " + e.getClass().getSimpleName();
+    }
+    note(receiver.key(), problem);
+    return new DeliveryView(receiver.key(), problem);
+  }
+
+  private synchronized void note(String key, String problem) {
+    if (problem.isEmpty()) {
+      problems.remove(key);
+    } else if (!problem.equals(problems.put(key, problem))) {
+      LOG.warn("{} did not take an alert: {}", key, problem);
+    }
+  }
+
+  /** Sends a test alert to each receiver, one after the other. */
+  public List<DeliveryView> test(String cluster, String node, Instant now) {
+    Alert test =
+        new Alert(
+            "test",
+            "degraded",
+            "test",
+            "This is a test alert of e2d; nothing is wrong.",
+            "",
+            "",
+            now.truncatedTo(ChronoUnit.SECONDS).toString(),
+            cluster,
+            node);
+    return receivers.stream().map(receiver -> deliver(receiver, test, Optional.empty())).toList();
+  }
+
+  /** One line for each receiver that did not take its last alert. */
+  public synchronized List<String> warnings() {
+    return problems.entrySet().stream()
+        .map(
+            each ->
+                each.getKey()
+                    + " did not take the last alert: "
+                    + each.getValue()
+                    + "; e2d test-alert tries it")
+        .toList();
+  }
+}

@@ -1,0 +1,85 @@
+package sh.crit.e2d.web.internal.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParseException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.files.Permissions;
+
+/**
+ * Records in a file, one in each line. A full file replaces the one before it, so the two together
+ * never exceed twice the limit. Nothing is synced and no failure is passed on: the history must not
+ * cost etcd's disk time, and the page works without it. Any thread.
+ */
+final class JsonLines<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(JsonLines.class);
+  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
+
+  private final Path file;
+  private final Path former;
+  private final Class<T> type;
+  private final long limit;
+
+  /** After a crash or on a full disk, the file may end within a line. */
+  private boolean maybeTorn = true;
+
+  JsonLines(Path file, Class<T> type, long limit) {
+    this.file = file;
+    this.former = file.resolveSibling(file.getFileName() + ".1");
+    this.type = type;
+    this.limit = limit;
+  }
+
+  synchronized void append(T record) {
+    byte[] line = ((maybeTorn ? "\n" : "") + GSON.toJson(record) + "\n").getBytes(UTF_8);
+    maybeTorn = true;
+    try {
+      // Not its parents: a data directory that was taken away must not come back as an empty one.
+      if (!Files.isDirectory(file.getParent())) {
+        Files.createDirectory(file.getParent(), Permissions.OWNER_DIRECTORY);
+      }
+      if (Files.exists(file) && Files.size(file) + line.length > limit) {
+        Files.move(file, former, StandardCopyOption.REPLACE_EXISTING);
+      }
+      Files.write(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      maybeTorn = false;
+    } catch (IOException e) {
+      LOG.debug("the history is not written: {}", e.toString());
+    }
+  }
+
+  /** Passes on all readable records, the oldest first. */
+  synchronized void read(Consumer<T> reader) {
+    for (Path each : List.of(former, file)) {
+      try (BufferedReader lines =
+          new BufferedReader(new InputStreamReader(Files.newInputStream(each), UTF_8))) {
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+          parse(line).ifPresent(reader);
+        }
+      } catch (IOException e) {
+        LOG.debug("a part of the history is not read: {}", e.toString());
+      }
+    }
+  }
+
+  private Optional<T> parse(String line) {
+    try {
+      return Optional.ofNullable(GSON.fromJson(line, type));
+    } catch (JsonParseException e) {
+      return Optional.empty();
+    }
+  }
+}

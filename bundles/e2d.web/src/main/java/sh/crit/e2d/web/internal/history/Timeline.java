@@ -1,0 +1,83 @@
+package sh.crit.e2d.web.internal.history;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The last day of the cluster as this node saw it. It is on disk, not in memory. Any thread. */
+public final class Timeline {
+  /** Of each of four files; one holds more than two days of points of a busy cluster. */
+  private static final long FILE_BYTES = 1 << 20;
+
+  private static final int MOST_EVENTS = 2000;
+  private static final Duration SHOWN = Duration.ofDays(1);
+
+  private final JsonLines<TimelinePoint> points;
+  private final JsonLines<TimelineEvent> events;
+  private final AtomicLong changes = new AtomicLong();
+
+  public Timeline(Path directory) {
+    points = new JsonLines<>(directory.resolve("points.jsonl"), TimelinePoint.class, FILE_BYTES);
+    events = new JsonLines<>(directory.resolve("events.jsonl"), TimelineEvent.class, FILE_BYTES);
+  }
+
+  public void add(TimelinePoint point) {
+    points.append(point);
+    changes.incrementAndGet();
+  }
+
+  /** Adds an event, or the outcome of one that was added before. */
+  public void add(TimelineEvent event) {
+    events.append(event);
+    changes.incrementAndGet();
+  }
+
+  /** Grows with each addition. */
+  public long changes() {
+    return changes.get();
+  }
+
+  /**
+   * Those of the last day, the oldest first. After the clock was set back, the later ones count.
+   */
+  public List<TimelinePoint> points(Instant now) {
+    long begin = now.minus(SHOWN).toEpochMilli();
+    Deque<TimelinePoint> shown = new ArrayDeque<>();
+    points.read(
+        point -> {
+          while (!shown.isEmpty() && shown.getLast().time() >= point.time()) {
+            shown.removeLast();
+          }
+          if (point.time() >= begin) {
+            shown.addLast(point);
+          }
+        });
+    return List.copyOf(shown);
+  }
+
+  /** Those of the last day, the oldest first, and the state and the leader with which it began. */
+  public List<TimelineEvent> events(Instant now) {
+    long begin = now.minus(SHOWN).toEpochMilli();
+    Map<List<Object>, TimelineEvent> shown = new LinkedHashMap<>();
+    events.read(
+        event -> {
+          if (event.time() >= begin) {
+            shown.put(List.of(event.time(), event.node(), event.kind(), event.text()), event);
+          } else if (Set.of(TimelineEvent.STATE, TimelineEvent.LEADER).contains(event.kind())) {
+            shown.put(List.of(event.kind()), event);
+          }
+        });
+    return shown.values().stream()
+        .sorted(Comparator.comparingLong(TimelineEvent::time))
+        .skip(Math.max(0, shown.size() - MOST_EVENTS))
+        .toList();
+  }
+}

@@ -1,0 +1,37 @@
+package sh.crit.e2d.web.internal.history;
+
+/**
+ * Something that happened. Nodes send these to each other, so any field may be missing or too long.
+ *
+ * @param time in milliseconds since 1970, by the clock of its node
+ * @param node where it happened or was seen
+ * @param kind one of the constants; later versions may add kinds
+ * @param text what happened
+ * @param detail why
+ * @param outcome of a step or order; for {@link #STATE} the level
+ */
+public record TimelineEvent(
+    long time, String node, String kind, String text, String detail, String outcome) {
+  public static final String STATE = "state";
+  public static final String LEADER = "leader";
+  public static final String DECISION = "decision";
+  public static final String ORDER = "order";
+
+  private static final int LONGEST = 500;
+
+  public TimelineEvent {
+    node = cut(node);
+    kind = cut(kind);
+    text = cut(text);
+    detail = cut(detail);
+    outcome = cut(outcome);
+  }
+
+  /** A text of another node or a file: never null, and of limited length. */
+  public static String cut(String text) {
+    if (text == null) {
+      return "";
+    }
+    return text.length() <= LONGEST ? text : text.substring(0, LONGEST - 1) + "…";
+  }
+}

@@ -1,0 +1,210 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.Snapshots;
+
+/**
+ * Compares the backups in the store with what the interval promises. A cluster without writes gets
+ * no new backups, so what counts is not the age of the newest one, but for how long it has lacked
+ * something. Polled by one thread; the store is read on another.
+ */
+final class BackupWatch {
+  /** The promise, in intervals: one backup may fail, and the next one takes time. */
+  private static final int INTERVALS = 3;
+
+  private static final Duration LEAST_PROMISE = Duration.ofMinutes(1);
+  private static final Duration MOST_OFTEN = Duration.ofSeconds(10);
+  private static final Duration LEAST_OFTEN = Duration.ofMinutes(5);
+  private static final int MOST_SHOWN = 5000;
+
+  private final Duration interval;
+  private final Executor calls;
+  private final InstantSource clock;
+  private volatile Contents contents = new Contents(List.of(), "");
+  private volatile Optional<Instant> answered = Optional.empty();
+  private volatile boolean reading;
+  private Instant asked;
+  private Optional<BackupView> announced = Optional.empty();
+  private Optional<BackupView> best = Optional.empty();
+  private Instant complete;
+
+  /**
+   * What the store had.
+   *
+   * @param backups newest first
+   * @param problem why it could not be read last time; then the backups are those of before
+   */
+  record Contents(List<BackupView> backups, String problem) {}
+
+  /**
+   * The backups on the page.
+   *
+   * @param interval in seconds; 0 for none by schedule
+   * @param promise in seconds; 0 for none
+   * @param read whether the store has been asked yet
+   * @param verified when the newest verified backup was made; empty for none
+   * @param lacksSince since when that one lacks something; empty while it does not
+   * @param late how far it is behind, as a sentence; empty while the promise holds
+   * @param failure why the last attempt of this node failed
+   * @param unreadable why this node cannot read the store
+   * @param next when this node makes the next one
+   * @param reach up to where changes after the newest are stored
+   */
+  record Summary(
+      String url,
+      long interval,
+      long promise,
+      boolean read,
+      String verified,
+      String lacksSince,
+      String late,
+      String failure,
+      String unreadable,
+      String next,
+      String reach) {}
+
+  BackupWatch(Duration interval, Executor calls, InstantSource clock) {
+    this.interval = interval;
+    this.calls = calls;
+    this.clock = clock;
+    this.complete = clock.instant();
+    this.asked = complete;
+  }
+
+  Contents contents() {
+    return contents;
+  }
+
+  /**
+   * Judges the backups, and reads the store again if that is due.
+   *
+   * @param cluster one that serves; otherwise nothing is promised
+   * @param watched whether a page is open
+   * @param alerting whether a late backup is to be noticed even if this node has no doubt
+   */
+  Summary look(Snapshots snapshots, ClusterState cluster, boolean watched, boolean alerting) {
+    Instant now = clock.instant();
+    noticeHang(now);
+    Snapshots.State state = snapshots.state();
+    // Other nodes may each have a folder of their own, which gets fewer backups.
+    boolean inCharge = cluster.serves() && cluster.isInCharge(NodeCard::isVoter);
+    // Read first: the backups are stored before it, so they are never older than it says.
+    Optional<Instant> answer = answered;
+    boolean covered = follow(cluster, now);
+    Instant deadline = complete.plus(promise());
+    boolean overdue = inCharge && !interval.isZero() && now.isAfter(deadline);
+    boolean confirmed = answer.filter(time -> time.isAfter(deadline)).isPresent();
+    boolean news = !announced.equals(Optional.ofNullable(state.newest()));
+    boolean due = now.isBefore(asked) || !now.isBefore(asked.plus(pause()));
+    if ((watched && (news || due || answer.isEmpty()))
+        || (inCharge && (news || (due && (alerting || overdue))))
+        || (overdue && !confirmed)) {
+      read(snapshots, state, now);
+    }
+    return new Summary(
+        state.url(),
+        interval.toSeconds(),
+        interval.isZero() ? 0 : promise().toSeconds(),
+        answer.isPresent(),
+        best.map(BackupView::time).orElse(""),
+        covered ? "" : complete.toString(),
+        overdue && confirmed ? late() : "",
+        state.problem(),
+        contents.problem(),
+        state.nextTime(),
+        state.reach());
+  }
+
+  /** Moves the time up to which a backup is complete; returns whether that is now. */
+  private boolean follow(ClusterState cluster, Instant now) {
+    Optional<BackupView> before = best;
+    // One from the future was made by a wrong clock, and would hide all later gaps.
+    best =
+        contents.backups().stream()
+            .filter(backup -> !backup.verified().isEmpty() && backup.problem().isEmpty())
+            .filter(backup -> time(backup).isBefore(now.plus(promise())))
+            .findFirst();
+    if (best.isPresent() && !best.map(BackupView::id).equals(before.map(BackupView::id))) {
+      complete = time(best.get());
+    }
+    long revision =
+        cluster.where(NodeCard::answers).stream()
+            .mapToLong(node -> node.etcd().revision())
+            .max()
+            .orElse(Long.MAX_VALUE);
+    boolean covered =
+        contents.problem().isEmpty()
+            && best.filter(
+                    backup ->
+                        backup.revision() >= revision
+                            && backup.clusterId().equals(cluster.status().clusterId()))
+                .isPresent();
+    if (covered || complete.isAfter(now)) {
+      complete = now;
+    }
+    return covered;
+  }
+
+  private static Instant time(BackupView backup) {
+    return Instant.parse(backup.time());
+  }
+
+  private String late() {
+    if (!contents.problem().isEmpty()) {
+      return "no verified backup is known to be recent, because the store cannot be read: "
+          + contents.problem();
+    }
+    return best.map(
+            backup ->
+                "the newest verified backup, of "
+                    + time(backup).truncatedTo(ChronoUnit.SECONDS)
+                    + ", is older than promised")
+        .orElse("the store has no verified backup");
+  }
+
+  private Duration promise() {
+    return Collections.max(List.of(interval.multipliedBy(INTERVALS), LEAST_PROMISE));
+  }
+
+  private Duration pause() {
+    return interval.isZero()
+        ? LEAST_OFTEN
+        : Collections.max(List.of(MOST_OFTEN, Collections.min(List.of(interval, LEAST_OFTEN))));
+  }
+
+  /** A store that hangs never answers, which must not keep its backups from counting as late. */
+  private void noticeHang(Instant now) {
+    if (reading && now.isAfter(asked.plus(LEAST_PROMISE))) {
+      contents = new Contents(contents.backups(), "it does not answer");
+      answered = Optional.of(now);
+    }
+  }
+
+  private void read(Snapshots snapshots, Snapshots.State state, Instant now) {
+    if (reading) {
+      return;
+    }
+    reading = true;
+    asked = now;
+    announced = Optional.ofNullable(state.newest());
+    calls.execute(
+        () -> {
+          try {
+            contents = new Contents(snapshots.list().stream().limit(MOST_SHOWN).toList(), "");
+          } catch (E2dException | RuntimeException e) {
+            contents = new Contents(contents.backups(), String.valueOf(e.getMessage()));
+          }
+          answered = Optional.of(now);
+          reading = false;
+        });
+  }
+}

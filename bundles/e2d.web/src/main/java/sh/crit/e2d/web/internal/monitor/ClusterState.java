@@ -1,0 +1,213 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.MemberUrls;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
+import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
+
+/**
+ * The whole cluster as this node sees it now: its last sample, corrected by what gossip and etcd
+ * have told since.
+ *
+ * @param nodes by name
+ * @param term of the leader; 0 without one
+ */
+record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
+  /**
+   * @param etcds the last status that the etcd at a client URL gave
+   */
+  static ClusterState of(
+      Sample sample,
+      NodeReport own,
+      List<Peer> peers,
+      Function<String, Optional<MemberStatus>> etcds) {
+    Map<String, MemberStatus> answers = new HashMap<>();
+    for (MemberView member : sample.members()) {
+      boolean stopped =
+          at(member.peerUrl(), peers)
+              .filter(peer -> peer.heard() && !peer.info().etcdRunning())
+              .isPresent();
+      etcds
+          .apply(member.clientUrl())
+          .filter(answer -> !stopped && HexId.format(answer.memberId()).equals(member.id()))
+          .ifPresent(answer -> answers.put(member.id(), answer));
+    }
+    // Answers differ in age; the latest term counts, and a leader only while it answers itself.
+    Optional<MemberStatus> latest =
+        answers.values().stream()
+            .max(
+                Comparator.comparingLong(MemberStatus::term)
+                    .thenComparing(answer -> answer.leaderId() != 0));
+    String leader =
+        latest
+            .map(answer -> HexId.format(answer.leaderId()))
+            .filter(id -> answers.containsKey(id) && answers.get(id).leaderId() != 0)
+            .orElse("");
+    List<NodeCard> nodes = new ArrayList<>();
+    for (MemberView member : sample.members()) {
+      String role = member.id().equals(leader) ? NodeCard.LEADER : role(member);
+      NodeCard.Figures figures =
+          Optional.ofNullable(answers.get(member.id()))
+              .map(answer -> figures(answer, member, sample, leader))
+              .orElse(null);
+      nodes.add(member(member, role, figures, sample.status(), own, peers));
+    }
+    nodes.addAll(others(sample, own, peers));
+    nodes.sort(Comparator.comparing(NodeCard::name));
+    return new ClusterState(
+        sample.status(), nodes, leader.isEmpty() ? 0 : latest.orElseThrow().term());
+  }
+
+  private static Optional<Peer> at(String peerUrl, List<Peer> peers) {
+    return peers.stream().filter(peer -> isSame(peerUrl, peer.info().peerUrl())).findFirst();
+  }
+
+  private static boolean isSame(String peerUrl, String other) {
+    return MemberUrls.contain(List.of(peerUrl), other);
+  }
+
+  private static String role(MemberView member) {
+    return member.role() == MemberView.Role.LEARNER ? NodeCard.LEARNER : NodeCard.VOTER;
+  }
+
+  /** The lag is that of the sample, which asked all members at the same time. */
+  private static NodeCard.Figures figures(
+      MemberStatus answer, MemberView member, Sample sample, String leader) {
+    Long behind =
+        sample.status().members().stream()
+            .filter(
+                each -> each.id().equals(leader) && each.revision() > 0 && member.revision() > 0)
+            .map(each -> Math.max(0, each.revision() - member.revision()))
+            .findFirst()
+            .orElse(null);
+    return new NodeCard.Figures(
+        answer.version(),
+        answer.revision(),
+        behind,
+        answer.dbSize(),
+        answer.dbInUse(),
+        answer.dbQuota());
+  }
+
+  private static NodeCard member(
+      MemberView member,
+      String role,
+      NodeCard.Figures figures,
+      StatusView status,
+      NodeReport own,
+      List<Peer> peers) {
+    if (isSame(member.peerUrl(), status.peerUrl())) {
+      return self(status, role, figures, own);
+    }
+    String name = member.name().isEmpty() ? member.peerUrl() : member.name();
+    return at(member.peerUrl(), peers)
+        .filter(Peer::heard)
+        .map(peer -> peer(peer, role, figures))
+        .orElseGet(
+            () ->
+                new NodeCard(
+                    name,
+                    member.clientUrl(),
+                    role,
+                    false,
+                    false,
+                    null,
+                    "",
+                    false,
+                    figures,
+                    NodeReport.NONE));
+  }
+
+  /** Nodes that are no members. A silent one among them was replaced, or never had a seat. */
+  private static List<NodeCard> others(Sample sample, NodeReport own, List<Peer> peers) {
+    String role = sample.members().isEmpty() ? NodeCard.UNKNOWN : NodeCard.SPARE;
+    Predicate<String> unlisted =
+        url -> sample.members().stream().noneMatch(member -> isSame(member.peerUrl(), url));
+    List<NodeCard> others = new ArrayList<>();
+    if (unlisted.test(sample.status().peerUrl())) {
+      others.add(self(sample.status(), role, null, own));
+    }
+    peers.stream()
+        .filter(peer -> peer.heard() && unlisted.test(peer.info().peerUrl()))
+        .forEach(peer -> others.add(peer(peer, role, null)));
+    return others;
+  }
+
+  private static NodeCard self(
+      StatusView status, String role, NodeCard.Figures figures, NodeReport own) {
+    boolean paused = status.paused().contains(status.node());
+    return new NodeCard(
+        status.node(),
+        status.clientUrl(),
+        role,
+        true,
+        true,
+        status.state(),
+        status.reason(),
+        paused,
+        figures,
+        own);
+  }
+
+  private static NodeCard peer(Peer peer, String role, NodeCard.Figures figures) {
+    NodeInfo info = peer.info();
+    boolean paused = info.stance().equals(Optional.of(Stance.PAUSED));
+    return new NodeCard(
+        info.name(),
+        info.clientUrl(),
+        role,
+        false,
+        true,
+        info.status(),
+        info.reason(),
+        paused,
+        figures,
+        peer.report());
+  }
+
+  List<NodeCard> where(Predicate<NodeCard> condition) {
+    return nodes.stream().filter(condition).toList();
+  }
+
+  Optional<NodeCard> leader() {
+    return where(node -> node.role().equals(NodeCard.LEADER)).stream().findFirst();
+  }
+
+  /** A voter that this node does not reach may serve all the same; then its own node says so. */
+  boolean hasMajority() {
+    List<NodeCard> alive =
+        where(node -> node.isVoter() && (node.answers() || node.state() == NodeStatus.RUNNING));
+    return alive.size() * 2 > where(NodeCard::isVoter).size();
+  }
+
+  boolean serves() {
+    return hasMajority() && leader().isPresent();
+  }
+
+  /**
+   * Whether it is this node's turn among those that qualify: the leader's node, and without that
+   * the first by name, because the lack of a leader is what has to be told most.
+   */
+  boolean isInCharge(Predicate<NodeCard> qualifies) {
+    List<NodeCard> able = where(node -> node.heard() && qualifies.test(node));
+    return leader()
+        .filter(able::contains)
+        .or(() -> able.stream().findFirst())
+        .filter(NodeCard::self)
+        .isPresent();
+  }
+}

@@ -1,0 +1,314 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import static sh.crit.e2d.web.internal.monitor.Headline.DEGRADED;
+import static sh.crit.e2d.web.internal.monitor.Headline.WAITING;
+import static sh.crit.e2d.web.internal.monitor.Headline.names;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.StatusView;
+
+/** Puts the gravest trouble of a cluster into one sentence. */
+final class Diagnosis {
+  private static final String START = "systemctl start e2d";
+
+  /** From which part of its quota on a database is nearly full; the same as in core. */
+  private static final double NEARLY_FULL = 0.8;
+
+  private final ClusterState cluster;
+  private final StatusView status;
+  private final List<NodeCard> voters;
+
+  Diagnosis(ClusterState cluster) {
+    this.cluster = cluster;
+    this.status = cluster.status();
+    this.voters = cluster.where(NodeCard::isVoter);
+  }
+
+  /** The sentence on top. */
+  Headline headline() {
+    Headline other = withoutLateBackup();
+    return other.isFine() ? lateBackup().orElse(other) : other;
+  }
+
+  /** The same for alerts, among which a late backup has one of its own. */
+  Headline withoutLateBackup() {
+    if (!cluster.serves()) {
+      return notServing();
+    }
+    return alarm()
+        .or(this::lostMembers)
+        .or(this::silentNodes)
+        .or(this::refusals)
+        .or(this::missingVoters)
+        .or(this::space)
+        .or(this::backupFailure)
+        .or(this::certificates)
+        .or(this::paused)
+        .orElseGet(this::fine);
+  }
+
+  private Headline fine() {
+    return Headline.fine(
+        voters.size() == 1
+            ? "the only member, " + leader() + ", serves"
+            : "all " + voters.size() + " voters serve, and " + leader() + " leads");
+  }
+
+  private String leader() {
+    return cluster.leader().orElseThrow().name();
+  }
+
+  private Headline notServing() {
+    List<NodeCard> lost = cluster.where(node -> node.isVoter() && !node.answers());
+    List<NodeCard> gone = lost.stream().filter(node -> !node.heard()).toList();
+    if (cluster.hasMajority() && status.state() == NodeStatus.RUNNING) {
+      String why =
+          lost.isEmpty() ? "" : names(lost) + verb(lost, " does", " do") + " not answer, and ";
+      return Headline.of(DEGRADED, "election", List.of(), why + "the cluster has no leader")
+          .helpedBy(
+              "An election takes a second or two. If this lasts, check the network between the members.",
+              "e2d health --all",
+              List.of());
+    }
+    return switch (status.state()) {
+      case REFUSED ->
+          waiting("refused", "this node refuses to act: " + status.reason())
+              .helpedBy(
+                  "Configurations or data contradict each other, and an operator has to decide.",
+                  "e2d plan",
+                  List.of());
+      case FOUNDING, RESTORING ->
+          waiting(
+                  status.state().name().toLowerCase(Locale.ROOT),
+                  (status.state() == NodeStatus.FOUNDING
+                          ? "the cluster is being founded: "
+                          : "the cluster is being restored: ")
+                      + status.reason())
+              .helpedBy("Nothing: the nodes do this by themselves.", "e2d status", List.of());
+      default ->
+          gone.isEmpty()
+              ? withoutQuorum(lost).helpedBy(awaited(), "e2d plan", List.of())
+              : withoutQuorum(lost)
+                  .helpedBy(
+                      "Start what is missing. If a majority is lost for good, see \"Quorum lost\" in the manual.",
+                      START,
+                      gone);
+    };
+  }
+
+  private Headline withoutQuorum(List<NodeCard> lost) {
+    if (lost.isEmpty()) {
+      return waiting("no-quorum", "this node sees no cluster that serves: " + status.reason());
+    }
+    return waiting(
+        "no-quorum",
+        "this node sees no quorum, because "
+            + names(lost)
+            + verb(lost, " does", " do")
+            + " not answer");
+  }
+
+  private String awaited() {
+    return status.waitingFor().isEmpty()
+        ? "This node: " + status.reason() + "."
+        : "This node waits for: " + String.join("; ", status.waitingFor()) + ".";
+  }
+
+  private static Headline waiting(String kind, String text) {
+    return Headline.of(WAITING, kind, List.of(), text);
+  }
+
+  /** An alarm says what is wrong, and after a colon what helps. */
+  private Optional<Headline> alarm() {
+    return status.alarms().stream()
+        .findFirst()
+        .map(alarm -> alarm.split(": ", 2))
+        .map(
+            parts ->
+                waiting("alarm", parts[0])
+                    .helpedBy(
+                        parts.length > 1 ? sentence(parts[1]) : "",
+                        "etcdctl alarm list",
+                        List.of()));
+  }
+
+  private Optional<Headline> lostMembers() {
+    List<NodeCard> lost = cluster.where(node -> node.isVoter() && !node.answers());
+    if (lost.isEmpty()) {
+      return Optional.empty();
+    }
+    int spare = voters.size() - lost.size() - (voters.size() / 2 + 1);
+    String margin = spare > 0 ? spare + " more may fail" : "one more failure stops all writes";
+    Headline headline =
+        Headline.of(
+            DEGRADED,
+            "member-lost",
+            lost,
+            names(lost)
+                + verb(lost, " does", " do")
+                + " not answer; "
+                + leader()
+                + " leads, and "
+                + margin);
+    List<NodeCard> gone = lost.stream().filter(node -> !node.heard()).toList();
+    return Optional.of(
+        gone.isEmpty()
+            ? headline.helpedBy(
+                "e2d restarts an etcd that has ended. If this lasts, see why it does not.",
+                "e2d explain -n 3",
+                lost)
+            : headline.helpedBy(
+                "Start it again, or start a new node, which takes its seat after cluster.healthCheckTimeout.",
+                START,
+                gone));
+  }
+
+  private Optional<Headline> silentNodes() {
+    return about(node -> node.isVoter() && !node.heard())
+        .map(
+            silent -> {
+              boolean leads = silent.equals(cluster.leader().stream().toList());
+              return Headline.of(
+                      DEGRADED,
+                      "node-silent",
+                      silent,
+                      "e2d on "
+                          + names(silent)
+                          + (leads ? ", the leader," : "")
+                          + " does not answer")
+                  .helpedBy("Its etcd may serve on, but nobody looks after it.", START, silent);
+            });
+  }
+
+  private Optional<Headline> refusals() {
+    return about(node -> node.state() == NodeStatus.REFUSED)
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "refused",
+                        nodes,
+                        nodes.get(0).name() + " refuses to act: " + nodes.get(0).reason())
+                    .helpedBy(
+                        "Configurations or data contradict each other, and an operator has to decide.",
+                        "e2d plan",
+                        nodes));
+  }
+
+  private Optional<Headline> missingVoters() {
+    if (voters.size() >= status.requiredClusterSize()) {
+      return Optional.empty();
+    }
+    String text =
+        "the cluster has " + voters.size() + " of " + status.requiredClusterSize() + " voters";
+    List<NodeCard> coming =
+        cluster.where(
+            node ->
+                !node.isVoter()
+                    && (node.state() == NodeStatus.JOINING || node.state() == NodeStatus.LEARNER));
+    return Optional.of(
+        coming.isEmpty()
+            ? Headline.of(DEGRADED, "voters-missing", List.of(), text)
+                .helpedBy(
+                    "Start another node. If one runs already, see whether this one finds it.",
+                    "e2d discover",
+                    List.of())
+            : Headline.of(
+                    DEGRADED,
+                    "voters-missing",
+                    List.of(),
+                    text + "; " + names(coming) + verb(coming, " is", " are") + " catching up")
+                .helpedBy(
+                    "Nothing: a learner votes when it has caught up.", "e2d members", List.of()));
+  }
+
+  private Optional<Headline> space() {
+    return about(
+            node ->
+                node.answers()
+                    && node.etcd().quota() > 0
+                    && node.etcd().inUse() >= NEARLY_FULL * node.etcd().quota())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "space",
+                        List.of(),
+                        "the database of " + names(nodes) + " is nearly full")
+                    .helpedBy(
+                        "At its quota etcd takes no writes: delete keys, or raise quota-backend-bytes.",
+                        "e2d status",
+                        nodes));
+  }
+
+  private Optional<Headline> backupFailure() {
+    return about(node -> !node.report().backupFailure().isEmpty())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "backup-failing",
+                        List.of(),
+                        "backups fail: " + nodes.get(0).report().backupFailure())
+                    .helpedBy(
+                        "Mend the store; the next attempt follows by itself.",
+                        "e2d snapshot status",
+                        nodes));
+  }
+
+  Optional<Headline> lateBackup() {
+    return about(node -> !node.report().backupLate().isEmpty())
+        .map(
+            nodes ->
+                Headline.of(DEGRADED, "backup-late", List.of(), nodes.get(0).report().backupLate())
+                    .helpedBy("Order a backup; if it fails, it says why.", "e2d snapshot", nodes));
+  }
+
+  private Optional<Headline> certificates() {
+    return about(node -> problem(node).isPresent())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "certificate",
+                        nodes,
+                        "a certificate of " + names(nodes) + " needs an operator")
+                    .helpedBy(sentence(problem(nodes.get(0)).orElseThrow()), "e2d status", nodes));
+  }
+
+  private static Optional<String> problem(NodeCard node) {
+    return node.report().certificates().stream()
+        .map(CertificateView::problem)
+        .filter(problem -> !problem.isEmpty())
+        .findFirst();
+  }
+
+  private Optional<Headline> paused() {
+    return about(node -> node.paused() && node.isVoter())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "paused",
+                        nodes,
+                        names(nodes) + verb(nodes, " is", " are") + " paused")
+                    .helpedBy("A paused node repairs nothing.", "e2d resume", nodes));
+  }
+
+  private Optional<List<NodeCard>> about(Predicate<NodeCard> condition) {
+    return Optional.of(cluster.where(condition)).filter(nodes -> !nodes.isEmpty());
+  }
+
+  private static String verb(List<NodeCard> subjects, String one, String several) {
+    return subjects.size() == 1 ? one : several;
+  }
+
+  private static String sentence(String line) {
+    return line.isEmpty() ? "" : Character.toUpperCase(line.charAt(0)) + line.substring(1) + ".";
+  }
+}

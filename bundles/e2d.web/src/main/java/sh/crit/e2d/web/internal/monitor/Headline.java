@@ -1,0 +1,86 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.web.internal.alert.Alert;
+import sh.crit.e2d.web.internal.history.TimelineEvent;
+
+/**
+ * The sentence on top of the page.
+ *
+ * @param level {@code fine}; {@code degraded} while the cluster is expected to serve; {@code
+ *     waiting} while it does not
+ * @param cause the kind of trouble and whom it concerns, without anything that changes while it
+ *     lasts
+ * @param text the sentence
+ * @param help what helps; may be empty
+ * @param command a command for that, which never contains a name; may be empty
+ * @param where the nodes on which it is run; empty for any
+ */
+record Headline(
+    String level, String cause, String text, String help, String command, String where) {
+  static final String DEGRADED = "degraded";
+  static final String WAITING = "waiting";
+
+  static final Headline STARTING =
+      new Headline(
+          WAITING,
+          "starting",
+          "Waiting: e2d is starting on this node.",
+          "Its etcd may serve already.",
+          "e2d status",
+          "");
+
+  static Headline fine(String text) {
+    return new Headline(Alert.FINE, Alert.FINE, "Fine: " + text + ".", "", "", "");
+  }
+
+  /**
+   * @param subjects the nodes that it is about
+   */
+  static Headline of(String level, String kind, List<NodeCard> subjects, String text) {
+    String names = subjects.stream().map(NodeCard::name).collect(Collectors.joining(","));
+    String begin = level.equals(WAITING) ? "Waiting: " : "Degraded: ";
+    return new Headline(
+        level,
+        TimelineEvent.cut(names.isEmpty() ? kind : kind + " " + names),
+        begin + text + ".",
+        "",
+        "",
+        "");
+  }
+
+  Headline helpedBy(String advice, String run, List<NodeCard> on) {
+    return new Headline(level, cause, text, advice, run, names(on));
+  }
+
+  /** The names of nodes, as in a sentence. */
+  static String names(List<NodeCard> nodes) {
+    List<String> names = nodes.stream().map(NodeCard::name).toList();
+    int last = names.size() - 1;
+    return last < 1
+        ? String.join("", names)
+        : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
+  }
+
+  boolean isFine() {
+    return level.equals(Alert.FINE);
+  }
+
+  Alert alert(String topic, Instant since, StatusView status) {
+    String advice = where.isEmpty() ? help : help + " Run the command on " + where + ".";
+    return new Alert(
+        topic,
+        level,
+        cause,
+        text,
+        advice,
+        command,
+        since.truncatedTo(ChronoUnit.SECONDS).toString(),
+        status.clusterId(),
+        status.node());
+  }
+}

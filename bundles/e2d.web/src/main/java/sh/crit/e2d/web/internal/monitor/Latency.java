@@ -1,0 +1,31 @@
+package sh.crit.e2d.web.internal.monitor;
+
+/**
+ * 99th percentiles of an etcd, in milliseconds; null where it has measured nothing.
+ *
+ * @param fsync to sync its log, which every write waits for
+ * @param commit to commit to its database
+ * @param network of a round trip to the other members
+ */
+record Latency(Double fsync, Double commit, Double network) {
+  static final Latency UNKNOWN = new Latency(null, null, null);
+
+  /** JSON has no infinite numbers, but a peer's message may. */
+  Latency {
+    fsync = finite(fsync);
+    commit = finite(commit);
+    network = finite(network);
+  }
+
+  private static Double finite(Double value) {
+    return value != null && Double.isFinite(value) ? value : null;
+  }
+
+  /** With earlier figures where these have none. */
+  Latency or(Latency earlier) {
+    return new Latency(
+        fsync == null ? earlier.fsync : fsync,
+        commit == null ? earlier.commit : commit,
+        network == null ? earlier.network : network);
+  }
+}

@@ -1,0 +1,298 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import java.lang.ref.WeakReference;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.web.internal.alert.Alert;
+import sh.crit.e2d.web.internal.alert.Alerter;
+import sh.crit.e2d.web.internal.alert.Receiver;
+import sh.crit.e2d.web.internal.alert.SentAlerts;
+import sh.crit.e2d.web.internal.history.Timeline;
+import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
+import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
+
+/**
+ * Follows the cluster: keeps the time lines, sends alerts, and tells open pages what has changed.
+ * One thread looks at what is known and never blocks; whatever may block runs on others.
+ */
+public final class Monitor implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
+  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
+  private static final Duration WATCHED = Duration.ofMillis(250);
+  private static final Duration UNSETTLED = Duration.ofSeconds(1);
+  private static final Duration AT_REST = Duration.ofSeconds(5);
+
+  /** For how long new trouble is followed closely. */
+  private static final Duration SETTLING = Duration.ofMinutes(2);
+
+  /** The facts of a plan have ages, so each one differs. */
+  private static final long PLAN_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final Sources sources;
+  private final String version;
+  private final InstantSource clock;
+  private final ScheduledThreadPoolExecutor thread =
+      new ScheduledThreadPoolExecutor(
+          1, DaemonThreads.named("e2d-monitor"), new ThreadPoolExecutor.DiscardPolicy());
+  private final ExecutorService calls =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          90,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          DaemonThreads.named("e2d-monitor-call"),
+          new ThreadPoolExecutor.DiscardPolicy());
+  private final Viewers viewers = new Viewers(this::wake);
+  private final Timeline timeline;
+  private final Sampler sampler;
+  private final PeerReports peers;
+  private final BackupWatch backups;
+  private final EventRecorder events;
+  private final SentAlerts sent;
+  private final Alerter alerter;
+  private Future<?> next = CompletableFuture.completedFuture(null);
+  private Headline headline = Headline.STARTING;
+  private Instant since;
+  private Optional<BackupWatch.Summary> summary = Optional.empty();
+  private boolean sampled;
+  private PlanView plan;
+  private long planNanos = System.nanoTime() - PLAN_NANOS;
+  private WeakReference<Rendered> rendered = new WeakReference<>(null);
+
+  /**
+   * What the monitor is configured with.
+   *
+   * @param version of e2d
+   * @param directory for the history
+   * @param backupInterval zero for none by schedule
+   * @param alertAfter how long a change has to last
+   */
+  public record Setup(
+      String version,
+      Path directory,
+      Duration backupInterval,
+      List<Receiver> receivers,
+      Duration alertAfter) {}
+
+  private record Rendered(String changes, String json) {}
+
+  /** Does nothing until {@link #start}. */
+  public Monitor(Sources sources, Setup setup, InstantSource clock) {
+    this.sources = sources;
+    this.version = setup.version();
+    this.clock = clock;
+    since = clock.instant();
+    timeline = new Timeline(setup.directory());
+    sampler = new Sampler(sources, calls, timeline, clock);
+    peers = new PeerReports(sources, calls, timeline::add);
+    backups = new BackupWatch(setup.backupInterval(), calls, clock);
+    events = new EventRecorder(timeline, peers::share);
+    sent = new SentAlerts(setup.directory().resolve("alerts.json"));
+    alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, System::nanoTime);
+  }
+
+  /**
+   * Begins after a moment, which a starting node needs for its etcd; at once if a page is opened.
+   */
+  public void start() {
+    thread.execute(
+        () -> next = thread.schedule(this::wake, AT_REST.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  public Viewers viewers() {
+    return viewers;
+  }
+
+  public Alerter alerter() {
+    return alerter;
+  }
+
+  private void wake() {
+    thread.execute(this::tick);
+  }
+
+  private void tick() {
+    next.cancel(false);
+    boolean watched = viewers.any();
+    Duration pause;
+    try {
+      Optional<Overview.Details> details = sources.appliance().flatMap(core -> look(core, watched));
+      if (watched) {
+        if (details.isEmpty()) {
+          follow(Headline.STARTING, List.of());
+        }
+        viewers.publish(
+            GSON.toJson(
+                new Overview(
+                    version, headline, since.toEpochMilli(), changes(), details.orElse(null))));
+      }
+      Duration unwatched = isUnsettled() || alerter.isPending() ? UNSETTLED : AT_REST;
+      pause = watched ? WATCHED : unwatched;
+    } catch (RuntimeException e) {
+      // A bug in one look must not end all later ones.
+      LOG.error("the cluster could not be monitored; it is tried again", e);
+      pause = AT_REST;
+    }
+    next = thread.schedule(this::tick, pause.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private boolean isUnsettled() {
+    return !headline.isFine()
+        && Duration.between(since, clock.instant()).abs().compareTo(SETTLING) < 0;
+  }
+
+  /** Returns the details if a page is open and there is a sample. */
+  private Optional<Overview.Details> look(Appliance appliance, boolean watched) {
+    List<Peer> others = peers.poll(watched || sampled || alerter.isPending());
+    others.forEach(peer -> peer.report().alerts().forEach(sent::add));
+    sampled = sampler.poll(appliance, news(appliance, others), isUnsettled(), this::wake);
+    Optional<Sample> sample = sampler.last();
+    if (sample.isEmpty()) {
+      return Optional.empty();
+    }
+    ClusterState cluster =
+        ClusterState.of(
+            sample.get(),
+            report(sample.get()),
+            others,
+            url -> sources.statistics().flatMap(all -> all.lastStatus(url)));
+    summary =
+        sources
+            .snapshots()
+            .map(service -> backups.look(service, cluster, watched, alerter.hasReceivers()));
+    Diagnosis diagnosis = new Diagnosis(cluster);
+    follow(diagnosis.headline(), others);
+    peers.offer(report(sample.get()));
+    events.record(appliance, cluster, headline, clock.millis());
+    if (alerter.hasReceivers()) {
+      alerter.look(
+          alerts(diagnosis, cluster), cluster.isInCharge(node -> node.report().alerting()));
+    }
+    if (watched && System.nanoTime() - planNanos >= PLAN_NANOS) {
+      plan = appliance.plan();
+      planNanos = System.nanoTime();
+    }
+    return watched ? Optional.of(Overview.Details.of(cluster, plan, summary)) : Optional.empty();
+  }
+
+  /** What is known without asking, and differs when the cluster may have changed. */
+  private static Object news(Appliance appliance, List<Peer> others) {
+    List<Object> news = new ArrayList<>(appliance.explain(1));
+    for (Peer peer : others) {
+      NodeInfo info = peer.info();
+      news.add(
+          Arrays.asList(
+              peer.heard(), info.instance(), info.status(), info.reason(), info.etcdRunning()));
+    }
+    return news;
+  }
+
+  /** A node that was restarted learns from the others when the trouble began. */
+  private void follow(Headline now, List<Peer> others) {
+    if (!now.cause().equals(headline.cause())) {
+      since = clock.instant();
+    }
+    headline = now;
+    for (Peer peer : others) {
+      boolean same = !now.isFine() && peer.heard() && peer.report().cause().equals(now.cause());
+      if (same && peer.report().since() > 0 && peer.report().since() < since.toEpochMilli()) {
+        since = Instant.ofEpochMilli(peer.report().since());
+      }
+    }
+  }
+
+  private NodeReport report(Sample sample) {
+    return new NodeReport(
+        headline.cause(),
+        since.toEpochMilli(),
+        sampler.latency(),
+        sample.status().certificates(),
+        summary.map(BackupWatch.Summary::failure).orElse(""),
+        summary.map(BackupWatch.Summary::late).orElse(""),
+        alerter.hasReceivers(),
+        sent.all());
+  }
+
+  /** Nothing is known of backups while the cluster does not serve. */
+  private List<Alert> alerts(Diagnosis diagnosis, ClusterState cluster) {
+    Headline state = diagnosis.withoutLateBackup();
+    Alert first =
+        state.alert(
+            Alert.CLUSTER, state.equals(headline) ? since : clock.instant(), cluster.status());
+    if (!cluster.serves()) {
+      return List.of(first);
+    }
+    Headline backup =
+        diagnosis
+            .lateBackup()
+            .orElse(Headline.fine("the newest verified backup is as recent as promised"));
+    return List.of(
+        first,
+        backup.alert(
+            Alert.BACKUP, backup.equals(headline) ? since : clock.instant(), cluster.status()));
+  }
+
+  private String changes() {
+    return timeline.changes() + "." + backups.contents().hashCode();
+  }
+
+  /** The time lines and the backups as JSON. Any thread; pages that ask together share the work. */
+  public synchronized String history() {
+    String changes = changes();
+    Rendered last = rendered.get();
+    if (last == null || !last.changes().equals(changes)) {
+      Instant now = clock.instant();
+      last =
+          new Rendered(
+              changes,
+              GSON.toJson(
+                  Map.of(
+                      "points",
+                      timeline.points(now),
+                      "events",
+                      timeline.events(now),
+                      "backups",
+                      backups.contents().backups())));
+      rendered = new WeakReference<>(last);
+    }
+    return last.json();
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    calls.shutdownNow();
+    try {
+      // The next instance of this class answers other nodes and writes the same files.
+      if (!thread.awaitTermination(5, TimeUnit.SECONDS)) {
+        LOG.warn("the monitor does not stop");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    peers.close();
+  }
+}

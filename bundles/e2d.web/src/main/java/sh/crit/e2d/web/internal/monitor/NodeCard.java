@@ -1,0 +1,52 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import sh.crit.e2d.api.model.NodeStatus;
+
+/**
+ * A node on the page.
+ *
+ * @param name its peer URL while it has none
+ * @param role {@code leader}, {@code voter}, {@code learner}, {@code spare}, or {@code unknown}
+ *     while no members are known
+ * @param self whether it serves this page
+ * @param heard whether its appliance is alive
+ * @param state what that does; null unless it is heard
+ * @param reason why
+ * @param paused whether it only observes
+ * @param etcd null unless its etcd answers
+ */
+record NodeCard(
+    String name,
+    String clientUrl,
+    String role,
+    boolean self,
+    boolean heard,
+    NodeStatus state,
+    String reason,
+    boolean paused,
+    Figures etcd,
+    NodeReport report) {
+  static final String LEADER = "leader";
+  static final String VOTER = "voter";
+  static final String LEARNER = "learner";
+  static final String SPARE = "spare";
+  static final String UNKNOWN = "unknown";
+
+  /**
+   * What a member's etcd told last.
+   *
+   * @param behind revisions behind the leader; null if that is not known
+   * @param size bytes of its database file
+   * @param inUse what defragmentation would leave of it
+   * @param quota 0 for none
+   */
+  record Figures(String version, long revision, Long behind, long size, long inUse, long quota) {}
+
+  boolean isVoter() {
+    return role.equals(LEADER) || role.equals(VOTER);
+  }
+
+  boolean answers() {
+    return etcd != null;
+  }
+}

@@ -1,0 +1,61 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.util.List;
+import java.util.Objects;
+import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.web.internal.alert.SentAlert;
+import sh.crit.e2d.web.internal.history.TimelineEvent;
+
+/**
+ * What a node tells the pages of the others, from its memory. Later versions may only add fields,
+ * and any may be missing.
+ *
+ * @param cause that of its sentence on top
+ * @param since when that began, in milliseconds since 1970
+ * @param certificates its own
+ * @param backupFailure why its last backup failed; empty if it did not
+ * @param backupLate how far the newest verified backup is behind; empty unless it is late
+ * @param alerting whether it has receivers for alerts
+ * @param alerts the last ones that any node has sent
+ */
+record NodeReport(
+    String cause,
+    long since,
+    Latency latency,
+    List<CertificateView> certificates,
+    String backupFailure,
+    String backupLate,
+    boolean alerting,
+    List<SentAlert> alerts) {
+  /** Of a node that has not answered, or whose version has no page. */
+  static final NodeReport NONE = new NodeReport("", 0, null, null, "", "", false, null);
+
+  private static final int LONGEST_LIST = 8;
+
+  NodeReport {
+    cause = TimelineEvent.cut(cause);
+    latency = latency == null ? Latency.UNKNOWN : latency;
+    certificates = bounded(certificates).stream().map(NodeReport::whole).toList();
+    backupFailure = TimelineEvent.cut(backupFailure);
+    backupLate = TimelineEvent.cut(backupLate);
+    alerts = bounded(alerts);
+  }
+
+  static <T> List<T> bounded(List<T> items) {
+    return items == null
+        ? List.of()
+        : items.stream().filter(Objects::nonNull).limit(LONGEST_LIST).toList();
+  }
+
+  /** Without its file and subject, which the page does not show. */
+  private static CertificateView whole(CertificateView view) {
+    return new CertificateView(
+        TimelineEvent.cut(view.use()),
+        "",
+        "",
+        TimelineEvent.cut(view.notAfter()),
+        TimelineEvent.cut(view.renewal()),
+        TimelineEvent.cut(view.problem()),
+        view.usable());
+  }
+}

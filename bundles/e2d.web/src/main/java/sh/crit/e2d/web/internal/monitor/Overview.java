@@ -1,0 +1,50 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.spi.etcd.Lineage;
+
+/**
+ * All that an open page is sent when something changes. The page and this record come in one
+ * bundle, so they change together.
+ *
+ * @param version of e2d
+ * @param since when the cause of the headline began, in milliseconds since 1970
+ * @param history differs when the time lines or the backups have changed
+ * @param details null while the node starts
+ */
+record Overview(String version, Headline headline, long since, String history, Details details) {
+  /**
+   * @param etcdProgram the version that this node would start
+   * @param upgrade the one that is due; empty for none
+   * @param backups null if none are configured
+   */
+  record Details(
+      String node,
+      String cluster,
+      int size,
+      List<NodeCard> nodes,
+      List<String> warnings,
+      String etcdProgram,
+      String upgrade,
+      PlanView plan,
+      BackupWatch.Summary backups) {
+    static Details of(ClusterState cluster, PlanView plan, Optional<BackupWatch.Summary> backups) {
+      StatusView status = cluster.status();
+      List<String> versions =
+          cluster.where(NodeCard::answers).stream().map(node -> node.etcd().version()).toList();
+      return new Details(
+          status.node(),
+          status.clusterId(),
+          status.requiredClusterSize(),
+          cluster.nodes(),
+          status.warnings(),
+          status.etcdVersion(),
+          Lineage.due(versions).orElse(""),
+          plan,
+          backups.orElse(null));
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.web.internal.history.TimelineEvent;
+
+/**
+ * Exchanges reports and events with the other nodes, over gossip's connections. Nodes answer from
+ * memory, so this costs no etcd anything, and it shows a dead node sooner than its silence does.
+ * Polled by one thread.
+ */
+final class PeerReports implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerReports.class);
+  private static final String TOPIC = "report";
+  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  /** As long as core takes a silent node for present. */
+  private static final long PRESENCE = Duration.ofSeconds(6).toNanos();
+
+  /** How long a node may be silent after a question. */
+  private static final long PATIENCE = Duration.ofMillis(1100).toNanos();
+
+  private static final int EVENTS_KEPT = 100;
+  private static final int EVENTS_AT_ONCE = 4;
+
+  private final Sources sources;
+  private final Executor calls;
+  private final Consumer<TimelineEvent> events;
+  private final Map<String, Contact> byInstance = new ConcurrentHashMap<>();
+  private final String run = UUID.randomUUID().toString();
+  private final Deque<TimelineEvent> outbox = new ArrayDeque<>();
+  private long shared;
+  private volatile NodeReport own = NodeReport.NONE;
+  private Optional<Questions> served = Optional.empty();
+  private Gossip.Subscription subscription = () -> {};
+
+  /**
+   * Another node as this one knows it.
+   *
+   * @param heard whether its appliance is alive, as far as this node can tell
+   */
+  record Peer(NodeInfo info, boolean heard, NodeReport report) {}
+
+  /** A question: how many events of which run of the monitor the asker has. */
+  private record Cursor(String run, long next) {}
+
+  /** Its answer. */
+  private record Batch(NodeReport report, List<TimelineEvent> events, Cursor cursor) {}
+
+  private static final class Contact {
+    volatile NodeReport report = NodeReport.NONE;
+    volatile Cursor cursor = new Cursor("", 0);
+    volatile boolean asking;
+    volatile boolean hasMore;
+
+    /** When the oldest question was asked that got no reply. */
+    volatile OptionalLong unanswered = OptionalLong.empty();
+  }
+
+  /**
+   * @param events gets those of other nodes, on any thread
+   */
+  PeerReports(Sources sources, Executor calls, Consumer<TimelineEvent> events) {
+    this.sources = sources;
+    this.calls = calls;
+    this.events = events;
+  }
+
+  /** Sets what other nodes are told. */
+  void offer(NodeReport report) {
+    own = report;
+    Optional<Questions> now = sources.questions();
+    if (!now.equals(served)) {
+      subscription.close();
+      served = now;
+      subscription =
+          now.map(q -> q.answerInTurn(TOPIC, Questions.Asker.ANYBODY, this::answer))
+              .orElse(() -> {});
+    }
+  }
+
+  /** Keeps an event of this node for the others. */
+  synchronized void share(TimelineEvent event) {
+    outbox.addLast(event);
+    shared++;
+    if (outbox.size() > EVENTS_KEPT) {
+      outbox.removeFirst();
+    }
+  }
+
+  private synchronized String answer(String question) {
+    long first = shared - outbox.size();
+    long from =
+        parse(question, Cursor.class)
+            .filter(cursor -> run.equals(cursor.run()))
+            .map(cursor -> Math.min(shared, Math.max(first, cursor.next())))
+            .orElse(first);
+    List<TimelineEvent> some = outbox.stream().skip(from - first).limit(EVENTS_AT_ONCE).toList();
+    return GSON.toJson(new Batch(own, some, new Cursor(run, from + some.size())));
+  }
+
+  /**
+   * Returns the nodes that gossip knows, one for each address.
+   *
+   * @param asks whether to ask them for new reports, which a later call returns
+   */
+  List<Peer> poll(boolean asks) {
+    long now = System.nanoTime();
+    Map<String, PeerSighting> newest = new TreeMap<>();
+    for (PeerSighting each : sources.gossip().map(Gossip::sightings).orElse(List.of())) {
+      newest.merge(
+          each.info().peerUrl(), each, (a, b) -> a.heardNanos() - b.heardNanos() > 0 ? a : b);
+    }
+    byInstance
+        .keySet()
+        .retainAll(newest.values().stream().map(each -> each.info().instance()).toList());
+    List<Peer> peers = new ArrayList<>();
+    for (PeerSighting each : newest.values()) {
+      Contact contact =
+          byInstance.computeIfAbsent(each.info().instance(), instance -> new Contact());
+      boolean present = now - each.heardNanos() < PRESENCE;
+      long unanswered = contact.unanswered.orElse(now);
+      if (each.heardNanos() - unanswered > 0) {
+        // It spoke after the question, so only a later one can show that it is dead.
+        unanswered = now;
+        contact.unanswered = contact.asking ? OptionalLong.of(now) : OptionalLong.empty();
+      }
+      peers.add(new Peer(each.info(), present && now - unanswered < PATIENCE, contact.report));
+      if (present && !contact.asking && (asks || contact.hasMore)) {
+        served.ifPresent(questions -> ask(questions, each.info(), contact, now));
+      }
+    }
+    return peers;
+  }
+
+  private void ask(Questions questions, NodeInfo peer, Contact contact, long now) {
+    contact.asking = true;
+    contact.hasMore = false;
+    contact.unanswered = OptionalLong.of(contact.unanswered.orElse(now));
+    calls.execute(
+        () -> {
+          try {
+            replied(
+                contact, questions.ask(peer, TOPIC, GSON.toJson(contact.cursor), TIMEOUT).join());
+          } finally {
+            contact.asking = false;
+          }
+        });
+  }
+
+  private void replied(Contact contact, Questions.Reply reply) {
+    if (reply.outcome() != Questions.Outcome.SILENT) {
+      contact.unanswered = OptionalLong.empty();
+    }
+    if (reply.outcome() == Questions.Outcome.ANSWERED) {
+      parse(reply.text(), Batch.class)
+          .filter(batch -> batch.report() != null && batch.cursor() != null)
+          .ifPresent(
+              batch -> {
+                List<TimelineEvent> some = NodeReport.bounded(batch.events());
+                some.forEach(events);
+                contact.report = batch.report();
+                contact.cursor = batch.cursor();
+                contact.hasMore = some.size() >= EVENTS_AT_ONCE;
+              });
+    }
+  }
+
+  private static <T> Optional<T> parse(String text, Class<T> type) {
+    try {
+      return Optional.ofNullable(GSON.fromJson(text, type));
+    } catch (RuntimeException e) {
+      // The parser also passes on exceptions from the records' constructors.
+      LOG.debug("a message of another node is unreadable", e);
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    subscription.close();
+  }
+}

@@ -1,0 +1,186 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.web.internal.history.Timeline;
+import sh.crit.e2d.web.internal.history.TimelinePoint;
+
+/**
+ * All that the monitor asks of etcd. How often depends on the cluster alone, never on open pages.
+ * Polled by one thread; the questions run on another.
+ */
+final class Sampler {
+  private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+  private static final long SOONEST = Duration.ofMillis(250).toNanos();
+  private static final long UNSETTLED = Duration.ofSeconds(2).toNanos();
+  private static final long BUSY = Duration.ofSeconds(15).toNanos();
+  private static final long AT_REST = Duration.ofMinutes(1).toNanos();
+
+  /** Without writes, only the latency of the network changes. */
+  private static final long METRICS_AT_REST = Duration.ofMinutes(10).toNanos();
+
+  private final Sources sources;
+  private final Executor calls;
+  private final Timeline timeline;
+  private final InstantSource clock;
+  private final LatencyMeter meter = new LatencyMeter();
+  private volatile Optional<Sample> last = Optional.empty();
+  private volatile Latency latency = Latency.UNKNOWN;
+  private volatile boolean running;
+  private Object signs = "";
+  private long revision;
+  private long begunNanos = System.nanoTime() - AT_REST;
+  private Optional<Reading> point = Optional.empty();
+  private long metricsNanos = System.nanoTime() - METRICS_AT_REST;
+
+  /**
+   * The node's status.
+   *
+   * @param members without a quorum, those that were listed last
+   */
+  record Sample(StatusView status, List<MemberView> members) {}
+
+  /** This node's etcd at the last point of the time line. */
+  private record Reading(long nanos, long pid, Optional<MemberStatus> own) {}
+
+  Sampler(Sources sources, Executor calls, Timeline timeline, InstantSource clock) {
+    this.sources = sources;
+    this.calls = calls;
+    this.timeline = timeline;
+    this.clock = clock;
+  }
+
+  Optional<Sample> last() {
+    return last;
+  }
+
+  Latency latency() {
+    return latency;
+  }
+
+  /** What this node's etcd last told anybody; core asks it every few seconds. */
+  private Optional<MemberStatus> own() {
+    return last.flatMap(
+        sample -> sources.statistics().flatMap(all -> all.lastStatus(sample.status().clientUrl())));
+  }
+
+  /**
+   * Begins a sample if one is due.
+   *
+   * @param news anything that differs when the cluster may have changed
+   * @param unsettled whether trouble has just begun
+   * @param done runs when the sample is there
+   * @return whether one was begun
+   */
+  boolean poll(Appliance appliance, Object news, boolean unsettled, Runnable done) {
+    Optional<MemberStatus> own = own();
+    Object now = List.of(news, own.map(s -> List.of(s.leaderId(), s.term(), s.problems())));
+    long written = own.map(MemberStatus::revision).orElse(-1L);
+    long pause = written == revision && own.isPresent() ? AT_REST : BUSY;
+    if (unsettled) {
+      pause = UNSETTLED;
+    }
+    if (running || System.nanoTime() - begunNanos < (now.equals(signs) ? pause : SOONEST)) {
+      return false;
+    }
+    signs = now;
+    revision = written;
+    begunNanos = System.nanoTime();
+    running = true;
+    calls.execute(() -> sample(appliance, done));
+    return true;
+  }
+
+  private void sample(Appliance appliance, Runnable done) {
+    try {
+      StatusView status = appliance.status();
+      List<MemberView> members = status.members();
+      if (members.isEmpty()) {
+        members =
+            last.filter(s -> s.status().clusterId().equals(status.clusterId()))
+                .map(Sample::members)
+                .orElse(members);
+        members.parallelStream()
+            .map(MemberView::clientUrl)
+            .filter(url -> !url.isEmpty())
+            .forEach(this::probe);
+      }
+      last = Optional.of(new Sample(status, members));
+      done.run();
+      if (point.filter(before -> System.nanoTime() - before.nanos() < BUSY - UNSETTLED).isEmpty()) {
+        addPoint(status);
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("no sample of the cluster; the appliance may be stopping", e);
+    } finally {
+      running = false;
+    }
+  }
+
+  /** The answer, or that there is none, is then known to {@link EtcdStatistics}. */
+  private void probe(String clientUrl) {
+    try {
+      Optional<EtcdCluster> cluster = sources.cluster();
+      if (cluster.isPresent()) {
+        cluster.get().status(clientUrl, DEADLINE);
+      }
+    } catch (E2dException e) {
+      LOG.trace("{}", e.getMessage());
+    }
+  }
+
+  private void addPoint(StatusView status) {
+    Reading now = new Reading(System.nanoTime(), status.etcdPid(), own());
+    // A restore, which makes revisions jump, starts another process.
+    Optional<Reading> before = point.filter(p -> p.pid() == now.pid() && p.own().isPresent());
+    point = Optional.of(now);
+    long time = clock.millis();
+    if (now.own().isEmpty()) {
+      timeline.add(new TimelinePoint(time, null, null, null, null));
+      return;
+    }
+    MemberStatus own = now.own().get();
+    Optional<Double> rate =
+        before.map(
+            p ->
+                Math.round(
+                        (own.revision() - p.own().orElseThrow().revision())
+                            * 1e11
+                            / (now.nanos() - p.nanos()))
+                    / 100.0);
+    boolean idle = before.flatMap(Reading::own).filter(p -> p.index() == own.index()).isPresent();
+    Latency measured =
+        idle && now.nanos() - metricsNanos < METRICS_AT_REST
+            ? Latency.UNKNOWN
+            : measure(status.clientUrl());
+    latency = measured.or(latency);
+    timeline.add(
+        new TimelinePoint(time, own.dbSize(), own.dbInUse(), rate.orElse(null), measured.fsync()));
+  }
+
+  private Latency measure(String clientUrl) {
+    metricsNanos = System.nanoTime();
+    Optional<EtcdStatistics> statistics = sources.statistics();
+    try {
+      return statistics.isEmpty()
+          ? Latency.UNKNOWN
+          : meter.next(statistics.get().metrics(clientUrl, LatencyMeter.METRICS, DEADLINE));
+    } catch (E2dException e) {
+      LOG.debug("no latencies: {}", e.getMessage());
+      return Latency.UNKNOWN;
+    }
+  }
+}

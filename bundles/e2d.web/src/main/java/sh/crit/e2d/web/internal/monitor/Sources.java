@@ -1,0 +1,25 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.util.Optional;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+
+/** The services that are monitored. Each is empty while it is not active. Any thread. */
+public interface Sources {
+  Optional<Appliance> appliance();
+
+  /** Empty if no backups are configured. */
+  Optional<Snapshots> snapshots();
+
+  Optional<EtcdCluster> cluster();
+
+  Optional<EtcdStatistics> statistics();
+
+  Optional<Gossip> gossip();
+
+  Optional<Questions> questions();
+}

@@ -1,0 +1,61 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The open pages. All get the same text, which is made once. Any thread. */
+public final class Viewers {
+  /** Each has a thread of the server. */
+  public static final int MOST = 64;
+
+  private final Runnable onFirst;
+  private int count;
+  private String latest = "";
+
+  Viewers(Runnable onFirst) {
+    this.onFirst = onFirst;
+  }
+
+  /** Counts a page until {@link #leave}; returns false if there are too many. */
+  public synchronized boolean enter() {
+    if (count == MOST) {
+      return false;
+    }
+    if (count++ == 0) {
+      latest = "";
+      onFirst.run();
+    }
+    return true;
+  }
+
+  public synchronized void leave() {
+    count--;
+  }
+
+  synchronized boolean any() {
+    return count > 0;
+  }
+
+  synchronized void publish(String json) {
+    if (!json.equals(latest)) {
+      latest = json;
+      notifyAll();
+    }
+  }
+
+  /**
+   * Waits for an overview.
+   *
+   * @param shown the one that the page has; empty for none
+   * @return empty if there is no other within the time
+   */
+  public synchronized Optional<String> next(String shown, Duration timeout)
+      throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    while (latest.equals(shown) && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+    }
+    return latest.equals(shown) ? Optional.empty() : Optional.of(latest);
+  }
+}

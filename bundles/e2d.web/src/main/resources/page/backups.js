@@ -1,0 +1,205 @@
+// The backups against their promise, their calendar, and the command that restores a point in time.
+
+import { age, bar, byId, command, el, render, terms } from "./dom.js";
+import { bytes, count, dateTime, day, duration, millis, now, number, sentence, timeOfDay } from "./format.js";
+
+const DAY = 86_400_000;
+const WEEKS = 5;
+const WEEKDAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+
+/** Newest first. */
+let backups = [];
+let summary;
+let picked = false;
+
+function promise() {
+  if (summary.promise === 0) return "none: backups are made by order only";
+  const promised = `a backup every ${duration(summary.interval)}, and no write waits longer than ${duration(summary.promise)} for one`;
+  if (!summary.lacksSince) return [promised, el("p", { class: "good" }, "The newest holds everything.")];
+  const share = (now() - millis(summary.lacksSince)) / 1000 / summary.promise;
+  return [
+    promised,
+    el(
+      "p",
+      { class: share > 1 ? "bad" : "muted" },
+      summary.late && `${sentence(summary.late)} `,
+      summary.verified ? "It lacks writes; it last held everything " : "None since this node began to look, ",
+      age(summary.lacksSince),
+      ".",
+    ),
+    bar([share > 1 ? "over" : "used", share]),
+  ];
+}
+
+function lastTest() {
+  const tested = backups.filter((backup) => backup.drilled).sort((a, b) => millis(b.drilled) - millis(a.drilled))[0];
+  return tested
+    ? ["passed ", age(tested.drilled), `, with the backup of ${dateTime(tested.time)}`]
+    : ["none of these backups has had one: ", el("code", {}, "e2d snapshot drill")];
+}
+
+function showSummary() {
+  // The bar of the promise grows with the time.
+  const step = summary?.lacksSince && summary.promise > 0 && Math.floor(now() / summary.promise / 50);
+  render("backups", [summary ?? null, backups.map((backup) => backup.drilled), step], () => {
+    if (!summary) return el("p", { class: "bad" }, "No backups are configured: set snapshot.file.");
+    if (!summary.read) return el("p", {}, `Reading ${summary.url}…`);
+    return terms([
+      [
+        "Newest verified",
+        summary.verified
+          ? [`${dateTime(summary.verified)} UTC, `, age(summary.verified)]
+          : el("span", { class: "bad" }, "none"),
+      ],
+      ["Promise", promise()],
+      ["Last failure", summary.failure && el("span", { class: "bad" }, summary.failure)],
+      ["Unreadable", summary.unreadable && el("span", { class: "bad" }, summary.unreadable)],
+      ["Later changes", summary.reach],
+      ["Next", summary.next && age(summary.next)],
+      ["Restore test", lastTest()],
+      ["Store", summary.url],
+    ]);
+  });
+}
+
+function ofDay(date) {
+  return backups.filter((backup) => day(backup.time) === date);
+}
+
+/** The picker has whole seconds, and a backup counts from the first one after it. */
+function secondAfter(backup) {
+  return dateTime(Math.ceil(millis(backup.time) / 1000) * 1000).replace(" ", "T");
+}
+
+function pick(value) {
+  picked = true;
+  byId("at").value = value;
+  showRestore();
+}
+
+function cell(time, chosen) {
+  const date = day(time);
+  const all = ofDay(date);
+  const dayOfMonth = el("span", {}, String(Number(date.slice(8))));
+  if (all.length === 0) return el("td", { class: "muted" }, time <= now() && dayOfMonth);
+  const tested = all.some((backup) => backup.drilled);
+  const damaged = all.some((backup) => backup.problem);
+  const label = [
+    date,
+    count(all.length, "backup"),
+    tested && "restore test passed",
+    damaged && "one cannot be restored",
+  ];
+  return el(
+    "td",
+    {},
+    el(
+      "button",
+      {
+        id: `day-${date}`,
+        type: "button",
+        "aria-pressed": String(date === chosen),
+        "aria-label": label.filter(Boolean).join(", "),
+        onclick: () => pick(secondAfter(all[0])),
+      },
+      dayOfMonth,
+      el("small", {}, `${all.length}×${tested ? " ✓" : ""}${damaged ? " !" : ""}`),
+    ),
+  );
+}
+
+function calendar(chosen) {
+  const today = Math.floor(now() / DAY) * DAY;
+  const first = today - (((new Date(today).getUTCDay() + 6) % 7) + (WEEKS - 1) * 7) * DAY;
+  const older = backups.filter((backup) => millis(backup.time) < first).length;
+  const week = (_, index) =>
+    el(
+      "tr",
+      {},
+      WEEKDAYS.map((_name, weekday) => cell(first + (index * 7 + weekday) * DAY, chosen)),
+    );
+  return [
+    el(
+      "table",
+      { class: "calendar" },
+      el("caption", {}, `${day(first)} to ${day(today)}`),
+      el(
+        "thead",
+        {},
+        el(
+          "tr",
+          {},
+          WEEKDAYS.map((name) => el("th", { scope: "col" }, name)),
+        ),
+      ),
+      el("tbody", {}, Array.from({ length: WEEKS }, week)),
+    ),
+    el(
+      "p",
+      { class: "muted" },
+      "✓ restore test passed, ! cannot be restored",
+      older > 0 && `; ${count(older, "older backup")} since ${day(backups.at(-1).time)}`,
+    ),
+  ];
+}
+
+function commands(at, base) {
+  if (Number.isNaN(at)) return el("p", {}, "Pick a day, or type a date and a time.");
+  if (at > now() + 1000) return el("p", { class: "bad" }, "That time is in the future.");
+  if (!base) return el("p", { class: "bad" }, "No usable backup is as old as that.");
+  const line = `e2d restore --at ${dateTime(at).replace(" ", "T")}Z`;
+  return [
+    el(
+      "p",
+      {},
+      `From the backup of ${dateTime(base.time)}, with any stored changes up to that time. This shows the plan for the whole cluster, and changes nothing yet:`,
+    ),
+    command("copy-restore", line),
+    el("p", {}, "This only unpacks it, beside the cluster:"),
+    command("copy-unpack", `${line} --to /var/lib/e2d/alone`),
+  ];
+}
+
+function option(backup) {
+  const remarks = [
+    `revision ${number(backup.revision)}`,
+    bytes(backup.storedSize),
+    backup.drilled && "tested",
+    backup.problem ? "unusable" : !backup.verified && "not verified",
+  ];
+  return el(
+    "option",
+    { value: secondAfter(backup) },
+    `${timeOfDay(backup.time)}, ${remarks.filter(Boolean).join(", ")}`,
+  );
+}
+
+function showRestore() {
+  byId("restore").hidden = !summary || backups.length === 0;
+  if (byId("restore").hidden) return;
+  if (!picked) byId("at").value = secondAfter(backups[0]);
+  const at = millis(`${byId("at").value}Z`);
+  const base = backups.find((backup) => millis(backup.time) <= at && !backup.problem);
+  const chosen = day(at);
+  render("calendar", [backups, chosen, day(now())], () => calendar(chosen));
+  render("backup", ofDay(chosen), (all) => all.map(option));
+  byId("backup").value = base ? secondAfter(base) : "";
+  render("restore-commands", [at, base?.id], () => commands(at, base));
+}
+
+export function showBackups(next) {
+  summary = next;
+  showSummary();
+  showRestore();
+}
+
+export function showCalendar(all) {
+  backups = all.filter((backup) => !Number.isNaN(millis(backup.time))).sort((a, b) => millis(b.time) - millis(a.time));
+  showBackups(summary);
+}
+
+byId("backup").addEventListener("change", (event) => pick(event.target.value));
+byId("at").addEventListener("input", () => {
+  picked = true;
+  showRestore();
+});

@@ -1,0 +1,87 @@
+// The picture of the cluster: the leader on top, those who follow it below, then the spares.
+
+import { bar, el, list, render, terms } from "./dom.js";
+import { bytes, count, latency, number } from "./format.js";
+
+function isMember(node) {
+  return node.role !== "spare" && node.role !== "unknown";
+}
+
+/** Its condition in words, and how grave that is. */
+function condition(node) {
+  if (!isMember(node)) return [node.state.toLowerCase(), "idle"];
+  if (!node.etcd) return [node.heard ? "etcd does not answer" : "silent", "down"];
+  if (!node.heard) return ["e2d does not answer", "troubled"];
+  if (node.paused) return ["paused", "troubled"];
+  return node.state === "RUNNING" ? ["serves", "well"] : [node.state.toLowerCase(), "troubled"];
+}
+
+function database({ size, inUse, quota }) {
+  return [
+    quota > 0 ? `${bytes(size)} of ${bytes(quota)}` : `${bytes(size)}, no quota`,
+    quota > 0 && bar(["file", size / quota], ["used", inUse / quota]),
+  ];
+}
+
+function figures(node) {
+  const { fsync, commit, network } = node.report.latency;
+  return terms([
+    ["etcd", node.etcd.version],
+    ["Revision", number(node.etcd.revision)],
+    ["Database", database(node.etcd)],
+    ["Free in it", bytes(Math.max(0, node.etcd.size - node.etcd.inUse))],
+    ["Log sync, p99", fsync !== undefined && latency(fsync)],
+    ["Commit, p99", commit !== undefined && latency(commit)],
+    ["Network, p99", network !== undefined && latency(network)],
+  ]);
+}
+
+function card(node) {
+  const [words, gravity] = condition(node);
+  return el(
+    "div",
+    { class: `card ${gravity}`, "data-role": node.role },
+    el("h3", {}, node.name, " ", node.role !== "unknown" && el("span", { class: "role" }, node.role)),
+    el("p", { class: "condition" }, words, node.self && el("span", { class: "muted" }, " · this node")),
+    el("p", { class: "muted" }, node.clientUrl),
+    node.heard && gravity !== "well" && el("p", {}, node.reason),
+    node.etcd && figures(node),
+  );
+}
+
+function lag(node) {
+  if (!node.etcd) return "no contact";
+  if (node.etcd.behind === undefined) return "follows";
+  return node.etcd.behind === 0 ? "up to date" : `${count(node.etcd.behind, "revision")} behind`;
+}
+
+function picture(nodes) {
+  const leader = nodes.find((node) => node.role === "leader");
+  const followers = nodes.filter((node) => node !== leader && isMember(node));
+  const others = nodes.filter((node) => !isMember(node));
+  const link = (node) => leader && el("p", { class: node.etcd ? "link" : "link broken" }, el("span", {}, lag(node)));
+  return [
+    el(
+      "div",
+      { class: leader && followers.length > 0 ? "tree led" : "tree" },
+      leader ? el("div", { class: "top" }, card(leader)) : el("p", { class: "leaderless" }, "No leader"),
+      followers.length > 0 &&
+        el(
+          "ul",
+          { class: "level" },
+          followers.map((node) => el("li", {}, link(node), card(node))),
+        ),
+    ),
+    others.length > 0 &&
+      el(
+        "ul",
+        { class: "level apart" },
+        others.map((node) => el("li", {}, card(node))),
+      ),
+  ];
+}
+
+export function showMembers({ nodes, warnings }) {
+  render("members", nodes, picture);
+  render("warnings", warnings, () => warnings.length > 0 && [el("h3", {}, "Warnings of this node"), list(warnings)]);
+}

@@ -1,0 +1,172 @@
+// Keeps the connection to the node, and hands what it sends to the parts of the page.
+
+import { showBackups, showCalendar } from "./backups.js";
+import { age, byId, command, el, list, refreshAges, render, table, terms } from "./dom.js";
+import { dateTime, day, now, sentence, setNodeTime } from "./format.js";
+import { showMembers } from "./members.js";
+import { showHistory } from "./timeline.js";
+
+const SILENCE_MILLIS = 4000;
+const RETRY_MILLIS = 1000;
+const HISTORY_MILLIS = 2000;
+
+let stream;
+let connectedAt = 0;
+let heardAt = Date.now();
+let lastNodeTime;
+let wantedHistory = "";
+let shownHistory = "";
+let historyAt = 0;
+
+function showHeadline({ headline, since }) {
+  byId("headline").className = headline.level;
+  render("sentence", headline.text, (text) => text);
+  render("advice", [headline, since], () => [
+    el("p", {}, `Since ${dateTime(since)} UTC, `, age(since), ". ", headline.help),
+    headline.command && [
+      headline.where && el("p", {}, `On ${headline.where}:`),
+      command("copy-advice", headline.command),
+    ],
+  ]);
+  document.title = `${headline.text} · e2d`;
+}
+
+function showPlan(plan) {
+  const { facts, ...decision } = plan;
+  render("plan", decision, () =>
+    terms([
+      ["Next step", plan.step || (plan.waitingFor.length > 0 ? "wait" : "nothing to do")],
+      ["Why", plan.reason],
+      ["Waits for", list(plan.waitingFor)],
+      ["Refuses", list(plan.refused)],
+      ["Situation", plan.situation > 0 && `${plan.situation} in the manual's page "What a node decides"`],
+    ]),
+  );
+  render("facts", facts, () => facts.map((fact) => el("li", {}, fact)));
+}
+
+function showCertificates(nodes) {
+  const all = nodes.flatMap((node) =>
+    node.report.certificates.map((certificate) => ({ node: node.name, ...certificate })),
+  );
+  const row = (each) => [
+    each.node,
+    each.use,
+    [
+      each.notAfter && [day(each.notAfter), ", ", age(each.notAfter)],
+      each.problem && el("p", { class: "bad" }, each.problem),
+    ],
+    each.renewal ? day(each.renewal) : "by you",
+  ];
+  render("certificates", all, () =>
+    all.length === 0 ? el("p", {}, "No TLS is configured.") : table(["Node", "Use", "Ends", "Renewed"], all.map(row)),
+  );
+}
+
+function showVersions(version, { nodes, etcdProgram, upgrade }) {
+  const running = nodes.filter((node) => node.etcd).map((node) => [node.name, node.etcd.version]);
+  const versions = [...new Set(running.map(([, each]) => each))];
+  const names = (wanted) =>
+    running
+      .filter(([, each]) => each === wanted)
+      .map(([name]) => name)
+      .join(", ");
+  render("versions", [version, running, etcdProgram, upgrade], () =>
+    terms([
+      ["etcd", versions.map((each) => `${each} on ${names(each)}`).join("; ") || "no member answers"],
+      ["Next upgrade", versions.length > 0 && (upgrade ? sentence(upgrade) : "None is known to be due.")],
+      ["This node", `e2d ${version}${etcdProgram && `, with etcd ${etcdProgram}`}`],
+    ]),
+  );
+}
+
+function show(overview) {
+  const details = overview.details;
+  showHeadline(overview);
+  byId("details").hidden = !details;
+  if (!details) return;
+  render(
+    "origin",
+    [details.cluster, details.node],
+    ([cluster, node]) => `${cluster ? `Cluster ${cluster}` : "No cluster"}, seen from ${node}`,
+  );
+  showMembers(details);
+  showPlan(details.plan);
+  showBackups(details.backups);
+  showCertificates(details.nodes);
+  showVersions(overview.version, details);
+  wantedHistory = overview.history;
+  loadHistory();
+}
+
+async function loadHistory() {
+  const wanted = wantedHistory;
+  if (wanted === shownHistory || Date.now() - historyAt < HISTORY_MILLIS) return;
+  historyAt = Date.now();
+  const answer = await fetch("history").catch(() => undefined);
+  const history = answer?.ok && (await answer.json().catch(() => undefined));
+  if (history) {
+    shownHistory = wanted;
+    showHistory(history);
+    showCalendar(history.backups);
+  }
+}
+
+function showOffline(text) {
+  document.body.classList.toggle("offline", text !== "");
+  render("offline", text, () => text);
+}
+
+async function explainSilence() {
+  const answer = await fetch("events", { method: "HEAD", signal: AbortSignal.timeout(500) }).catch(() => undefined);
+  if (Date.now() - heardAt < SILENCE_MILLIS) return;
+  const why =
+    answer?.status === 401
+      ? "The link has expired; e2d page prints a new one."
+      : answer?.ok
+        ? "This node sends no updates: too many pages may be open on it, or a proxy holds them back."
+        : "This node does not answer. Its etcd may serve on; every other node has this page too.";
+  showOffline(lastNodeTime ? `${why} What you see is from ${dateTime(lastNodeTime)} UTC.` : why);
+  document.title = "No connection · e2d";
+}
+
+function connect() {
+  stream?.close();
+  connectedAt = Date.now();
+  stream = new EventSource("events");
+  stream.addEventListener("time", (event) => {
+    heardAt = Date.now();
+    lastNodeTime = Number(event.data);
+    setNodeTime(lastNodeTime);
+    showOffline("");
+    byId("clock").textContent = `${dateTime(now())} UTC`;
+  });
+  stream.addEventListener("message", (event) => show(JSON.parse(event.data)));
+  // The node ends each stream after some time; one that failed at once is left to tick.
+  stream.addEventListener("error", () => (Date.now() - connectedAt > RETRY_MILLIS * 2 ? connect() : stream.close()));
+}
+
+function tick() {
+  if (document.hidden) return;
+  const silent = Date.now() - heardAt > SILENCE_MILLIS;
+  if (stream.readyState === EventSource.CLOSED || (silent && Date.now() - connectedAt > SILENCE_MILLIS)) connect();
+  if (silent) {
+    explainSilence();
+  } else {
+    refreshAges();
+    loadHistory();
+  }
+}
+
+// Browsers keep at most six connections to a host, so hidden tabs give theirs up.
+document.addEventListener("visibilitychange", () => {
+  if (document.hidden) {
+    stream.close();
+  } else {
+    heardAt = Date.now();
+    connect();
+  }
+});
+
+connect();
+setInterval(tick, RETRY_MILLIS);

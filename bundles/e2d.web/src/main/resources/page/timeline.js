@@ -1,0 +1,145 @@
+// The last day: lanes of what happened, charts of etcd's figures, and the table of events.
+
+import { showCharts } from "./charts.js";
+import { byId, el, render, table } from "./dom.js";
+import { bytes, count, dateTime, millis, now, number } from "./format.js";
+
+/** A node adds a point at least once a minute, so it did not run during a longer gap. */
+const GAP_MILLIS = 150_000;
+const FIRST_ROWS = 10;
+
+let history;
+let allRows = false;
+let printing = false;
+
+function backupEvent(backup) {
+  return {
+    time: millis(backup.time),
+    node: "",
+    kind: "backup",
+    text: `revision ${number(backup.revision)}, ${bytes(backup.storedSize)}`,
+    detail: backup.id,
+    outcome: backup.problem || (backup.verified ? "verified" : "not verified"),
+  };
+}
+
+/** After a restart a node records the leader again. */
+function withoutRepetitions(events) {
+  let last = "";
+  return events.filter((event) => {
+    if (event.kind !== "leader") return true;
+    const repeated = last === `${event.text} ${event.detail}`;
+    last = `${event.text} ${event.detail}`;
+    return !repeated;
+  });
+}
+
+function gaps(points) {
+  return points
+    .slice(1)
+    .map((point, index) => ({ from: points[index].time, to: point.time, kind: "gap", title: "This node did not run" }))
+    .filter((gap) => gap.to - gap.from > GAP_MILLIS);
+}
+
+function lane(name, summary, marks, [begin, end]) {
+  const percent = (time) => ((Math.min(end, Math.max(begin, time)) - begin) / (end - begin)) * 100;
+  const mark = ({ from, to, kind, title, label }) =>
+    el(
+      "span",
+      { class: kind, title, style: { left: `${percent(from)}%`, width: `${percent(to) - percent(from)}%` } },
+      label && el("span", {}, label),
+    );
+  return el(
+    "div",
+    { class: "lane" },
+    el("span", { "aria-hidden": "true" }, name),
+    el(
+      "div",
+      { role: "img", "aria-label": `${name}: ${summary}; they are listed under Events` },
+      marks.filter((each) => each.to >= begin).map(mark),
+    ),
+  );
+}
+
+function lanes(events, points, range) {
+  const of = (kind) => events.filter((event) => event.kind === kind);
+  const within = (kind) => of(kind).filter((event) => event.time >= range[0]).length;
+  const title = (event) => `${dateTime(event.time)} ${event.node} ${event.text}`;
+  const periods = (kind, style) =>
+    of(kind).map((event, index, all) => ({
+      from: event.time,
+      to: all[index + 1]?.time ?? range[1],
+      title: title(event),
+      ...style(event),
+    }));
+  const ticks = (kind) =>
+    of(kind).map((event) => ({ from: event.time, to: event.time, kind: "tick", title: title(event) }));
+  const states = periods("state", (event) => ({ kind: `period ${event.outcome}`, label: event.outcome }));
+  const leaders = periods("leader", (event) => ({ kind: "period", label: event.text }));
+  return [
+    lane("State", count(within("state"), "change"), [...states, ...gaps(points)], range),
+    lane("Leader", count(within("leader"), "change"), [...leaders, ...gaps(points)], range),
+    lane("Decisions", number(within("decision")), ticks("decision"), range),
+    lane("Orders", number(within("order")), ticks("order"), range),
+    lane("Backups", number(within("backup")), ticks("backup"), range),
+  ];
+}
+
+function row(event) {
+  const text = event.kind === "leader" ? `${event.text} leads` : event.text;
+  const outcome = event.kind === "state" ? "" : event.outcome;
+  return [
+    dateTime(event.time),
+    event.kind === "decision" || event.kind === "order" ? event.node : "",
+    event.kind,
+    [text, outcome && ` → ${outcome}`, event.detail && el("p", { class: "muted" }, event.detail)],
+  ];
+}
+
+function showEvents(events, begin) {
+  const kind = byId("kind").value;
+  const wanted = events
+    .filter((event) => event.time >= begin && (kind ? event.kind === kind : event.kind !== "backup"))
+    .reverse();
+  const rows = allRows || printing ? wanted : wanted.slice(0, FIRST_ROWS);
+  render("events", rows, () =>
+    rows.length === 0 ? el("p", {}, "None in this time.") : table(["Time, UTC", "Node", "Kind", "What"], rows.map(row)),
+  );
+  byId("more").hidden = wanted.length <= FIRST_ROWS;
+  byId("more").textContent = allRows ? `Show the last ${FIRST_ROWS}` : `Show all ${wanted.length}`;
+}
+
+function draw() {
+  if (!history) return;
+  const end = now();
+  const first = Math.min(history.points[0]?.time ?? end, history.events[0]?.time ?? end, end - 60_000);
+  const range = [Math.max(first, end - Number(byId("range").value) * 1000), end];
+  const events = withoutRepetitions(
+    [...history.events, ...history.backups.map(backupEvent)].sort((a, b) => a.time - b.time),
+  );
+  byId("lanes").replaceChildren(...lanes(events, history.points, range));
+  showCharts(history.points, gaps(history.points), range);
+  showEvents(events, range[0]);
+}
+
+export function showHistory(next) {
+  history = next;
+  draw();
+}
+
+byId("range").addEventListener("change", draw);
+byId("kind").addEventListener("change", draw);
+byId("more").addEventListener("click", () => {
+  allRows = !allRows;
+  draw();
+});
+addEventListener("resize", draw);
+
+// A report has all events and all facts.
+for (const type of ["beforeprint", "afterprint"]) {
+  addEventListener(type, () => {
+    printing = type === "beforeprint";
+    document.querySelector("details").open = printing;
+    draw();
+  });
+}

@@ -1,0 +1,96 @@
+package sh.crit.e2d.web.internal;
+
+import java.lang.annotation.Target;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.Snapshots;
+
+/** Backups that a test sets. What the node remembers and what the store has may differ. */
+public final class FakeStore implements Snapshots {
+  public final AtomicInteger listed = new AtomicInteger();
+  public volatile List<BackupView> stored = List.of();
+  public volatile String failure = "";
+  public volatile State state = new State("file:///b", null, "", "", "", "", "");
+
+  /** A verified backup of the cluster c1. */
+  public static BackupView backup(
+      String id, Instant time, long revision, String drilled, String problem) {
+    String made = time.toString();
+    return new BackupView(
+        id,
+        "file:///b",
+        made,
+        revision,
+        4096,
+        1024,
+        "",
+        "gzip",
+        "none",
+        "",
+        "c1",
+        "3.5.30",
+        made,
+        drilled,
+        problem);
+  }
+
+  @Override
+  public State state() {
+    return state;
+  }
+
+  @Override
+  public List<BackupView> list() throws E2dException {
+    listed.incrementAndGet();
+    if (!failure.isEmpty()) {
+      throw new E2dException(ErrorCode.UNREACHABLE, "list", "", failure);
+    }
+    return stored;
+  }
+
+  @Override
+  public BackupView make(boolean replaceNewer, Consumer<String> progress) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public BackupView safeguard(Consumer<String> progress) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public BackupView verify(String id, Consumer<String> progress) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Drill drill(String id, Consumer<String> progress) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public List<BackupView> prune(boolean dryRun) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public BackupView copy(String id, String url, Consumer<String> progress) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public BackupView unpack(String id, Instant at, Path to, Consumer<String> progress) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Target find(String id, Instant at) {
+    throw new UnsupportedOperationException();
+  }
+}

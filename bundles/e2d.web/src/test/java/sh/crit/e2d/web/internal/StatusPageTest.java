@@ -1,0 +1,213 @@
+package sh.crit.e2d.web.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.interactions.Actions;
+import sh.crit.e2d.testkit.browser.Chromium;
+import sh.crit.e2d.testkit.net.FreePorts;
+
+/** The page in a real browser, with a fake appliance whose names and reasons are markup. */
+class StatusPageTest {
+  private static final String MARKUP =
+      "<img src=x onerror=window.attacked=true>\"'</script>\n\ndata: x";
+  private static final Instant TODAY = Instant.now().truncatedTo(ChronoUnit.DAYS);
+  private static final Instant YESTERDAY = TODAY.minus(Duration.ofHours(12)).plusMillis(500);
+
+  @TempDir static Path profile;
+  private static Chromium browser;
+
+  @TempDir Path dir;
+  private final FakeSources sources = new FakeSources(MARKUP);
+  private final Map<String, Object> config =
+      Map.of("port", FreePorts.next(), "backupIntervalMillis", 300_000L);
+  private WebService service;
+
+  @BeforeAll
+  static void startBrowser() {
+    assumeTrue(Chromium.isInstalled(), Chromium.MISSING);
+    browser = new Chromium(profile);
+  }
+
+  @AfterAll
+  static void endBrowser() {
+    if (browser != null) {
+      browser.close();
+    }
+  }
+
+  @BeforeEach
+  void open() throws Exception {
+    sources.store.stored =
+        List.of(
+            FakeStore.backup(MARKUP, TODAY, 9, TODAY.toString(), ""),
+            FakeStore.backup("damaged", YESTERDAY.plusSeconds(60), 6, "", MARKUP),
+            FakeStore.backup("older", YESTERDAY, 5, "", ""));
+    service = WebConfigs.start(config, dir, sources, Optional.empty());
+    browser.screen(1200, 900);
+    browser.emulate("screen", "light");
+    browser.errors();
+    browser.driver.get(service.page().url());
+    browser.awaitText("#calendar", "2×");
+    browser.awaitText("#events", "restart");
+  }
+
+  @AfterEach
+  void close() {
+    browser.driver.get("about:blank");
+    service.close();
+  }
+
+  @Test
+  void namesAndReasonsStayText() {
+    String shown = MARKUP.substring(0, MARKUP.indexOf('\n'));
+    browser.element("#more").click();
+    browser.element("summary").click();
+
+    for (String part :
+        List.of(
+            "#sentence",
+            "#advice",
+            "#members",
+            "#warnings",
+            "#plan",
+            "#facts",
+            "#events",
+            "#backups")) {
+      assertTrue(browser.text(part).contains(shown), part + ": " + browser.text(part));
+    }
+    assertEquals("systemctl start e2d", browser.text("#advice code"));
+    assertEquals(
+        List.of(0L, false),
+        browser.driver.executeScript(
+            "return [document.querySelectorAll('main img').length, 'attacked' in window]"));
+    assertEquals(List.of(), browser.errors());
+  }
+
+  @Test
+  void thePolicyForbidsMarkupFromScripts() {
+    assertEquals(
+        "TypeError",
+        browser.driver.executeScript(
+            "try { document.body.innerHTML = '<b>'; return 'allowed' } catch (e) { return e.name }"));
+  }
+
+  @Test
+  void membersShowTheirRoleLagAndFigures() {
+    String leader = browser.awaitText("[data-role=leader]", "1.98 ms");
+
+    for (String words : List.of("n1", "serves", "3.5.30", "4 KiB of 1 MiB", "3 KiB")) {
+      assertTrue(leader.contains(words), words + " in " + leader);
+    }
+    assertTrue(browser.text("#members").contains("2 revisions behind"), browser.text("#members"));
+    assertTrue(browser.text(".card.down").contains("silent"), browser.text(".card.down"));
+    assertTrue(browser.text("#certificates").contains("2030-01-01"));
+    assertTrue(browser.text("#versions").contains("Upgrade to 3.5.32"), browser.text("#versions"));
+  }
+
+  @Test
+  void theKeyboardReachesEverything() {
+    String controls =
+        "[...document.querySelectorAll('a, button, input, select, summary')].filter(each => each.checkVisibility())";
+    Set<Object> all =
+        Set.copyOf(
+            (List<?>)
+                browser.driver.executeScript(
+                    "return " + controls + ".map(each => each.id || each.tagName)"));
+    Set<Object> reached = new HashSet<>();
+    String yesterday = "day-" + YESTERDAY.toString().substring(0, 10);
+
+    // The field for the time takes a key for each of its parts.
+    for (int i = 0; i < all.size() + 10 && !reached.containsAll(all); i++) {
+      new Actions(browser.driver).sendKeys(Keys.TAB).perform();
+      Object focused =
+          browser.driver.executeScript(
+              "return document.activeElement.id || document.activeElement.tagName");
+      if (reached.add(focused) && Set.of(yesterday, "SUMMARY", "copy-restore").contains(focused)) {
+        new Actions(browser.driver).sendKeys(Keys.ENTER).perform();
+      }
+    }
+
+    assertEquals(all, reached);
+    assertTrue(all.size() >= 10, all.toString());
+    assertFalse(browser.text("#facts").isEmpty());
+    browser.awaitText("#copied", "e2d restore --at " + YESTERDAY.plusMillis(60_500));
+    assertTrue(
+        browser.text("#restore-commands").contains("12:00:00"),
+        "the damaged backup is passed over");
+  }
+
+  @Test
+  void axeFindsNothingInLightOrDarkOrOnAPhone() throws IOException {
+    browser.element("summary").click();
+    assertEquals(List.of(), browser.accessibilityViolations());
+
+    browser.emulate("screen", "dark");
+    browser.screen(320, 640);
+    assertEquals(
+        "rgb(17, 21, 27)",
+        browser.driver.executeScript("return getComputedStyle(document.body).backgroundColor"));
+    assertEquals(List.of(), browser.accessibilityViolations());
+    assertEquals(320L, browser.driver.executeScript("return document.documentElement.scrollWidth"));
+  }
+
+  @Test
+  void aPrintHasAllEventsAndNoControls() {
+    assertFalse(browser.text("#events").contains("restart 0"), browser.text("#events"));
+
+    browser.emulate("print", "dark");
+    browser.driver.executeScript("dispatchEvent(new Event('beforeprint'))");
+
+    assertTrue(browser.text("#events").contains("restart 0"));
+    assertEquals("", browser.text("#copy-advice"));
+    assertEquals(
+        "rgb(27, 34, 44)",
+        browser.driver.executeScript("return getComputedStyle(document.body).color"));
+  }
+
+  @Test
+  void allFilesComeFromTheNodeAndHaveAtMost150Kilobytes() {
+    String files =
+        "return performance.getEntries().filter(each => each.transferSize && !/(history|events)$/.test(each.name))";
+
+    assertEquals(
+        List.of(),
+        browser.driver.executeScript(
+            files + ".map(each => each.name).filter(url => !url.startsWith(location.origin))"));
+    long bytes =
+        (Long)
+            browser.driver.executeScript(
+                files + ".reduce((sum, each) => sum + each.transferSize, 0)");
+    assertTrue(bytes > 20_000 && bytes <= 150_000, bytes + " bytes");
+  }
+
+  @Test
+  void aLostNodeIsToldAndFoundAgain() throws IOException {
+    service.close();
+    browser.awaitText("#offline", "This node does not answer");
+
+    service = WebConfigs.start(config, dir, new FakeSources("n2"), Optional.empty());
+
+    browser.awaitText("#sentence", "n2 does not answer");
+    assertEquals("", browser.text("#offline"));
+  }
+}

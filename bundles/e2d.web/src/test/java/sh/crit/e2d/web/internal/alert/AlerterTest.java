@@ -1,0 +1,177 @@
+package sh.crit.e2d.web.internal.alert;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AlerterTest {
+  @TempDir Path dir;
+  private final Inbox webhook = new Inbox("webhook");
+  private final Inbox command = new Inbox("command");
+  private long nanos;
+  private SentAlerts sent;
+  private Alerter alerter;
+
+  private static final class Inbox implements Receiver {
+    final String key;
+    final List<String> taken = new ArrayList<>();
+    String problem = "";
+    boolean forgets;
+
+    Inbox(String key) {
+      this.key = key;
+    }
+
+    @Override
+    public String key() {
+      return key;
+    }
+
+    @Override
+    public String deliver(Alert alert, Optional<Alert> ended) {
+      if (problem.isEmpty()) {
+        taken.add(alert.cause() + ended.map(former -> " ends " + former.cause()).orElse(""));
+      }
+      return problem;
+    }
+
+    @Override
+    public boolean needsRepetition() {
+      return forgets;
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    sent = new SentAlerts(dir.resolve("alerts.json"));
+    alerter =
+        new Alerter(
+            List.of(webhook, command), Duration.ofMinutes(1), sent, Runnable::run, () -> nanos);
+  }
+
+  static Alert alert(String cause, String summary) {
+    return new Alert(
+        Alert.CLUSTER,
+        cause.equals("fine") ? "fine" : "degraded",
+        cause,
+        summary,
+        "Help.",
+        "e2d plan",
+        "2026-01-01T00:00:00Z",
+        "c1",
+        "n1");
+  }
+
+  private void pass(int seconds, String cause, boolean sender) {
+    for (int i = 0; i < seconds; i++) {
+      nanos += 1_000_000_000L;
+      alerter.look(List.of(alert(cause, "second " + i)), sender);
+    }
+  }
+
+  @Test
+  void aChangeIsSentOnceWhenItHasLastedAMinute() {
+    pass(100, "fine", true);
+    pass(59, "lost", true);
+    pass(1, "fine", true);
+    pass(60, "lost", true);
+    assertEquals(List.of(), webhook.taken);
+
+    pass(1, "lost", true);
+    assertEquals(List.of("lost"), webhook.taken);
+    pass(500, "lost", true);
+    pass(500, "fine", true);
+
+    assertEquals(List.of("lost", "fine ends lost"), webhook.taken);
+    assertEquals(webhook.taken, command.taken);
+  }
+
+  @Test
+  void troubleThatKeepsChangingIsSentToo() {
+    pass(40, "election", true);
+    pass(40, "lost", true);
+
+    assertEquals(List.of("lost"), webhook.taken);
+  }
+
+  @Test
+  void aRestartRepeatsNothing() {
+    pass(100, "lost", true);
+    start();
+    pass(100, "lost", true);
+    pass(100, "fine", true);
+
+    assertEquals(List.of("lost", "fine ends lost"), webhook.taken);
+  }
+
+  @Test
+  void aNewLeaderHearsWhatWasSentAndResolvesIt() {
+    pass(100, "lost", false);
+    pass(1, "lost", true);
+    sent.add(new SentAlert(7, alert("lost", "by another node")));
+    sent.add(new SentAlert(6, alert("fine", "by a node that was away")));
+    pass(100, "lost", true);
+    assertEquals(List.of(), webhook.taken);
+
+    pass(100, "fine", true);
+
+    assertEquals(List.of("fine ends lost"), webhook.taken);
+  }
+
+  @Test
+  void aReceiverThatFailsIsTriedAgainWithoutTheOthers() {
+    webhook.problem = "status 500";
+    pass(200, "lost", true);
+    assertEquals(
+        List.of("webhook did not take the last alert: status 500; e2d test-alert tries it"),
+        alerter.warnings());
+
+    webhook.problem = "";
+    pass(200, "lost", true);
+
+    assertEquals(List.of("lost"), webhook.taken);
+    assertEquals(List.of("lost"), command.taken);
+    assertEquals(List.of(), alerter.warnings());
+  }
+
+  @Test
+  void aReceiverThatMissedTheEndOfAnAlertGetsItWithTheNext() {
+    pass(100, "lost", true);
+    webhook.problem = "down";
+    pass(100, "fine", true);
+    webhook.problem = "";
+    pass(100, "fine", true);
+
+    assertEquals(List.of("lost", "fine ends lost"), webhook.taken);
+  }
+
+  @Test
+  void whatNobodyTookIsNotSent() {
+    webhook.problem = "down";
+    command.problem = "down";
+    pass(200, "lost", true);
+    assertEquals(List.of(), sent.all());
+
+    command.problem = "";
+    pass(31, "lost", true);
+
+    assertEquals(List.of("lost"), command.taken);
+  }
+
+  @Test
+  void alertmanagerGetsAFiringAlertEveryMinute() {
+    webhook.forgets = true;
+    pass(181, "lost", true);
+    pass(59, "fine", true);
+    pass(300, "fine", true);
+
+    assertEquals(List.of("lost", "lost", "lost", "lost", "fine ends lost"), webhook.taken);
+  }
+}

@@ -1,0 +1,97 @@
+package sh.crit.e2d.web.internal.history;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TimelineTest {
+  private static final Instant NOW = Instant.parse("2026-01-02T00:00:00Z");
+  private static final long HOUR = 3_600_000;
+
+  @TempDir Path dir;
+
+  private Timeline open() {
+    return new Timeline(dir.resolve("history"));
+  }
+
+  private static TimelinePoint point(long ago) {
+    return new TimelinePoint(NOW.toEpochMilli() - ago, 2L, 1L, 0.5, null);
+  }
+
+  private static TimelineEvent event(long ago, String kind, String text, String outcome) {
+    return new TimelineEvent(NOW.toEpochMilli() - ago, "n1", kind, text, "", outcome);
+  }
+
+  @Test
+  void theLastDaySurvivesARestartWithTheStateInWhichItBegan() {
+    List<TimelineEvent> kept =
+        List.of(
+            event(26 * HOUR, TimelineEvent.STATE, "fine", ""),
+            event(HOUR, TimelineEvent.ORDER, "defrag", "done"));
+    Timeline before = open();
+    before.add(point(25 * HOUR));
+    before.add(point(HOUR));
+    before.add(event(27 * HOUR, TimelineEvent.STATE, "waiting", ""));
+    before.add(event(27 * HOUR, TimelineEvent.DECISION, "found", ""));
+    before.add(event(HOUR, TimelineEvent.ORDER, "defrag", ""));
+    kept.forEach(before::add);
+
+    assertEquals(List.of(point(HOUR)), open().points(NOW));
+    assertEquals(kept, open().events(NOW));
+  }
+
+  @Test
+  void tornAndForeignLinesCostOnlyThemselves() throws IOException {
+    open().add(point(2 * HOUR));
+    Files.write(
+        dir.resolve("history/points.jsonl"),
+        "[]\n\u00ff\0\nnull\n{\"time\":17".getBytes(ISO_8859_1),
+        StandardOpenOption.APPEND);
+
+    open().add(point(HOUR));
+
+    assertEquals(List.of(point(2 * HOUR), point(HOUR)), open().points(NOW));
+  }
+
+  @Test
+  void afterTheClockWasSetBackTheLaterPointsCount() {
+    Timeline timeline = open();
+    Stream.of(3 * HOUR, -HOUR, 2 * HOUR).map(TimelineTest::point).forEach(timeline::add);
+
+    assertEquals(List.of(point(3 * HOUR), point(2 * HOUR)), timeline.points(NOW));
+  }
+
+  @Test
+  void aFloodOfEventsStaysWithinTwoMegabytesAndCostsNoPoint() throws IOException {
+    Timeline timeline = open();
+    timeline.add(point(HOUR));
+    for (int i = 6000; i > 0; i--) {
+      timeline.add(event(i, TimelineEvent.DECISION, "x".repeat(5000), ""));
+    }
+
+    try (Stream<Path> files = Files.list(dir.resolve("history"))) {
+      assertTrue(files.mapToLong(file -> file.toFile().length()).sum() <= (2 << 20) + 100);
+    }
+    List<TimelineEvent> events = timeline.events(NOW);
+    assertEquals(NOW.toEpochMilli() - 1, events.get(events.size() - 1).time());
+    assertEquals(List.of(point(HOUR)), timeline.points(NOW));
+  }
+
+  @Test
+  void aDataDirectoryThatIsGoneIsNotMadeAgain() {
+    new Timeline(dir.resolve("gone/history")).add(point(HOUR));
+
+    assertFalse(Files.exists(dir.resolve("gone")));
+  }
+}

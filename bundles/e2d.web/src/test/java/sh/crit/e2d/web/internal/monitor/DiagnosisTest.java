@@ -1,0 +1,146 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.MemberView;
+
+class DiagnosisTest {
+  private final SampleCluster cluster = new SampleCluster();
+
+  private void assertHeadline(String text, String command, String where) {
+    Headline headline = new Diagnosis(cluster.state()).headline();
+    assertEquals(
+        List.of(text, command, where),
+        List.of(headline.text(), headline.command(), headline.where()));
+    assertTrue(text.toLowerCase(Locale.ROOT).startsWith(headline.level()));
+  }
+
+  private static NodeReport report(
+      String certificate, String failure, String late, boolean alerting) {
+    return new NodeReport(
+        "",
+        0,
+        null,
+        List.of(new CertificateView("ca", "", "", "", "", certificate, true)),
+        failure,
+        late,
+        alerting,
+        null);
+  }
+
+  @Test
+  void aSpareAndAReplacedNodeAreNoTrouble() {
+    cluster.peer(4, true, NodeStatus.WAITING, false, NodeReport.NONE);
+    cluster.lose(5);
+
+    assertHeadline("Fine: all 3 voters serve, and n2 leads.", "", "");
+    assertEquals(
+        List.of("voter", "leader", "voter", "spare"),
+        cluster.state().nodes().stream().map(NodeCard::role).toList());
+  }
+
+  @Test
+  void theLossOfTheLeaderIsToldFromItsFirstSignOn() {
+    cluster.peer(2, false, NodeStatus.RUNNING, true, NodeReport.NONE);
+    assertHeadline(
+        "Degraded: e2d on n2, the leader, does not answer.", "systemctl start e2d", "n2");
+
+    cluster.lose(2);
+    assertHeadline(
+        "Degraded: n2 does not answer, and the cluster has no leader.", "e2d health --all", "");
+
+    cluster.etcd(1, 3, 6, 10);
+    assertHeadline(
+        "Degraded: n2 does not answer; n3 leads, and one more failure stops all writes.",
+        "systemctl start e2d",
+        "n2");
+  }
+
+  @Test
+  void aNodeThatSaysItsEtcdEndedIsBelievedBeforeAnyQuestion() {
+    cluster.peer(3, true, NodeStatus.STARTING, false, NodeReport.NONE);
+
+    assertHeadline(
+        "Degraded: n3 does not answer; n2 leads, and one more failure stops all writes.",
+        "e2d explain -n 3",
+        "n3");
+  }
+
+  @Test
+  void anotherMemberAtTheAddressIsNoAnswer() {
+    cluster.etcds.put(3, cluster.etcds.get(1));
+
+    assertEquals("member-lost n3", new Diagnosis(cluster.state()).headline().cause());
+  }
+
+  @Test
+  void withoutAMajorityItWaitsEvenIfAnOldAnswerNamesALeader() {
+    cluster.etcd(1, 1, 6, 10);
+    cluster.lose(2);
+    cluster.lose(3);
+    assertHeadline(
+        "Waiting: this node sees no quorum, because n2 and n3 do not answer.",
+        "systemctl start e2d",
+        "n2 and n3");
+
+    cluster.members.clear();
+    cluster.state = NodeStatus.WAITING;
+    assertHeadline("Waiting: this node sees no cluster that serves: own reason.", "e2d plan", "");
+    cluster.state = NodeStatus.RESTORING;
+    assertHeadline("Waiting: the cluster is being restored: own reason.", "e2d status", "");
+    cluster.state = NodeStatus.REFUSED;
+    assertHeadline("Waiting: this node refuses to act: own reason.", "e2d plan", "");
+  }
+
+  @Test
+  void aLearnerIsNoVoterYet() {
+    cluster.members.put(3, MemberView.Role.LEARNER);
+    cluster.peer(3, true, NodeStatus.LEARNER, true, NodeReport.NONE);
+    assertHeadline(
+        "Degraded: the cluster has 2 of 3 voters; n3 is catching up.", "e2d members", "");
+
+    cluster.lose(3);
+    assertHeadline("Degraded: the cluster has 2 of 3 voters.", "e2d discover", "");
+  }
+
+  @Test
+  void eachGraverTroubleTakesThePlaceOfTheOneBefore() {
+    cluster.peer(2, true, NodeStatus.RUNNING, true, report("", "", "it is late", false));
+    assertHeadline("Degraded: it is late.", "e2d snapshot", "n2");
+    assertTrue(new Diagnosis(cluster.state()).withoutLateBackup().isFine());
+
+    cluster.own = report("ends soon", "", "", false);
+    assertHeadline("Degraded: a certificate of n1 needs an operator.", "e2d status", "n1");
+
+    cluster.peer(2, true, NodeStatus.RUNNING, true, report("", "no room", "", false));
+    assertHeadline("Degraded: backups fail: no room.", "e2d snapshot status", "n2");
+
+    cluster.etcd(3, 2, 5, 80);
+    assertHeadline("Degraded: the database of n3 is nearly full.", "e2d status", "n3");
+
+    cluster.peer(4, true, NodeStatus.REFUSED, false, NodeReport.NONE);
+    assertHeadline("Degraded: n4 refuses to act: its reason.", "e2d plan", "n4");
+
+    cluster.alarms = List.of("etcd's database is full: delete keys");
+    assertHeadline("Waiting: etcd's database is full.", "etcdctl alarm list", "");
+  }
+
+  @Test
+  void theLeadersNodeIsInChargeAndWithoutItTheFirstByName() {
+    cluster.own = report("", "", "", true);
+    assertFalse(cluster.state().isInCharge(node -> true));
+    assertTrue(cluster.state().isInCharge(node -> node.report().alerting()));
+
+    cluster.lose(2);
+    assertTrue(cluster.state().isInCharge(node -> true));
+    cluster.etcd(3, 3, 6, 10);
+    assertFalse(cluster.state().isInCharge(node -> true));
+  }
+}

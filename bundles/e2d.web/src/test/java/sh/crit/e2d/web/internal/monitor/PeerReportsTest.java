@@ -1,0 +1,146 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.web.internal.FakeSources;
+import sh.crit.e2d.web.internal.history.TimelineEvent;
+
+/** n1 asks n2, which answers by a real instance or with what a test sets. */
+class PeerReportsTest implements Gossip, Questions {
+  private final List<TimelineEvent> received = new ArrayList<>();
+  private final PeerReports asker = reports();
+  private Responder responder;
+  private long heardNanos = System.nanoTime();
+  private Optional<Questions.Reply> instead = Optional.empty();
+
+  private PeerReports reports() {
+    FakeSources sources = new FakeSources();
+    sources.gossip = Optional.of(this);
+    sources.questions = Optional.of(this);
+    PeerReports reports = new PeerReports(sources, Runnable::run, received::add);
+    reports.offer(NodeReport.NONE);
+    return reports;
+  }
+
+  private PeerReports.Peer poll(boolean asks) {
+    heardNanos = System.nanoTime();
+    return asker.poll(asks).get(0);
+  }
+
+  @Test
+  void eachEventArrivesOnceAlsoAfterARestartOfItsNode() {
+    List<TimelineEvent> events =
+        IntStream.range(0, 10)
+            .mapToObj(
+                i ->
+                    new TimelineEvent(
+                        i, "n2", "order", "\u0001".repeat(900), "\u0001".repeat(900), ""))
+            .toList();
+    events.subList(0, 9).forEach(reports()::share);
+    poll(true);
+    poll(false);
+    poll(false);
+    poll(true);
+    assertEquals(events.subList(0, 9), received);
+
+    reports().share(events.get(9));
+    poll(true);
+
+    assertEquals(events, received);
+  }
+
+  @Test
+  void aNodeIsSilentSoonAfterAnUnansweredQuestionAndUntilItSpeaks() {
+    instead = Optional.of(new Questions.Reply(Outcome.SILENT, ""));
+    long begin = System.nanoTime();
+    assertTrue(poll(true).heard());
+
+    await().until(() -> !asker.poll(true).get(0).heard());
+
+    assertTrue(
+        System.nanoTime() - begin < Duration.ofSeconds(6).toNanos(), "sooner than by gossip");
+    assertTrue(poll(true).heard());
+  }
+
+  @Test
+  void oldAndBrokenNodesHaveNoReport() {
+    instead = Optional.of(new Questions.Reply(Outcome.UNKNOWN, ""));
+    poll(true);
+    for (String text :
+        List.of(
+            "",
+            "null",
+            "[",
+            "{}",
+            "{\"report\":7}",
+            "{\"report\":{\"alerts\":[{}]},\"cursor\":{}}",
+            "{\"report\":{\"latency\":{\"fsync\":NaN},\"certificates\":[null]},\"cursor\":{},\"events\":[null]}")) {
+      instead = Optional.of(new Questions.Reply(Outcome.ANSWERED, text));
+      poll(true);
+      assertEquals(NodeReport.NONE, poll(false).report(), text);
+    }
+    assertTrue(poll(false).heard());
+    assertEquals(List.of(), received);
+  }
+
+  @Override
+  public CompletableFuture<Questions.Reply> ask(
+      NodeInfo peer, String topic, String text, Duration timeout) {
+    try {
+      String answer = responder.answer(text);
+      assertTrue(answer.getBytes(UTF_8).length <= MAX_BYTES);
+      return CompletableFuture.completedFuture(
+          instead.orElse(new Questions.Reply(Outcome.ANSWERED, answer)));
+    } catch (E2dException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Override
+  public Subscription answer(String topic, Asker who, Responder latest) {
+    responder = latest;
+    return () -> {};
+  }
+
+  @Override
+  public List<PeerSighting> sightings() {
+    return List.of(new PeerSighting(SampleCluster.info(2, NodeStatus.RUNNING, true), heardNanos));
+  }
+
+  @Override
+  public void publish(NodeInfo self) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void seeds(List<HostPort> addresses) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public State state() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Subscription onChange(Runnable listener) {
+    throw new UnsupportedOperationException();
+  }
+}

@@ -1,0 +1,110 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.web.internal.FakeSources;
+
+/** Three members as n1 sees them. All is well and n2 leads, until a test changes that. */
+final class SampleCluster {
+  final Map<Integer, MemberView.Role> members = new TreeMap<>();
+  final Map<Integer, MemberStatus> etcds = new HashMap<>();
+  final Map<Integer, PeerReports.Peer> peers = new TreeMap<>();
+  NodeStatus state = NodeStatus.RUNNING;
+  NodeReport own = NodeReport.NONE;
+  List<String> alarms = List.of();
+  long revision = 10;
+
+  SampleCluster() {
+    for (int id = 1; id <= 3; id++) {
+      members.put(id, MemberView.Role.VOTER);
+      etcd(id, 2, 5, 10);
+    }
+    peer(2, true, NodeStatus.RUNNING, true, NodeReport.NONE);
+    peer(3, true, NodeStatus.RUNNING, true, NodeReport.NONE);
+  }
+
+  /**
+   * @param inUse of a quota of 100 bytes
+   */
+  void etcd(int id, long leader, long term, long inUse) {
+    etcds.put(
+        id,
+        new MemberStatus(
+            1, id, leader, term, 20, revision, 90, false, "3.5.30", List.of(), "", "", inUse, 100));
+  }
+
+  void peer(int id, boolean heard, NodeStatus status, boolean etcdRuns, NodeReport report) {
+    peers.put(id, new PeerReports.Peer(info(id, status, etcdRuns), heard, report));
+  }
+
+  static NodeInfo info(int id, NodeStatus status, boolean etcdRuns) {
+    String host = "127.0.0." + id;
+    return new NodeInfo(
+        "n" + id,
+        "instance" + id,
+        "http://" + host + ":2380",
+        "http://" + host + ":2379",
+        new HostPort(host, 7980),
+        3,
+        "e2d",
+        status,
+        "its reason",
+        etcdRuns,
+        null,
+        null,
+        Optional.empty());
+  }
+
+  /** Its machine is off. */
+  void lose(int id) {
+    etcds.remove(id);
+    peer(id, false, NodeStatus.RUNNING, true, NodeReport.NONE);
+  }
+
+  ClusterState state() {
+    List<MemberView> listed =
+        members.entrySet().stream()
+            .map(
+                each ->
+                    FakeSources.member(
+                        each.getKey(), "n" + each.getKey(), each.getValue(), revision))
+            .toList();
+    StatusView status =
+        new StatusView(
+            "n1",
+            state,
+            "own reason",
+            "c1",
+            3,
+            listed,
+            "",
+            "3.5.30",
+            1,
+            false,
+            "http://127.0.0.1:2380",
+            "http://127.0.0.1:2379",
+            "",
+            true,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            List.of("n2"),
+            alarms,
+            alarms);
+    return ClusterState.of(
+        new Sampler.Sample(status, listed),
+        own,
+        List.copyOf(peers.values()),
+        url -> Optional.ofNullable(etcds.get(url.charAt("http://127.0.0.".length()) - '0')));
+  }
+}

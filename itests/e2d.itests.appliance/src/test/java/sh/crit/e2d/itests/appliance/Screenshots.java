@@ -1,0 +1,85 @@
+package sh.crit.e2d.itests.appliance;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.testkit.browser.Chromium;
+import sh.crit.e2d.testkit.cloud.RealS3;
+
+/**
+ * Makes the pictures of the manual from a real cluster. No build runs it; {@code
+ * itests/screenshots} does.
+ */
+class Screenshots {
+  @TempDir Path dir;
+
+  @Test
+  void healthyDegradedAndRecovering() throws IOException {
+    Path images = Files.createDirectories(Distribution.sources().resolve("docs/images"));
+    Path pki = dir.resolve("pki");
+    Commands.run(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", pki.toString()))
+        .orFail();
+    Files.createDirectories(dir.resolve("objects/backups"));
+    try (RealS3 s3 = new RealS3(dir.resolve("objects"), dir.resolve("s3.log"));
+        ThreeNodes cluster = new ThreeNodes(dir, settings(pki, s3));
+        Chromium browser = new Chromium(dir.resolve("browser"))) {
+      List<Node> nodes = cluster.all();
+      for (int i = 0; i < nodes.size(); i++) {
+        Map<String, String> environment = new HashMap<>(RealS3.ENVIRONMENT);
+        environment.put("E2D_NAME", "etcd-" + (i + 1));
+        nodes.get(i).environment(environment);
+        nodes.get(i).run();
+      }
+      nodes.forEach(node -> node.awaitServing(3));
+      Node first = nodes.get(0);
+      browser.emulate("screen", "light");
+      browser.driver.get(StatusPageIT.address(first, "url"));
+      for (String order : List.of("move-leader", "defrag")) {
+        // Writes for a minute; whether this machine is fast enough for them does not matter.
+        Commands.run(
+            List.of(
+                Distribution.etcd("etcdctl"),
+                "--endpoints",
+                first.clientUrl("https"),
+                "--cacert",
+                pki + "/ca.crt",
+                "--cert",
+                pki + "/client.crt",
+                "--key",
+                pki + "/client.key",
+                "check",
+                "perf"));
+        first.ask(order).orFail();
+      }
+      first.ask("snapshot", "drill").orFail();
+      browser.awaitText("#backups", "passed");
+      browser.awaitText("#sentence", "Fine");
+      browser.screenshot("#timeline-section", images.resolve("healthy.png"));
+      browser.screenshot("main", images.resolve("whole.png"));
+
+      nodes.get(2).powerOff();
+      browser.awaitText("#sentence", "does not answer; ");
+      browser.screenshot("#plan-section", images.resolve("degraded.png"));
+
+      nodes.get(1).powerOff();
+      for (Node lost : nodes.subList(1, 3)) {
+        Files.move(lost.dataDir(), lost.dataDir().resolveSibling("lost"));
+        lost.run();
+      }
+      browser.emulate("screen", "dark");
+      browser.awaitText("#headline", "recover");
+      browser.screenshot("#plan-section", images.resolve("recovering.png"));
+    }
+  }
+
+  private static String settings(Path pki, RealS3 s3) {
+    return ("caCert: %s/ca.crt%ncaKey: %s/ca.key%nsnapshot: {file: 's3://backups/etcd.snapshot', interval: 30s, deltaInterval: 2s,"
+            + " compression: zstd, s3: {endpoint: '%s', pathStyle: true}}")
+        .formatted(pki, pki, s3.endpoint());
+  }
+}

@@ -1,0 +1,207 @@
+package sh.crit.e2d.itests.appliance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.testkit.browser.Chromium;
+import sh.crit.e2d.testkit.net.FreePorts;
+
+/**
+ * The status page and the alerts of one cluster with TLS; each test continues where the previous
+ * one ended.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StatusPageIT {
+  private static final long PROMISED_MILLIS = 2000;
+
+  private final List<JsonObject> alerts = new CopyOnWriteArrayList<>();
+  private final int securePort = FreePorts.next(ThreeNodes.HOSTS);
+  private HttpServer webhook;
+  private ThreeNodes cluster;
+  private Chromium browser;
+
+  @BeforeAll
+  void form(@TempDir Path dir) throws IOException {
+    assumeTrue(Chromium.isInstalled(), Chromium.MISSING);
+    webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    webhook.createContext(
+        "/",
+        exchange -> {
+          alerts.add(
+              JsonParser.parseString(new String(exchange.getRequestBody().readAllBytes(), UTF_8))
+                  .getAsJsonObject());
+          exchange.sendResponseHeaders(204, -1);
+          exchange.close();
+        });
+    webhook.start();
+    Path pki = dir.resolve("pki");
+    Commands.run(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", pki.toString()))
+        .orFail();
+    cluster = new ThreeNodes(dir, "caCert: %s/ca.crt%ncaKey: %s/ca.key".formatted(pki, pki));
+    for (int i = 0; i < 3; i++) {
+      cluster
+          .all()
+          .get(i)
+          .environment(
+              Map.of(
+                  "E2D_NAME", "n" + (i + 1),
+                  "E2D_WEB_ADDR", ThreeNodes.HOSTS.get(i) + ":" + FreePorts.next(ThreeNodes.HOSTS),
+                  "E2D_PAGE_ADDR", ThreeNodes.HOSTS.get(i) + ":" + securePort,
+                  "E2D_ALERTS_WEBHOOK", "http://127.0.0.1:" + webhook.getAddress().getPort() + "/",
+                  "E2D_ALERTS_AFTER", "4s"));
+    }
+    cluster.all().forEach(Node::run);
+    browser = new Chromium(dir.resolve("browser"));
+    cluster.all().forEach(node -> node.awaitServing(3));
+  }
+
+  @AfterAll
+  void close() {
+    if (cluster != null) {
+      cluster.close();
+      webhook.stop(0);
+    }
+    if (browser != null) {
+      browser.close();
+    }
+  }
+
+  static String address(Node node, String field) {
+    String json =
+        await()
+            .atMost(Node.PATIENCE)
+            .until(() -> node.ask("page").out(), out -> out.contains("\"" + field + "\": \"http"));
+    return JsonParser.parseString(json).getAsJsonObject().get(field).getAsString();
+  }
+
+  private Node leader() {
+    browser.awaitText("#sentence", "Fine");
+    String name = browser.awaitText("[data-role=leader] h3", "n");
+    return cluster.all().get(name.charAt(1) - '1');
+  }
+
+  private Node follower() {
+    Node leader = leader();
+    return cluster.all().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
+  }
+
+  @Test
+  @Order(1)
+  void theLinkOfOneNodeOpensThePageOfAnotherWithTheOrdersOfAll() throws IOException {
+    String link = address(cluster.all().get(0), "secureUrl").replace("127.0.0.1", "127.0.0.2");
+    browser.driver.get(link);
+
+    browser.awaitText("#sentence", "Fine: all 3 voters serve");
+    assertEquals("https://127.0.0.2:" + securePort + "/", browser.driver.getCurrentUrl());
+    browser.awaitText("#members", "Log sync");
+    browser.awaitText("#certificates", "n3");
+
+    cluster.all().get(2).ask("pause").orFail();
+    browser.awaitText("#sentence", "Degraded: n3 is paused");
+    cluster.all().get(2).ask("resume").orFail();
+    browser.awaitText("#events", "resume → done");
+    assertEquals(List.of(), browser.accessibilityViolations());
+  }
+
+  /**
+   * On a machine that other tests keep busy, a round may be late; one of three has to be in time.
+   */
+  @Test
+  @Order(2)
+  void aKilledLeaderIsToldWithinTwoSecondsAndSentOnce() {
+    List<Long> rounds = new ArrayList<>();
+    while (rounds.size() < 3 && rounds.stream().noneMatch(millis -> millis <= PROMISED_MILLIS)) {
+      rounds.add(loseTheLeader());
+    }
+
+    System.getLogger("page")
+        .log(System.Logger.Level.INFO, "the page told of the leader after milliseconds: " + rounds);
+    assertTrue(Collections.min(rounds) <= PROMISED_MILLIS, rounds.toString());
+  }
+
+  private long loseTheLeader() {
+    browser.driver.get(address(follower(), "url"));
+    Node leader = leader();
+    String name = ThreeNodes.name(leader);
+    awaitResolution();
+    alerts.clear();
+    browser.driver.executeScript(
+        "const sentence = document.getElementById('sentence');"
+            + " new MutationObserver(() => { if (!sentence.textContent.startsWith('Fine')) window.told ??= [Date.now(), sentence.textContent] })"
+            + ".observe(sentence, {childList: true})");
+
+    long killed = System.currentTimeMillis();
+    leader.powerOff();
+
+    browser.awaitText("#sentence", name + " does not answer; ");
+    List<?> told = (List<?>) browser.driver.executeScript("return told");
+    assertTrue(told.get(1).toString().contains(name), told.toString());
+    await().atMost(Node.PATIENCE).until(() -> !alerts.isEmpty());
+    leader.run();
+    browser.awaitText("#sentence", "Fine");
+    awaitResolution();
+    List<String> causes = alerts.stream().map(alert -> alert.get("cause").getAsString()).toList();
+    for (int i = 1; i < causes.size(); i++) {
+      assertNotEquals(causes.get(i - 1), causes.get(i), alerts.toString());
+    }
+    return (Long) told.get(0) - killed;
+  }
+
+  private void awaitResolution() {
+    await()
+        .atMost(Node.PATIENCE)
+        .until(
+            () ->
+                alerts.isEmpty()
+                    || alerts
+                        .get(alerts.size() - 1)
+                        .get("status")
+                        .getAsString()
+                        .equals("resolved"));
+  }
+
+  @Test
+  @Order(3)
+  void thePastSurvivesARestartOfTheAppliance() {
+    Node third = cluster.all().get(2);
+    browser.driver.get(address(third, "url"));
+    browser.awaitText("#sentence", "Fine");
+
+    Node.kill9(third.appliance().orElseThrow());
+    browser.awaitText("#offline", "does not answer");
+    third.run();
+    await().atMost(Node.PATIENCE).until(() -> browser.text("#offline").isEmpty());
+
+    browser.driver.navigate().refresh();
+    browser.awaitText("#events", "leads");
+    browser.element("#kind option[value=order]").click();
+    browser.awaitText("#events", "pause → done");
+    assertTrue(third.ask("test-alert").orFail().contains("alerts.webhook"));
+    assertTrue(alerts.stream().anyMatch(alert -> alert.get("topic").getAsString().equals("test")));
+  }
+}
