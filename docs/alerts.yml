@@ -1,4 +1,4 @@
-# Alert rules for Prometheus over the metrics of e2d. "job" is what the scrape configuration calls them.
+# Alert rules for Prometheus over the metrics of e2d and of etcd. "job" is what the scrape configuration calls them.
 groups:
   - name: e2d
     rules:
@@ -94,3 +94,61 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "backups are configured, and there is none that was read back"
+  - name: etcd
+    rules:
+      - alert: EtcdGone
+        expr: >-
+          up{job="etcd"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd does not answer on {{ $labels.instance }}; see e2d status there"
+      - alert: EtcdWithoutLeader
+        expr: >-
+          etcd_server_has_leader{job="etcd"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no leader, and takes no writes"
+      - alert: EtcdLeaderChangesOften
+        expr: >-
+          max(increase(etcd_server_leader_changes_seen_total{job="etcd"}[15m])) >= 4
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the leader changed {{ $value | humanize }} times in 15 minutes: disks or network are too slow"
+      - alert: EtcdProposalsFail
+        expr: >-
+          increase(etcd_server_proposals_failed_total{job="etcd"}[5m]) > 5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "writes keep failing on {{ $labels.instance }}"
+      - alert: EtcdLogSyncSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd"}[5m]))) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync its log (99th percentile); etcd advises less than 10 ms"
+      - alert: EtcdCommitSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (instance, le) (rate(etcd_disk_backend_commit_duration_seconds_bucket{job="etcd"}[5m]))) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to commit to its database (99th percentile); etcd advises less than 25 ms"
+      - alert: EtcdNetworkSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (instance, To, le) (rate(etcd_network_peer_round_trip_time_seconds_bucket{job="etcd"}[5m]))) > 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "a round trip from {{ $labels.instance }} to member {{ $labels.To }} takes {{ $value | humanizeDuration }} (99th percentile)"
+      - alert: EtcdFileNearQuota
+        expr: >-
+          etcd_mvcc_db_total_size_in_bytes{job="etcd"} / (etcd_server_quota_backend_bytes{job="etcd"} > 0) > 0.95
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "the database file of {{ $labels.instance }} is at {{ $value | humanizePercentage }} of its quota, and was not defragmented; see e2d status"
