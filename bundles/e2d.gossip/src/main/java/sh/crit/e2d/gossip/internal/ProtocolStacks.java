@@ -4,7 +4,6 @@ import java.util.List;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.UNICAST3;
-import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.pbcast.STABLE;
@@ -36,7 +35,7 @@ final class ProtocolStacks {
         discovery,
         merger,
         new FD_ALL3().setTimeout(8_000).setInterval(2_000),
-        new VERIFY_SUSPECT2().setTimeout(1_000),
+        new SuspectCheck(1_000),
         new NAKACK2().useMcastXmit(false).setXmitInterval(2_000),
         // Each message is confirmed at once: until then the sender keeps it, and many are large.
         new UNICAST3().setAckThreshold(1).setXmitInterval(1_000),

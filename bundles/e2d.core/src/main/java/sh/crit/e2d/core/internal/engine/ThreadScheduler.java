@@ -3,6 +3,7 @@ package sh.crit.e2d.core.internal.engine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -21,6 +22,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
   private final ScheduledExecutorService decisions;
   private final ExecutorService workers;
+  private final CountDownLatch closed = new CountDownLatch(1);
 
   public ThreadScheduler() {
     ScheduledThreadPoolExecutor single =
@@ -65,6 +67,29 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
         });
   }
 
+  /**
+   * Repeats blocking work until {@link #close}, each time after a pause, also after a failure. It
+   * keeps its thread, so that the decision thread is not woken before and after each turn.
+   */
+  public void repeat(String name, Duration pause, Runnable work) {
+    submit(
+        workers,
+        () -> {
+          while (isOpenAfter(pause)) {
+            Result<Object> unused = perform(name, Executors.callable(work));
+          }
+        });
+  }
+
+  private boolean isOpenAfter(Duration pause) {
+    try {
+      return !closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      // Work may leave its thread interrupted.
+      return closed.getCount() > 0;
+    }
+  }
+
   private static <T> Result<T> perform(String name, Callable<T> work) {
     try {
       return new Result<>(work.call(), null);
@@ -101,6 +126,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   /** Drops all tasks that have not run yet. */
   @Override
   public void close() {
+    closed.countDown();
     decisions.shutdownNow();
     workers.shutdownNow();
   }

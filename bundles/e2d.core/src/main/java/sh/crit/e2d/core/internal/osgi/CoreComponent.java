@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -145,15 +144,9 @@ public final class CoreComponent implements Appliance {
             this::certificates);
     providers.serve(engine::providersChanged, () -> addresses(gossip), gossip::sightings);
     engine.start();
-    repeat("files", 5, this::lookAtFiles);
-    repeat("takeover", 3, appliance::followConfiguration);
-    repeat("space", 15, appliance::lookAfterSpace);
-  }
-
-  private void repeat(String name, long seconds, Runnable work) {
-    Runnable call =
-        () -> scheduler.call(name, Executors.callable(work), done -> repeat(name, seconds, work));
-    scheduler.after(Duration.ofSeconds(seconds), call);
+    scheduler.repeat("files", Duration.ofSeconds(5), this::lookAtFiles);
+    scheduler.repeat("takeover", Duration.ofSeconds(3), appliance::followConfiguration);
+    scheduler.repeat("space", Duration.ofSeconds(15), appliance::lookAfterSpace);
   }
 
   /**

@@ -1,9 +1,14 @@
 package sh.crit.e2d.core.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,5 +38,25 @@ class ThreadSchedulerTest {
 
       assertFalse(told.get(30, TimeUnit.SECONDS).ok());
     }
+  }
+
+  @Test
+  void repeatedWorkOutlivesItsFailuresAndEndsWithTheScheduler() throws Exception {
+    BlockingQueue<Thread> turns = new LinkedBlockingQueue<>();
+    Thread thread;
+    try (ThreadScheduler scheduler = new ThreadScheduler()) {
+      scheduler.repeat(
+          "test",
+          Duration.ofMillis(1),
+          () -> {
+            turns.add(Thread.currentThread());
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("each turn fails");
+          });
+      thread = turns.poll(30, TimeUnit.SECONDS);
+      assertSame(thread, turns.poll(30, TimeUnit.SECONDS));
+    }
+    thread.join(30_000);
+    assertFalse(thread.isAlive());
   }
 }

@@ -1,0 +1,54 @@
+package sh.crit.e2d.gossip.internal;
+
+import java.util.Collection;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jgroups.Address;
+import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.VERIFY_SUSPECT2;
+
+/**
+ * Asks a suspected node before the group gives it up. JGroups looks for suspects every second; this
+ * looks only while there are some.
+ */
+final class SuspectCheck extends VERIFY_SUSPECT2 {
+  private boolean looking;
+
+  /**
+   * @param millis the time that a node has to answer
+   */
+  SuspectCheck(long millis) {
+    // For the other nodes this is the protocol of JGroups.
+    setId(ClassConfigurator.getProtocolId(VERIFY_SUSPECT2.class));
+    setTimeout(millis);
+  }
+
+  @Override
+  public synchronized void start() {
+    running = true;
+  }
+
+  @Override
+  protected synchronized void addSuspects(Collection<Address> nodes) {
+    super.addSuspects(nodes);
+    lookSoon();
+  }
+
+  private synchronized void lookSoon() {
+    if (!looking && !suspects.isEmpty()) {
+      looking = true;
+      Future<?> unused = timer.schedule(this::look, timeout, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void look() {
+    synchronized (this) {
+      looking = false;
+    }
+    try {
+      run();
+    } finally {
+      lookSoon();
+    }
+  }
+}
