@@ -67,7 +67,7 @@
 -snapshot: SNAPSHOT
 # No bundle of its own: whoever uses a package of it carries a private copy.
 -conditionalpackage.client: sh.crit.e2d.client.*
-# To inflate classes was an eighth of what a start burns.
+# To inflate classes would cost each start time.
 -compression: STORE
 # Who uses it carries it.
 -conditionalpackage.files: sh.crit.e2d.files

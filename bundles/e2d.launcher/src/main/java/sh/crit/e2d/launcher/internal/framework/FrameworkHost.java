@@ -35,7 +35,6 @@ public final class FrameworkHost {
   private static final Logger LOG = LoggerFactory.getLogger(FrameworkHost.class);
 
   private final Framework framework;
-  private final OldStorage old;
   private final Map<String, Long> installedAt = new HashMap<>();
 
   /**
@@ -45,7 +44,6 @@ public final class FrameworkHost {
    * @param properties available to bundles through {@code BundleContext.getProperty}
    */
   public FrameworkHost(Path storage, Map<String, String> properties) {
-    this.old = new OldStorage(storage);
     Map<String, String> settings = new LinkedHashMap<>(properties);
     settings.put(Constants.FRAMEWORK_STORAGE, storage.toString());
     settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
@@ -63,7 +61,6 @@ public final class FrameworkHost {
    * @throws E2dException naming a required bundle that failed
    */
   public void start(Assembly assembly) throws E2dException {
-    old.moveAway();
     try {
       framework.init();
       LogForwarder.attach(framework.getBundleContext());
@@ -88,7 +85,7 @@ public final class FrameworkHost {
   }
 
   /**
-   * Starts the bundles that {@link #start} has left for later, and deletes files of an earlier run.
+   * Starts the bundles that {@link #start} has left for later.
    *
    * @throws E2dException naming a required bundle that failed
    */
@@ -99,7 +96,6 @@ public final class FrameworkHost {
     for (Map.Entry<BundleEntry, Bundle> each : installed.entrySet()) {
       startBundle(each.getKey(), each.getValue());
     }
-    old.remove();
   }
 
   private Map<BundleEntry, Bundle> install(List<BundleEntry> entries) throws E2dException {

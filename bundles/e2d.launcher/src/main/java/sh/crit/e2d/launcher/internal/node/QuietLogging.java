@@ -9,9 +9,8 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Binds SLF4J to a logback that is silent until it is configured. Logback's own provider first
- * searches for a configuration, which took a twentieth of the main thread's time in a start, and
- * prints to the console meanwhile. Selected by a system property, only in the launcher's own
+ * Binds SLF4J to a logback that is silent until it is configured. With its own provider, logback
+ * would print to the console meanwhile. Selected by a system property, only in the launcher's own
  * processes.
  */
 public final class QuietLogging implements SLF4JServiceProvider {

@@ -132,16 +132,8 @@ class FrameworkHostOSGiTest {
     Path left = directory.resolve("cache").resolve("bundle1").resolve("left");
     Files.createDirectories(left.getParent());
     Files.createFile(left);
-    // The storage of a run that ended before it had deleted older ones.
-    Path older = directory.resolve("cache.old").resolve("bundle1");
-    Files.createDirectories(older);
-    Assembly assembly = appliance.with(Map.of());
-    host.start(assembly);
+    host.start(appliance.with(Map.of()));
     assertFalse(Files.exists(left));
-    assertTrue(Files.exists(directory.resolve("cache.old.1")));
-    host.startLater(assembly);
-    assertFalse(Files.exists(directory.resolve("cache.old")));
-    assertFalse(Files.exists(directory.resolve("cache.old.1")));
   }
 
   @Test
