@@ -66,8 +66,13 @@ final class WebService implements Monitoring, AutoCloseable {
                 receivers(config),
                 Duration.ofMillis(config.alertAfterMillis())),
             clock);
-    Routes routes =
-        new Routes(new Answers(sources, version, CACHED), monitor, new PageAccess(tokens));
+    addServers(
+        config, new Routes(new Answers(sources, version, CACHED), monitor, new PageAccess(tokens)));
+    monitor.start();
+    servers().forEach(WebServer::start);
+  }
+
+  private void addServers(WebConfig config, Routes routes) {
     if (!config.host().isEmpty()) {
       WebServer.Opener opener = WebServer.plain(new HostPort(config.host(), config.port()));
       plain.add(
@@ -90,8 +95,6 @@ final class WebService implements Monitoring, AutoCloseable {
       secure.add(
           new WebServer("listen.page", opener, exchange -> routes.serve(exchange, false), RETRY));
     }
-    monitor.start();
-    servers().forEach(WebServer::start);
   }
 
   private List<Receiver> receivers(WebConfig config) {

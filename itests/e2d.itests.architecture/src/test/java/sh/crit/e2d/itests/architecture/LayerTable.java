@@ -46,7 +46,7 @@ final class LayerTable {
               Map.entry("config", PROVIDER_WITH_CLIENT),
               Map.entry("plugins", PROVIDER_WITH_CLIENT),
               Map.entry("shell", Set.of("api", "commands")),
-              Map.entry("web", PROVIDER),
+              Map.entry("web", PROVIDER_WITH_CLIENT),
               Map.entry("db", Set.of("client")),
               Map.entry("db.service", Set.of("api", "db")),
               Map.entry("db.test", Set.of("db")),

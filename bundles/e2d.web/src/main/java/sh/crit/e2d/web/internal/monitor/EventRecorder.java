@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.PastOrderView;
-import sh.crit.e2d.web.internal.history.Timeline;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
+import sh.crit.e2d.web.internal.history.TimelineStore;
 
 /** Turns changes of the cluster, decisions and orders into events. Used by one thread. */
 final class EventRecorder {
   /** More than a node decides between two looks. */
   private static final int DECISIONS = 50;
 
-  private final Timeline timeline;
+  private final TimelineStore timeline;
   private final Consumer<TimelineEvent> shared;
   private Object newest = "";
   private Set<TimelineEvent> known = Set.of();
@@ -27,7 +27,7 @@ final class EventRecorder {
   /**
    * @param shared gets the events that only this node knows of
    */
-  EventRecorder(Timeline timeline, Consumer<TimelineEvent> shared) {
+  EventRecorder(TimelineStore timeline, Consumer<TimelineEvent> shared) {
     this.timeline = timeline;
     this.shared = shared;
   }

@@ -29,7 +29,7 @@ import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.alert.Alerter;
 import sh.crit.e2d.web.internal.alert.Receiver;
 import sh.crit.e2d.web.internal.alert.SentAlerts;
-import sh.crit.e2d.web.internal.history.Timeline;
+import sh.crit.e2d.web.internal.history.TimelineStore;
 import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
 
@@ -66,7 +66,7 @@ public final class Monitor implements AutoCloseable {
           DaemonThreads.named("e2d-monitor-call"),
           new ThreadPoolExecutor.DiscardPolicy());
   private final Viewers viewers = new Viewers(this::wake);
-  private final Timeline timeline;
+  private final TimelineStore timeline;
   private final Sampler sampler;
   private final PeerReports peers;
   private final BackupWatch backups;
@@ -105,7 +105,7 @@ public final class Monitor implements AutoCloseable {
     this.version = setup.version();
     this.clock = clock;
     since = clock.instant();
-    timeline = new Timeline(setup.directory());
+    timeline = new TimelineStore(setup.directory());
     sampler = new Sampler(sources, calls, timeline, clock);
     peers = new PeerReports(sources, calls, timeline::add);
     backups = new BackupWatch(setup.backupInterval(), calls, clock);

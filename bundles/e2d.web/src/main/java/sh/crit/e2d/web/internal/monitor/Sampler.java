@@ -14,8 +14,8 @@ import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.web.internal.history.Timeline;
 import sh.crit.e2d.web.internal.history.TimelinePoint;
+import sh.crit.e2d.web.internal.history.TimelineStore;
 
 /**
  * All that the monitor asks of etcd. How often depends on the cluster alone, never on open pages.
@@ -34,7 +34,7 @@ final class Sampler {
 
   private final Sources sources;
   private final Executor calls;
-  private final Timeline timeline;
+  private final TimelineStore timeline;
   private final InstantSource clock;
   private final LatencyMeter meter = new LatencyMeter();
   private volatile Optional<Sample> last = Optional.empty();
@@ -56,7 +56,7 @@ final class Sampler {
   /** This node's etcd at the last point of the time line. */
   private record Reading(long nanos, long pid, Optional<MemberStatus> own) {}
 
-  Sampler(Sources sources, Executor calls, Timeline timeline, InstantSource clock) {
+  Sampler(Sources sources, Executor calls, TimelineStore timeline, InstantSource clock) {
     this.sources = sources;
     this.calls = calls;
     this.timeline = timeline;

@@ -12,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.web.internal.FakeSources;
-import sh.crit.e2d.web.internal.history.Timeline;
 import sh.crit.e2d.web.internal.history.TimelinePoint;
+import sh.crit.e2d.web.internal.history.TimelineStore;
 
 class SamplerTest {
   @TempDir Path dir;
@@ -21,7 +21,7 @@ class SamplerTest {
 
   @Test
   void onlyNewsMakeItAskAgainSoon() {
-    Timeline timeline = new Timeline(dir);
+    TimelineStore timeline = new TimelineStore(dir);
     Sampler sampler = new Sampler(sources, Runnable::run, timeline, InstantSource.system());
     // The second sample is for the news that the own etcd has answered.
     await()

@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class TimelineTest {
+class TimelineStoreTest {
   private static final Instant NOW = Instant.parse("2026-01-02T00:00:00Z");
   private static final long HOUR = 3_600_000;
 
   @TempDir Path dir;
 
-  private Timeline open() {
-    return new Timeline(dir.resolve("history"));
+  private TimelineStore open() {
+    return new TimelineStore(dir.resolve("history"));
   }
 
   private static TimelinePoint point(long ago) {
@@ -39,7 +39,7 @@ class TimelineTest {
         List.of(
             event(26 * HOUR, TimelineEvent.STATE, "fine", ""),
             event(HOUR, TimelineEvent.ORDER, "defrag", "done"));
-    Timeline before = open();
+    TimelineStore before = open();
     before.add(point(25 * HOUR));
     before.add(point(HOUR));
     before.add(event(27 * HOUR, TimelineEvent.STATE, "waiting", ""));
@@ -66,15 +66,15 @@ class TimelineTest {
 
   @Test
   void afterTheClockWasSetBackTheLaterPointsCount() {
-    Timeline timeline = open();
-    Stream.of(3 * HOUR, -HOUR, 2 * HOUR).map(TimelineTest::point).forEach(timeline::add);
+    TimelineStore timeline = open();
+    Stream.of(3 * HOUR, -HOUR, 2 * HOUR).map(TimelineStoreTest::point).forEach(timeline::add);
 
     assertEquals(List.of(point(3 * HOUR), point(2 * HOUR)), timeline.points(NOW));
   }
 
   @Test
   void aFloodOfEventsStaysWithinTwoMegabytesAndCostsNoPoint() throws IOException {
-    Timeline timeline = open();
+    TimelineStore timeline = open();
     timeline.add(point(HOUR));
     for (int i = 6000; i > 0; i--) {
       timeline.add(event(i, TimelineEvent.DECISION, "x".repeat(5000), ""));
@@ -90,7 +90,7 @@ class TimelineTest {
 
   @Test
   void aDataDirectoryThatIsGoneIsNotMadeAgain() {
-    new Timeline(dir.resolve("gone/history")).add(point(HOUR));
+    new TimelineStore(dir.resolve("gone/history")).add(point(HOUR));
 
     assertFalse(Files.exists(dir.resolve("gone")));
   }

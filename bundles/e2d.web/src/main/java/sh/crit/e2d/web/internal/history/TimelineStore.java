@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The last day of the cluster as this node saw it. It is on disk, not in memory. Any thread. */
-public final class Timeline {
+public final class TimelineStore {
   /** Of each of four files; one holds more than two days of points of a busy cluster. */
   private static final long FILE_BYTES = 1 << 20;
 
@@ -24,7 +24,7 @@ public final class Timeline {
   private final JsonLines<TimelineEvent> events;
   private final AtomicLong changes = new AtomicLong();
 
-  public Timeline(Path directory) {
+  public TimelineStore(Path directory) {
     points = new JsonLines<>(directory.resolve("points.jsonl"), TimelinePoint.class, FILE_BYTES);
     events = new JsonLines<>(directory.resolve("events.jsonl"), TimelineEvent.class, FILE_BYTES);
   }

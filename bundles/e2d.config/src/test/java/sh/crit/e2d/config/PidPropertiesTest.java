@@ -1,0 +1,127 @@
+package sh.crit.e2d.config;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** What the bundles get from Config Admin. */
+class PidPropertiesTest {
+  @Test
+  void everyPidHasAllItsProperties() {
+    Map<String, Map<String, Object>> pids = Loading.valid("snapshot: {file: file:///b/s}").toPids();
+    Map<String, Set<String>> keys =
+        Map.of(
+            "sh.crit.e2d.web",
+            Set.of(
+                "host",
+                "port",
+                "loopbackAddress",
+                "secureAddress",
+                "advertisedHost",
+                "dataDir",
+                "caCert",
+                "caKey",
+                "cert",
+                "key",
+                "backupIntervalMillis",
+                "alertWebhook",
+                "alertFormat",
+                "alertCommand",
+                "alertAfterMillis"),
+            "sh.crit.e2d.core",
+            Set.of(
+                "name",
+                "dataDir",
+                "requiredClusterSize",
+                "clusterToken",
+                "bootstrapTimeoutMillis",
+                "healthCheckIntervalMillis",
+                "healthCheckTimeoutMillis",
+                "peerUrl",
+                "clientUrl",
+                "gossipAddress",
+                "discoveryType",
+                "discoveryMatches",
+                "recovery",
+                "defragmenting",
+                "backupUrl"),
+            "sh.crit.e2d.etcd",
+            Set.of(
+                "dataDir",
+                "binary",
+                "flags",
+                "listenClientUrl",
+                "listenPeerUrl",
+                "advertiseClientUrl",
+                "advertisePeerUrl",
+                "caCert",
+                "serverCert",
+                "serverKey",
+                "peerCert",
+                "peerKey",
+                "user",
+                "password",
+                "certificatesIssued"),
+            "sh.crit.e2d.gossip",
+            Set.of(
+                "bindHost", "bindPort", "advertisedHost", "advertisedPort", "caKey", "plaintext"),
+            "sh.crit.e2d.discovery.static",
+            Set.of("initialPeers", "gossipPort"),
+            "sh.crit.e2d.shell",
+            Set.of("dataDir"),
+            "sh.crit.e2d.plugins",
+            Set.of("signers"),
+            "sh.crit.e2d.db",
+            Set.of("endpoints", "caCert", "cert", "key", "user", "password"),
+            "sh.crit.e2d.storage.s3",
+            Set.of(
+                "endpoint", "spacesEndpoint", "region", "pathStyle", "roleArn", "roleSessionName"),
+            "sh.crit.e2d.snapshot",
+            Set.of(
+                "url",
+                "intervalMillis",
+                "compression",
+                "encryption",
+                "format",
+                "deltaIntervalMillis",
+                "drillIntervalMillis",
+                "keepAllMillis",
+                "keepHourlyMillis",
+                "keepDailyMillis",
+                "keepAtLeast",
+                "caKey",
+                "dataDir",
+                "clientUrl"));
+    assertEquals(keys.keySet(), pids.keySet());
+    keys.forEach((pid, expected) -> assertEquals(expected, pids.get(pid).keySet(), pid));
+  }
+
+  @Test
+  void propertiesHaveTheRightTypes() {
+    Map<String, Map<String, Object>> pids =
+        Loading.valid(
+                """
+                requiredClusterSize: 3
+                discovery: {type: aws/tags, initialPeers: [a, "b:1"], matches: {Name: x, t: ""}}
+                snapshot: {file: "file:///b/s.tar.gz"}
+                """)
+            .toPids();
+    Map<String, Object> core = pids.get("sh.crit.e2d.core");
+    assertEquals("", core.get("name"));
+    assertEquals(3, core.get("requiredClusterSize"));
+    assertEquals(1_800_000L, core.get("bootstrapTimeoutMillis"));
+    assertEquals("10.9.8.7:7980", core.get("gossipAddress"));
+    assertEquals("aws/tags", core.get("discoveryType"));
+    assertArrayEquals(new String[] {"Name=x", "t="}, (String[]) core.get("discoveryMatches"));
+    assertEquals("file:///b/s.tar.gz", core.get("backupUrl"));
+    assertEquals("", pids.get("sh.crit.e2d.etcd").get("binary"));
+    assertEquals("", pids.get("sh.crit.e2d.etcd").get("caCert"));
+    assertEquals(7980, pids.get("sh.crit.e2d.gossip").get("bindPort"));
+    assertEquals("0.0.0.0", pids.get("sh.crit.e2d.gossip").get("bindHost"));
+    Map<String, Object> peers = pids.get("sh.crit.e2d.discovery.static");
+    assertArrayEquals(new String[] {"a:7980", "b:1"}, (String[]) peers.get("initialPeers"));
+  }
+}
