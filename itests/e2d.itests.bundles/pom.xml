@@ -13,6 +13,8 @@
   <description>Runs the long tests of bundles, which the appliance's own would have to wait for otherwise</description>
 
   <properties>
+    <!-- At normal priority: they mostly wait for etcds, and have deadlines. -->
+    <e2d.test.forks>2</e2d.test.forks>
     <e2d.test.options>-XX:+UseSerialGC</e2d.test.options>
   </properties>
 
@@ -43,8 +45,6 @@
             <dependency>sh.crit.e2d:e2d.etcd:test-jar</dependency>
           </dependenciesToScan>
           <groups>long</groups>
-          <!-- Beside everything else, with what that leaves of the processors. -->
-          <systemPropertyVariables><e2d.test.background>true</e2d.test.background></systemPropertyVariables>
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
         </configuration>
       </plugin>

@@ -26,14 +26,6 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><scope>test</scope></dependency>
     <!-- The S3 server of the tests; it runs in a process of its own. -->
     <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><scope>test</scope></dependency>
-    <!-- These tests begin after those: each wants all processors, and has deadlines. -->
-    <dependency>
-      <groupId>sh.crit.e2d</groupId>
-      <artifactId>e2d.itests.appliance</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -3,20 +3,26 @@ package sh.crit.e2d.itests.appliance;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A client that counts up in one key. It repeats each number until it is acknowledged, so it knows
  * which value the key must have.
  */
 final class Counter implements AutoCloseable {
+  /** Each write starts a process; without a pause a client would take a whole processor. */
+  private static final Duration BETWEEN = Duration.ofMillis(200);
+
   private final List<String> etcdctl;
   private final String key;
   private final Thread thread = new Thread(this::count, "counter");
   private volatile long acknowledged;
-  private volatile boolean ended;
+  private final CountDownLatch ended = new CountDownLatch(1);
 
   /**
    * Creates it.
@@ -30,13 +36,17 @@ final class Counter implements AutoCloseable {
   }
 
   private void count() {
-    while (!ended) {
-      long next = acknowledged + 1;
-      List<String> put = new ArrayList<>(etcdctl);
-      put.addAll(List.of("put", key, Long.toString(next)));
-      if (Commands.run(put, Map.of("ETCDCTL_API", "3"), "").exit() == 0) {
-        acknowledged = next;
+    try {
+      while (!ended.await(BETWEEN.toMillis(), TimeUnit.MILLISECONDS)) {
+        long next = acknowledged + 1;
+        List<String> put = new ArrayList<>(etcdctl);
+        put.addAll(List.of("put", key, Long.toString(next)));
+        if (Commands.run(put, Map.of("ETCDCTL_API", "3"), "").exit() == 0) {
+          acknowledged = next;
+        }
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -62,9 +72,9 @@ final class Counter implements AutoCloseable {
     end();
   }
 
-  /** The pause between two writes. */
+  /** Stops the client after its current write. */
   void end() {
-    ended = true;
+    ended.countDown();
     try {
       thread.join();
     } catch (InterruptedException e) {

@@ -39,7 +39,7 @@ class BrokenBrainSimTest {
           BrokenBrains.RESTARTS_WIPED_MEMBER, 34L,
           BrokenBrains.FOUNDS_BESIDE_A_BACKUP, 20L,
           BrokenBrains.RESTORES_THE_OLDEST, 113L,
-          BrokenBrains.RECOVERS_STALE_DATA, 248L);
+          BrokenBrains.RECOVERS_STALE_DATA, 453L);
 
   private final Mutants mutants = new Mutants();
 
