@@ -15,7 +15,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +73,13 @@ class KilledBackupIT {
     return files().filter(f -> f.toString().endsWith(".part")).toList();
   }
 
+  /** Returns the chunks and the descriptions of backups. */
+  private Set<Path> completed() {
+    return files()
+        .filter(f -> f.toString().endsWith(".delta") || f.toString().endsWith(".json"))
+        .collect(Collectors.toSet());
+  }
+
   private Stream<Path> files() {
     try (Stream<Path> all = Files.walk(store)) {
       return all.toList().stream();
@@ -85,19 +95,22 @@ class KilledBackupIT {
   private void killWhileWriting(Runnable action) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       ProcessHandle appliance = node.appliance().orElseThrow();
+      Set<Path> before = completed();
       CompletableFuture<Void> acting = CompletableFuture.runAsync(action);
       long end = System.nanoTime() + Node.PATIENCE.toNanos();
-      while (parts().isEmpty()) {
+      while (parts().isEmpty() && completed().equals(before)) {
         assertTrue(System.nanoTime() < end, "nothing is written");
         Thread.onSpinWait();
       }
       Node.kill9(appliance);
       acting.join();
-      if (!parts().isEmpty()) {
+      if (!parts().isEmpty() && completed().equals(before)) {
         return;
       }
       node.run();
       node.awaitServing(1);
+      // Without a change, no second backup would be made.
+      node.put("attempt", Integer.toString(attempt));
       awaitRecorded();
     }
     throw new AssertionError("each of " + ATTEMPTS + " writes was over before the kill");
@@ -131,14 +144,19 @@ class KilledBackupIT {
     }
     node.bin("e2d", "snapshot").orFail();
     killWhileWriting(() -> putLarge("in-a-chunk"));
-    String content = Content.of(node);
     node.run();
     node.awaitServing(1);
     awaitRecorded();
     assertEquals(List.of(), parts(), "remains of the chunk");
-    JsonArray before = backups();
+    AtomicReference<JsonArray> stored = new AtomicReference<>();
 
-    killWhileWriting(() -> node.bin("e2d", "snapshot"));
+    killWhileWriting(
+        () -> {
+          stored.set(backups());
+          node.bin("e2d", "snapshot");
+        });
+    JsonArray before = stored.get();
+    String content = Content.of(node);
     Node.kill9(node.etcd().orElseThrow());
     LostCluster.delete(node.dataDir());
     node.run();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.api.Member;
+import io.grpc.StatusRuntimeException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,11 +70,20 @@ final class EverydayCluster {
     clones.get(0).copyDisk(template);
     template.configure("host: 127.0.0.1");
     template.run();
-    Waits.until("a cluster of one", template::hasServed);
+    // On a busy machine the first start may have served already.
+    Waits.until("a cluster of one", () -> template.hasServed() && answers(template));
     String name = template.endpoint().members(DEADLINE).getMembers(0).getName();
     template.powerOff();
     clones.stream().skip(1).forEach(clone -> clone.copyDisk(template));
     return name;
+  }
+
+  private static boolean answers(ChaosNode node) {
+    try {
+      return node.endpoint().members(DEADLINE).getMembersCount() > 0;
+    } catch (StatusRuntimeException e) {
+      return false;
+    }
   }
 
   private static void assertShown(

@@ -114,7 +114,12 @@ public record DataTree(Path dataDir) {
 
   /** Returns the offsets of the frames of a segment, and the end of the last one. */
   public static List<Long> frames(Path segment) throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment)).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer bytes;
+    // Mapped, because etcd preallocates 64 MB and tests poll this.
+    try (FileChannel file = FileChannel.open(segment)) {
+      bytes =
+          file.map(FileChannel.MapMode.READ_ONLY, 0, file.size()).order(ByteOrder.LITTLE_ENDIAN);
+    }
     List<Long> frames = new ArrayList<>(List.of(0L));
     int at = 0;
     while (at + 8 <= bytes.limit() && bytes.getLong(at) != 0) {
