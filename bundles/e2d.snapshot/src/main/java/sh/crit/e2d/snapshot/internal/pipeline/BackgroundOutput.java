@@ -15,7 +15,8 @@ import sh.crit.e2d.files.DaemonThreads;
  * thrown by a later call, at the latest by {@link #flush}.
  */
 class BackgroundOutput extends OutputStream {
-  private static final int BUFFER_BYTES = 256 << 10;
+  /** Large, because each change of threads costs time. Short streams get by with less. */
+  private static final int BUFFER_BYTES = 1 << 20;
 
   /** Its thread ends after a second without work, because nobody closes a digest. */
   private final Executor thread =
@@ -23,8 +24,8 @@ class BackgroundOutput extends OutputStream {
           0, 1, 1, SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("e2d-backup-stream"));
 
   private final OutputStream to;
-  private byte[] filling = new byte[BUFFER_BYTES];
-  private byte[] writing = new byte[BUFFER_BYTES];
+  private byte[] filling = new byte[BUFFER_BYTES / 4];
+  private byte[] writing = new byte[0];
   private int filled;
 
   /** Completes with the failure, or with null. */
@@ -56,7 +57,7 @@ class BackgroundOutput extends OutputStream {
     await();
     byte[] full = filling;
     int length = filled;
-    filling = writing;
+    filling = writing.length < BUFFER_BYTES ? new byte[BUFFER_BYTES] : writing;
     writing = full;
     filled = 0;
     work = CompletableFuture.supplyAsync(() -> failureOfWriting(full, length), thread);

@@ -84,7 +84,7 @@ final class Fetcher {
     remove(database);
     try {
       // Not quick, because the changes name their backup by the hash of its object.
-      Report report = unpack(store, base, database, spareWith(true, spare), false, progress);
+      Report report = unpack(store, base, database, spare + 1, false, progress);
       for (int attempt = 1; ; attempt++) {
         progress.accept(
             "backup " + base.id() + " is unpacked; replaying to revision " + point.revision());
@@ -102,11 +102,6 @@ final class Fetcher {
     }
   }
 
-  /** A replay also needs room for the backup and the scratch data. */
-  private static int spareWith(boolean replays, int spare) {
-    return replays ? spare + 1 : spare;
-  }
-
   /** Whether an object may be a backup, which its beginning shows also without the key. */
   boolean mayBeBackup(Store store, StoredObject object) throws E2dException {
     return reader
@@ -118,10 +113,10 @@ final class Fetcher {
   /**
    * Checks that {@link #fetch} would have enough room after the existing data is deleted.
    *
-   * @param replays whether changes after the backup are included
+   * @param replays whether changes after the backup are included, which need room for one more copy
    */
   void probe(Store store, Entry backup, boolean replays, Path to, int spare) throws E2dException {
-    BackupSpace.cleared(backup, to, spareWith(replays, spare)).demand(backup.stored().bytes());
+    BackupSpace.cleared(backup, to, replays ? spare + 1 : spare).demand(backup.stored().bytes());
     reader.requireKey(store, backup);
   }
 

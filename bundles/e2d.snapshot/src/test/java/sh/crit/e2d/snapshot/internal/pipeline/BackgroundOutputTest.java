@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,9 +38,22 @@ class BackgroundOutputTest {
     assertArrayEquals(all, sink.toByteArray());
   }
 
+  @Test
+  void aLongStreamChangesThreadsSeldom() throws IOException {
+    List<Integer> pieces = new ArrayList<>();
+    fill(
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            pieces.add(length);
+          }
+        });
+    assertEquals(List.of(1 << 18, 1 << 20, 1 << 20), pieces.subList(0, 3));
+  }
+
   /** The sink fails once only, so that no later write hides a failure that was dropped. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 1_000_000, BYTES - 200_000, BYTES - 1})
+  @ValueSource(ints = {0, 1_000_000, BYTES - 700_000, BYTES - 1})
   void reportsAFailureAtAnyByte(int failing) {
     OutputStream sink =
         new OutputStream() {
