@@ -10,6 +10,7 @@ const WEEKDAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 /** Newest first. */
 let backups = [];
 let summary;
+let dataDir;
 let picked = false;
 
 function promise() {
@@ -99,11 +100,11 @@ function cell(time, chosen) {
         id: `day-${date}`,
         type: "button",
         "aria-pressed": String(date === chosen),
-        "aria-label": label.filter(Boolean).join(", "),
         onclick: () => pick(secondAfter(all[0])),
       },
       dayOfMonth,
       el("small", {}, `${all.length}×${tested ? " ✓" : ""}${damaged ? " !" : ""}`),
+      el("span", { class: "unseen" }, ` ${label.filter(Boolean).join(", ")}`),
     ),
   );
 }
@@ -143,6 +144,10 @@ function calendar(chosen) {
   ];
 }
 
+function shellWord(text) {
+  return /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
 function commands(at, base) {
   if (Number.isNaN(at)) return el("p", {}, "Pick a day, or type a date and a time.");
   if (at > now() + 1000) return el("p", { class: "bad" }, "That time is in the future.");
@@ -156,7 +161,7 @@ function commands(at, base) {
     ),
     command("copy-restore", line),
     el("p", {}, "This only unpacks it, beside the cluster:"),
-    command("copy-unpack", `${line} --to /var/lib/e2d/alone`),
+    command("copy-unpack", `${line} --to ${shellWord(`${dataDir}/alone`)}`),
   ];
 }
 
@@ -187,7 +192,8 @@ function showRestore() {
   render("restore-commands", [at, base?.id], () => commands(at, base));
 }
 
-export function showBackups(next) {
+export function showBackups(next, directory) {
+  dataDir = directory;
   summary = next;
   showSummary();
   showRestore();
@@ -195,7 +201,7 @@ export function showBackups(next) {
 
 export function showCalendar(all) {
   backups = all.filter((backup) => !Number.isNaN(millis(backup.time))).sort((a, b) => millis(b.time) - millis(a.time));
-  showBackups(summary);
+  showBackups(summary, dataDir);
 }
 
 byId("backup").addEventListener("change", (event) => pick(event.target.value));

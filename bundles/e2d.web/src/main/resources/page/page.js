@@ -92,7 +92,7 @@ function show(overview) {
   );
   showMembers(details);
   showPlan(details.plan);
-  showBackups(details.backups);
+  showBackups(details.backups, overview.dataDir);
   showCertificates(details.nodes);
   showVersions(overview.version, details);
   wantedHistory = overview.history;

@@ -29,6 +29,10 @@ public record BackupState(Kind kind, Optional<Offer> newest, String store, List<
   /** The same for the store of another node, after its name. */
   public static final String TO_FINISH_READING = " to finish reading its backup store";
 
+  /** How the state of backups says that changes are not stored yet, which is no failure. */
+  public static final String FIRST_BACKUP_AWAITED =
+      "waiting for the first backup of this cluster, which the changes follow";
+
   /** No backup is configured. */
   public static final BackupState NOT_CONFIGURED =
       new BackupState(Kind.NOT_CONFIGURED, Optional.empty());

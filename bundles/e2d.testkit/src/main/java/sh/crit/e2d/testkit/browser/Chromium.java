@@ -88,6 +88,8 @@ public final class Chromium implements AutoCloseable {
   }
 
   /**
+   * Sets the medium and the colours that the user prefers.
+   *
    * @param media {@code screen} or {@code print}
    * @param scheme {@code light} or {@code dark}
    */

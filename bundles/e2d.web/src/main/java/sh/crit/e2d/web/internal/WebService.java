@@ -61,7 +61,7 @@ final class WebService implements Monitoring, AutoCloseable {
             sources,
             new Monitor.Setup(
                 version,
-                files.history(),
+                files,
                 Duration.ofMillis(config.backupIntervalMillis()),
                 receivers(config),
                 Duration.ofMillis(config.alertAfterMillis())),

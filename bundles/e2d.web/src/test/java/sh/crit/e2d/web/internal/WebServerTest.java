@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.testkit.net.FreePorts;
@@ -52,7 +53,7 @@ class WebServerTest {
     monitor =
         new Monitor(
             sources,
-            new Monitor.Setup("1.2.3", dir, Duration.ZERO, List.of(), Duration.ZERO),
+            new Monitor.Setup("1.2.3", new NodeFiles(dir), Duration.ZERO, List.of(), Duration.ZERO),
             InstantSource.system());
     PageAccess access = new PageAccess(new PageTokens(Optional::empty, "", InstantSource.system()));
     Routes routes = new Routes(new Answers(sources, "1.2.3", cached), monitor, access);

@@ -154,7 +154,7 @@ public enum Key {
   S3_ROLE_SESSION_NAME(
       "snapshot.s3.roleSessionName", Key.SAME, TEXT, "", "E2D_AWS_ROLE_SESSION_NAME"),
   /** URL that alerts are posted to. */
-  ALERTS_WEBHOOK("alerts.webhook", TEXT, "", "E2D_ALERTS_WEBHOOK"),
+  ALERTS_WEBHOOK("alerts.webhook", LITERAL, "", "E2D_ALERTS_WEBHOOK"),
   /** {@code json}, {@code slack} or {@code alertmanager}; by default the URL decides. */
   ALERTS_FORMAT("alerts.format", TEXT, "", "E2D_ALERTS_FORMAT"),
   /** Line of the shell that is run for each alert. */

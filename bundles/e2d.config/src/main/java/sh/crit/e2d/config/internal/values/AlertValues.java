@@ -17,12 +17,14 @@ final class AlertValues {
   }
 
   Alerts alerts() {
-    String webhook = values.parsed(Key.ALERTS_WEBHOOK, text -> text);
+    String webhook =
+        values.parsed(Key.ALERTS_WEBHOOK, text -> values.isOff(Key.ALERTS_WEBHOOK) ? "" : text);
     Optional<URI> url = url(webhook);
     if (url.isEmpty() && !webhook.isEmpty()) {
       values.refuseSilently(
           Key.ALERTS_WEBHOOK,
-          "is not a URL; write https://HOST/PATH, without spaces, and a host without underscores");
+          "is not a URL; write https://HOST/PATH, without spaces, with %40 for @ in a password,"
+              + " and a host without underscores");
     }
     AlertFormat usual = url.map(AlertValues::usualFormat).orElse(AlertFormat.JSON);
     return new Alerts(

@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -237,7 +238,7 @@ public final class Recorder {
       times.clear();
       backupWanted.run();
     }
-    listener.accept("", "waiting for the first backup of this cluster, which the changes follow");
+    listener.accept("", BackupState.FIRST_BACKUP_AWAITED);
   }
 
   private void record(ChainRecording current) throws E2dException {

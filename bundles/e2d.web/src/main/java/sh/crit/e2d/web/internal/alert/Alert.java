@@ -33,6 +33,8 @@ public record Alert(
   /** The age of the newest verified backup. */
   public static final String BACKUP = "backup";
 
+  static final String TEST = "test";
+
   /** The level and the cause if all is well. */
   public static final String FINE = "fine";
 

@@ -24,6 +24,9 @@ final class AlertBodies {
   /** How long Alertmanager keeps an alert that is not repeated, as when all nodes have failed. */
   private static final Duration VALID = Duration.ofHours(1);
 
+  /** Longer than Alertmanager waits for more alerts of a group. */
+  private static final Duration VALID_TEST = Duration.ofMinutes(5);
+
   /** Go's zero time, by which Alertmanager's webhook says that there is no end yet. */
   private static final String NO_END = "0001-01-01T00:00:00Z";
 
@@ -73,7 +76,12 @@ final class AlertBodies {
     List<Map<String, Object>> alerts = new ArrayList<>();
     ended.ifPresent(former -> alerts.add(entry(former, end(former, now).toString())));
     if (alert.isFiring()) {
-      alerts.add(entry(alert, end(alert, now).plus(VALID).toString()));
+      alerts.add(
+          entry(
+              alert,
+              end(alert, now)
+                  .plus(alert.topic().equals(Alert.TEST) ? VALID_TEST : VALID)
+                  .toString()));
     }
     return GSON.toJson(alerts);
   }

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -34,10 +36,18 @@ public final class Alerter {
   private final SentAlerts sent;
   private final Executor calls;
   private final LongSupplier nanos;
-  private final Map<String, Long> differsSince = new HashMap<>();
+  private final Map<String, Change> changes = new HashMap<>();
+  private final Map<String, SentAlert> sentFromHere = new HashMap<>();
   private final Map<List<String>, Delivery> deliveries = new HashMap<>();
   private final Map<String, String> problems = new TreeMap<>();
   private OptionalLong senderSince = OptionalLong.empty();
+
+  /**
+   * A state that is not sent yet.
+   *
+   * @param step from which cause to which
+   */
+  private record Change(List<String> step, long sinceNanos) {}
 
   /** The last attempt to bring an alert of one topic to one receiver. */
   private static final class Delivery {
@@ -71,7 +81,7 @@ public final class Alerter {
 
   /** Whether a change is not sent yet, so that it matters what other nodes send. */
   public synchronized boolean isPending() {
-    return !differsSince.isEmpty();
+    return !changes.isEmpty();
   }
 
   /**
@@ -83,29 +93,47 @@ public final class Alerter {
   public synchronized void look(List<Alert> current, boolean sender) {
     long now = nanos.getAsLong();
     senderSince = sender ? OptionalLong.of(senderSince.orElse(now)) : OptionalLong.empty();
-    differsSince.keySet().retainAll(current.stream().map(Alert::topic).toList());
-    for (Alert alert : hasReceivers() ? current : List.<Alert>of()) {
-      Optional<SentAlert> last = sent.last(alert.topic());
-      if (last.map(s -> s.alert().cause()).orElse(Alert.FINE).equals(alert.cause())) {
-        differsSince.remove(alert.topic());
-      } else {
-        differsSince.putIfAbsent(alert.topic(), now);
-      }
-      if (now - senderSince.orElse(now) >= HANDOVER) {
-        Long since = differsSince.get(alert.topic());
-        boolean due = since != null && now - since >= after;
-        for (Receiver receiver : receivers) {
-          Delivery delivery =
-              deliveries.computeIfAbsent(
-                  List.of(alert.topic(), receiver.key()), key -> new Delivery());
-          if (due) {
-            send(receiver, delivery, alert, last, now);
-          } else {
-            last.ifPresent(former -> sendAgain(receiver, delivery, former, now));
-          }
-        }
+    changes.keySet().retainAll(current.stream().map(Alert::topic).toList());
+    boolean inTurn = now - senderSince.orElse(now) >= HANDOVER;
+    Set<String> due = new HashSet<>();
+    for (Alert alert : current) {
+      if (hasLasted(alert, now) && inTurn) {
+        due.add(alert.topic());
+        Optional<SentAlert> last = sent.last(alert.topic());
+        receivers.forEach(receiver -> send(receiver, delivery(alert, receiver), alert, last, now));
       }
     }
+    for (SentAlert last : sent.all()) {
+      if (!due.contains(last.alert().topic())) {
+        receivers.forEach(
+            receiver -> sendAgain(receiver, delivery(last.alert(), receiver), last, inTurn, now));
+      }
+    }
+  }
+
+  /**
+   * The first trouble counts from its beginning even if its cause keeps changing; later each cause
+   * by itself.
+   */
+  private boolean hasLasted(Alert alert, long now) {
+    String announced =
+        sent.last(alert.topic()).map(last -> last.alert().cause()).orElse(Alert.FINE);
+    if (announced.equals(alert.cause())) {
+      changes.remove(alert.topic());
+      return false;
+    }
+    List<String> step = List.of(announced, announced.equals(Alert.FINE) ? "" : alert.cause());
+    Change change =
+        changes.merge(
+            alert.topic(),
+            new Change(step, now),
+            (old, fresh) -> old.step().equals(step) ? old : fresh);
+    return now - change.sinceNanos() >= after;
+  }
+
+  private Delivery delivery(Alert alert, Receiver receiver) {
+    return deliveries.computeIfAbsent(
+        List.of(alert.topic(), receiver.key()), key -> new Delivery());
   }
 
   private void send(
@@ -118,14 +146,19 @@ public final class Alerter {
     }
   }
 
-  private void sendAgain(Receiver receiver, Delivery delivery, SentAlert last, long now) {
+  /**
+   * A node finishes what it has begun even if it is no longer its turn, because no other knows of
+   * it.
+   */
+  private void sendAgain(
+      Receiver receiver, Delivery delivery, SentAlert last, boolean inTurn, long now) {
     boolean same = last.equals(delivery.what);
     // This node has sent it, but to this receiver an earlier one was still under way.
-    boolean missed =
-        !same && deliveries.values().stream().anyMatch(other -> last.equals(other.what));
+    boolean missed = !same && last.equals(sentFromHere.get(last.alert().topic()));
     boolean failed = same && !delivery.taken && now - delivery.atNanos >= RETRY;
     boolean repeats =
-        receiver.needsRepetition()
+        inTurn
+            && receiver.needsRepetition()
             && last.alert().isFiring()
             && (!same || now - delivery.atNanos >= REPEAT);
     if (!delivery.running && (missed || failed || repeats)) {
@@ -153,7 +186,7 @@ public final class Alerter {
     if (delivery.taken && !sent.all().contains(delivery.what)) {
       LOG.info("an alert was sent: {}", Reply.line(delivery.what.alert().summary()));
       sent.add(delivery.what);
-      differsSince.remove(delivery.what.alert().topic());
+      sentFromHere.put(delivery.what.alert().topic(), delivery.what);
     }
   }
 
@@ -181,7 +214,7 @@ public final class Alerter {
   public List<DeliveryView> test(String cluster, String node, Instant now) {
     Alert test =
         new Alert(
-            "test",
+            Alert.TEST,
             "degraded",
             "test",
             "This is a test alert of e2d; nothing is wrong.",

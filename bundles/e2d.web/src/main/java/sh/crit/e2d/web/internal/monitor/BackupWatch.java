@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 
@@ -54,6 +55,7 @@ final class BackupWatch {
    * @param verified when the newest verified backup was made; empty for none
    * @param lacksSince since when that one lacks something; empty while it does not
    * @param late how far it is behind, as a sentence; empty while the promise holds
+   * @param proven whether this node judges them, and the store has shown that the promise holds
    * @param failure why the last attempt of this node failed
    * @param unreadable why this node cannot read the store
    * @param next when this node makes the next one
@@ -67,6 +69,7 @@ final class BackupWatch {
       String verified,
       String lacksSince,
       String late,
+      boolean proven,
       String failure,
       String unreadable,
       String next,
@@ -110,15 +113,21 @@ final class BackupWatch {
         || (overdue && !confirmed)) {
       read(snapshots, state, now);
     }
+    return summary(state, answer.isPresent(), covered, overdue && confirmed, inCharge && !overdue);
+  }
+
+  private Summary summary(
+      Snapshots.State state, boolean read, boolean covered, boolean late, boolean inTime) {
     return new Summary(
         state.url(),
         interval.toSeconds(),
         interval.isZero() ? 0 : promise().toSeconds(),
-        answer.isPresent(),
+        read,
         best.map(BackupView::time).orElse(""),
         covered ? "" : complete.toString(),
-        overdue && confirmed ? late() : "",
-        state.problem(),
+        late ? late() : "",
+        interval.isZero() || (inTime && best.isPresent() && contents.problem().isEmpty()),
+        state.problem().contains(BackupState.FIRST_BACKUP_AWAITED) ? "" : state.problem(),
         contents.problem(),
         state.nextTime(),
         state.reach());

@@ -5,7 +5,6 @@ import static sh.crit.e2d.web.internal.monitor.Headline.WAITING;
 import static sh.crit.e2d.web.internal.monitor.Headline.names;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -66,7 +65,7 @@ final class Diagnosis {
   private Headline notServing() {
     List<NodeCard> lost = cluster.where(node -> node.isVoter() && !node.answers());
     List<NodeCard> gone = lost.stream().filter(node -> !node.heard()).toList();
-    if (cluster.hasMajority() && status.state() == NodeStatus.RUNNING) {
+    if (lost.size() * 2 < voters.size() && status.state() == NodeStatus.RUNNING) {
       String why =
           lost.isEmpty() ? "" : names(lost) + verb(lost, " does", " do") + " not answer, and ";
       return Headline.of(DEGRADED, "election", List.of(), why + "the cluster has no leader")
@@ -84,11 +83,10 @@ final class Diagnosis {
                   List.of());
       case FOUNDING, RESTORING ->
           waiting(
-                  status.state().name().toLowerCase(Locale.ROOT),
-                  (status.state() == NodeStatus.FOUNDING
-                          ? "the cluster is being founded: "
-                          : "the cluster is being restored: ")
-                      + status.reason())
+                  "forming",
+                  status.state() == NodeStatus.RESTORING
+                      ? "the cluster is being restored from a backup"
+                      : "the nodes are agreeing on how the cluster starts")
               .helpedBy("Nothing: the nodes do this by themselves.", "e2d status", List.of());
       default ->
           gone.isEmpty()
@@ -102,7 +100,11 @@ final class Diagnosis {
   }
 
   private Headline withoutQuorum(List<NodeCard> lost) {
-    if (lost.isEmpty()) {
+    // An etcd that runs here and gives no answer may refuse this node; core knows why.
+    if (lost.isEmpty()
+        || (status.etcdPid() > 0
+            && status.state() != NodeStatus.RUNNING
+            && lost.stream().anyMatch(NodeCard::self))) {
       return waiting("no-quorum", "this node sees no cluster that serves: " + status.reason());
     }
     return waiting(
@@ -114,6 +116,9 @@ final class Diagnosis {
   }
 
   private String awaited() {
+    if (status.state() == NodeStatus.RUNNING) {
+      return "";
+    }
     return status.waitingFor().isEmpty()
         ? "This node: " + status.reason() + "."
         : "This node waits for: " + String.join("; ", status.waitingFor()) + ".";
@@ -143,7 +148,12 @@ final class Diagnosis {
       return Optional.empty();
     }
     int spare = voters.size() - lost.size() - (voters.size() / 2 + 1);
-    String margin = spare > 0 ? spare + " more may fail" : "one more failure stops all writes";
+    String margin =
+        switch (Integer.signum(spare)) {
+          case 1 -> spare + " more may fail";
+          case 0 -> "one more failure stops all writes";
+          default -> "the quorum is in doubt";
+        };
     Headline headline =
         Headline.of(
             DEGRADED,
@@ -159,7 +169,7 @@ final class Diagnosis {
     return Optional.of(
         gone.isEmpty()
             ? headline.helpedBy(
-                "e2d restarts an etcd that has ended. If this lasts, see why it does not.",
+                "e2d restarts an etcd that has ended, but not one that hangs: kill that one. If this lasts, see why.",
                 "e2d explain -n 3",
                 lost)
             : headline.helpedBy(

@@ -3,12 +3,12 @@ package sh.crit.e2d.web.internal.monitor;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import java.lang.ref.WeakReference;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.PlanView;
@@ -52,6 +53,7 @@ public final class Monitor implements AutoCloseable {
 
   private final Sources sources;
   private final String version;
+  private final String dataDir;
   private final InstantSource clock;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
@@ -60,7 +62,7 @@ public final class Monitor implements AutoCloseable {
       new ThreadPoolExecutor(
           0,
           Integer.MAX_VALUE,
-          90,
+          10,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
           DaemonThreads.named("e2d-monitor-call"),
@@ -73,6 +75,10 @@ public final class Monitor implements AutoCloseable {
   private final EventRecorder events;
   private final SentAlerts sent;
   private final Alerter alerter;
+
+  /** For each topic of alerts, its cause and when that began. */
+  private final Map<String, Map.Entry<String, Instant>> topics = new HashMap<>();
+
   private Future<?> next = CompletableFuture.completedFuture(null);
   private Headline headline = Headline.STARTING;
   private Instant since;
@@ -86,13 +92,12 @@ public final class Monitor implements AutoCloseable {
    * What the monitor is configured with.
    *
    * @param version of e2d
-   * @param directory for the history
    * @param backupInterval zero for none by schedule
    * @param alertAfter how long a change has to last
    */
   public record Setup(
       String version,
-      Path directory,
+      NodeFiles files,
       Duration backupInterval,
       List<Receiver> receivers,
       Duration alertAfter) {}
@@ -103,14 +108,15 @@ public final class Monitor implements AutoCloseable {
   public Monitor(Sources sources, Setup setup, InstantSource clock) {
     this.sources = sources;
     this.version = setup.version();
+    this.dataDir = setup.files().dataDir().toString();
     this.clock = clock;
     since = clock.instant();
-    timeline = new TimelineStore(setup.directory());
+    timeline = new TimelineStore(setup.files().history());
     sampler = new Sampler(sources, calls, timeline, clock);
     peers = new PeerReports(sources, calls, timeline::add);
     backups = new BackupWatch(setup.backupInterval(), calls, clock);
     events = new EventRecorder(timeline, peers::share);
-    sent = new SentAlerts(setup.directory().resolve("alerts.json"));
+    sent = new SentAlerts(setup.files().history().resolve("alerts.json"));
     alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, System::nanoTime);
   }
 
@@ -139,15 +145,22 @@ public final class Monitor implements AutoCloseable {
     boolean watched = viewers.any();
     Duration pause;
     try {
-      Optional<Overview.Details> details = sources.appliance().flatMap(core -> look(core, watched));
-      if (watched) {
+      Optional<Appliance> appliance = sources.appliance();
+      Optional<Overview.Details> details = appliance.flatMap(core -> look(core, watched));
+      // The first sample takes a moment, which is no reason to call the node starting.
+      if (watched && (details.isPresent() || appliance.isEmpty())) {
         if (details.isEmpty()) {
           follow(Headline.STARTING, List.of());
         }
         viewers.publish(
             GSON.toJson(
                 new Overview(
-                    version, headline, since.toEpochMilli(), changes(), details.orElse(null))));
+                    version,
+                    dataDir,
+                    headline,
+                    since.toEpochMilli(),
+                    changes(),
+                    details.orElse(null))));
       }
       Duration unwatched = isUnsettled() || alerter.isPending() ? UNSETTLED : AT_REST;
       pause = watched ? WATCHED : unwatched;
@@ -232,27 +245,40 @@ public final class Monitor implements AutoCloseable {
         sample.status().certificates(),
         summary.map(BackupWatch.Summary::failure).orElse(""),
         summary.map(BackupWatch.Summary::late).orElse(""),
+        summary.map(BackupWatch.Summary::proven).orElse(false),
         alerter.hasReceivers(),
         sent.all());
   }
 
-  /** Nothing is known of backups while the cluster does not serve. */
+  /** An alert about backups ends only on evidence: a node that has just started has none. */
   private List<Alert> alerts(Diagnosis diagnosis, ClusterState cluster) {
-    Headline state = diagnosis.withoutLateBackup();
-    Alert first =
-        state.alert(
-            Alert.CLUSTER, state.equals(headline) ? since : clock.instant(), cluster.status());
-    if (!cluster.serves()) {
-      return List.of(first);
-    }
-    Headline backup =
+    boolean proven =
+        summary.isEmpty() || !cluster.where(node -> node.report().backupProven()).isEmpty();
+    Optional<Headline> backup =
         diagnosis
             .lateBackup()
-            .orElse(Headline.fine("the newest verified backup is as recent as promised"));
-    return List.of(
-        first,
-        backup.alert(
-            Alert.BACKUP, backup.equals(headline) ? since : clock.instant(), cluster.status()));
+            .or(
+                () ->
+                    Optional.of(Headline.fine("no verified backup is late"))
+                        .filter(fine -> proven));
+    List<Alert> alerts =
+        new ArrayList<>(List.of(alert(Alert.CLUSTER, diagnosis.withoutLateBackup(), cluster)));
+    backup
+        .filter(each -> cluster.serves())
+        .ifPresent(each -> alerts.add(alert(Alert.BACKUP, each, cluster)));
+    return alerts;
+  }
+
+  private Alert alert(String topic, Headline state, ClusterState cluster) {
+    Map.Entry<String, Instant> begun =
+        topics.merge(
+            topic,
+            Map.entry(state.cause(), clock.instant()),
+            (old, now) -> old.getKey().equals(now.getKey()) ? old : now);
+    return state.alert(
+        topic,
+        state.equals(headline) && !state.isFine() ? since : begun.getValue(),
+        cluster.status());
   }
 
   private String changes() {

@@ -15,6 +15,7 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
  * @param certificates its own
  * @param backupFailure why its last backup failed; empty if it did not
  * @param backupLate how far the newest verified backup is behind; empty unless it is late
+ * @param backupProven whether the store has shown that it is not, or none is promised
  * @param alerting whether it has receivers for alerts
  * @param alerts the last ones that any node has sent
  */
@@ -25,10 +26,11 @@ record NodeReport(
     List<CertificateView> certificates,
     String backupFailure,
     String backupLate,
+    boolean backupProven,
     boolean alerting,
     List<SentAlert> alerts) {
   /** Of a node that has not answered, or whose version has no page. */
-  static final NodeReport NONE = new NodeReport("", 0, null, null, "", "", false, null);
+  static final NodeReport NONE = new NodeReport("", 0, null, null, "", "", false, false, null);
 
   private static final int LONGEST_LIST = 8;
 

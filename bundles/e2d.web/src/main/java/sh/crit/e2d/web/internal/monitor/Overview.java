@@ -15,7 +15,13 @@ import sh.crit.e2d.spi.etcd.Lineage;
  * @param history differs when the time lines or the backups have changed
  * @param details null while the node starts
  */
-record Overview(String version, Headline headline, long since, String history, Details details) {
+record Overview(
+    String version,
+    String dataDir,
+    Headline headline,
+    long since,
+    String history,
+    Details details) {
   /**
    * @param etcdProgram the version that this node would start
    * @param upgrade the one that is due; empty for none

@@ -102,6 +102,38 @@ class AlerterTest {
   }
 
   @Test
+  void afterAnAlertAnotherCauseHasToLastByItself() {
+    pass(100, "lost", true);
+    pass(50, "fine", true);
+    pass(20, "silent", true);
+    pass(50, "fine", true);
+
+    assertEquals(List.of("lost"), command.taken);
+  }
+
+  @Test
+  void aNewSenderRenewsForAlertmanagerAlone() {
+    webhook.forgets = true;
+    sent.add(new SentAlert(1, alert("lost", "by another node")));
+
+    pass(30, "lost", true);
+
+    assertEquals(List.of("lost"), webhook.taken);
+    assertEquals(List.of(), command.taken);
+  }
+
+  @Test
+  void aFormerSenderFinishesWhatAReceiverDidNotTake() {
+    webhook.problem = "down";
+    pass(70, "lost", true);
+    webhook.problem = "";
+
+    pass(100, "lost", false);
+
+    assertEquals(List.of("lost"), webhook.taken);
+  }
+
+  @Test
   void aRestartRepeatsNothing() {
     pass(100, "lost", true);
     start();

@@ -1,6 +1,7 @@
 package sh.crit.e2d.web.internal.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.web.internal.FakeStore;
 
@@ -101,6 +103,26 @@ class BackupWatchTest {
     assertEquals("", after(5, true));
     hangs = true;
     assertTrue(after(25, true).endsWith("it does not answer"));
+  }
+
+  @Test
+  void onlyTheStoreProvesThatNothingIsLate() {
+    store.failure = "refused";
+    after(1, true);
+    assertFalse(watch.look(store, cluster.state(), false, true).proven());
+
+    store.failure = "";
+    after(5, true);
+    assertTrue(watch.look(store, cluster.state(), false, true).proven());
+  }
+
+  @Test
+  void waitingForTheFirstBackupIsNoFailure() {
+    store.state =
+        new Snapshots.State(
+            "", null, "changes: " + BackupState.FIRST_BACKUP_AWAITED, "", "", "", "");
+
+    assertEquals("", watch.look(store, cluster.state(), false, true).failure());
   }
 
   @Test

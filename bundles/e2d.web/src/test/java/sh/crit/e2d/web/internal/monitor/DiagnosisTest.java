@@ -31,6 +31,7 @@ class DiagnosisTest {
         List.of(new CertificateView("ca", "", "", "", "", certificate, true)),
         failure,
         late,
+        false,
         alerting,
         null);
   }
@@ -94,9 +95,31 @@ class DiagnosisTest {
     cluster.state = NodeStatus.WAITING;
     assertHeadline("Waiting: this node sees no cluster that serves: own reason.", "e2d plan", "");
     cluster.state = NodeStatus.RESTORING;
-    assertHeadline("Waiting: the cluster is being restored: own reason.", "e2d status", "");
+    assertHeadline("Waiting: the cluster is being restored from a backup.", "e2d status", "");
     cluster.state = NodeStatus.REFUSED;
     assertHeadline("Waiting: this node refuses to act: own reason.", "e2d plan", "");
+  }
+
+  @Test
+  void aFrozenMajorityIsNoElectionWhileItsNodesStillSayThatTheyRun() {
+    cluster.etcds.remove(2);
+    cluster.etcds.remove(3);
+    assertHeadline(
+        "Waiting: this node sees no quorum, because n2 and n3 do not answer.", "e2d plan", "");
+
+    cluster.etcd(1, 1, 6, 10);
+    assertHeadline(
+        "Degraded: n2 and n3 do not answer; n1 leads, and the quorum is in doubt.",
+        "e2d explain -n 3",
+        "n2 and n3");
+  }
+
+  @Test
+  void anEtcdThatRefusesThisNodeIsNotCalledSilent() {
+    cluster.etcds.clear();
+    cluster.state = NodeStatus.DEGRADED;
+
+    assertHeadline("Waiting: this node sees no cluster that serves: own reason.", "e2d plan", "");
   }
 
   @Test
