@@ -19,7 +19,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.files.DaemonThreads;
 
-/** Opens HTTP/2 connections to a member without gRPC. */
+/** Opens connections to a member without gRPC: HTTP/2, and HTTP/1 for its metrics. */
 final class Http2Connector {
   private static final int CONNECT_MILLIS = 3000;
 

@@ -75,10 +75,7 @@ public final class BackupReader {
           run(store, entry.object(), order, sink, ByteListener.reporting("read", url, progress));
     } catch (E2dException e) {
       if (e.code() == ErrorCode.WRONG_KEY && keyKnown) {
-        throw damaged(
-            url,
-            "is damaged: it cannot be decrypted with caKey, although it was encrypted with that"
-                + " key");
+        throw damaged(url, "is damaged: it cannot be decrypted with caKey, which encrypted it");
       }
       if (e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED && entry.report().sealVersion() > 0) {
         throw damaged(url, "is damaged: its beginning was altered");
