@@ -11,12 +11,15 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.files.DaemonThreads;
 
 /**
@@ -28,11 +31,14 @@ import sh.crit.e2d.files.DaemonThreads;
  */
 final class MemberConnection extends Channel {
   /** As much as gRPC's own client takes. */
+  private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
+
   private static final int LONGEST = 4 << 20;
 
   private static final int BUFFER = 4 << 10;
   private static final Duration FOR_EVER = Duration.ofNanos(Long.MAX_VALUE);
 
+  private final Socket socket;
   private final String authority;
   private final CallStream stream;
   private final Supplier<String> token;
@@ -56,6 +62,7 @@ final class MemberConnection extends Channel {
   MemberConnection(Socket socket, Endpoint to, Supplier<String> token, Runnable hangUp)
       throws IOException {
     socket.setSoTimeout(0);
+    this.socket = socket;
     this.authority = to.name().toString();
     this.stream =
         new CallStream(socket.getInputStream(), socket.getOutputStream(), to, BUFFER, FOR_EVER);
@@ -113,6 +120,10 @@ final class MemberConnection extends Channel {
   /** A call that is given up ends the connection, so that no later one gets its answer. */
   private Answer call(String method, InputStream request, long nanos) {
     Status failure = Status.DEADLINE_EXCEEDED;
+    if (nanos <= 0) {
+      // After a stall, the lock that allowed a change may have expired.
+      return Answer.failed(failure);
+    }
     try {
       stream.ask("/" + method, token.get(), request.readAllBytes());
       Answer answer = answers.poll(nanos, TimeUnit.NANOSECONDS);
@@ -125,8 +136,18 @@ final class MemberConnection extends Channel {
       Thread.currentThread().interrupt();
       failure = Status.CANCELLED;
     }
-    close();
+    abort();
     return Answer.failed(failure);
+  }
+
+  /** Drops what is not sent yet, which the system would deliver whenever a partition ends. */
+  private void abort() {
+    try {
+      socket.setSoLinger(true, 0);
+    } catch (SocketException e) {
+      LOG.trace("the connection was closed already", e);
+    }
+    close();
   }
 
   @Override

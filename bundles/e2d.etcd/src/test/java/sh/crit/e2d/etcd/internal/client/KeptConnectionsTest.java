@@ -102,6 +102,17 @@ class KeptConnectionsTest {
   }
 
   @Test
+  void aCallWhoseTimeHasPassedIsNotSent() throws Exception {
+    client.status(url, TIME);
+
+    assertEquals(ErrorCode.UNREACHABLE, failure(Duration.ofNanos(1)).code());
+
+    client.status(url, TIME);
+    assertEquals(2, tokens.size());
+    assertEquals(1, connections.get());
+  }
+
+  @Test
   void oneConnectionServesRefusalsAndMoreThanItsWindow() throws Exception {
     script =
         answer -> answer.onError(Status.UNAVAILABLE.withDescription("no leader").asException());
