@@ -178,6 +178,8 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   }
 
   /**
+   * A member at 127.0.0.ID.
+   *
    * @param revision 0 for one that does not answer
    */
   public static MemberView member(int id, String name, MemberView.Role role, long revision) {
