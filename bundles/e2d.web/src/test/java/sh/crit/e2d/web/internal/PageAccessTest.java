@@ -149,7 +149,7 @@ class PageAccessTest {
 
   @Test
   void aConnectionIsLocalIfBothEndsAreOnLoopback() {
-    InetSocketAddress loopback = new InetSocketAddress("127.0.0.1", 1);
+    InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     InetSocketAddress other = new InetSocketAddress("10.0.2.16", 1);
 
     assertTrue(PageAccess.isLocal(loopback, loopback));

@@ -30,7 +30,10 @@ import sh.crit.e2d.testkit.net.FreePorts;
 class StatusPageTest {
   private static final String MARKUP =
       "<img src=x onerror=window.attacked=true>\"'</script>\n\ndata: x";
+
+  @SuppressWarnings("TimeInStaticInitializer") // The calendar ends at the real date.
   private static final Instant TODAY = Instant.now().truncatedTo(ChronoUnit.DAYS);
+
   private static final Instant YESTERDAY = TODAY.minus(Duration.ofHours(12)).plusMillis(500);
 
   @TempDir static Path profile;

@@ -30,9 +30,9 @@ import sh.crit.e2d.files.DaemonThreads;
  * <p>A thread reads also between the calls: an etcd that stops waits for its clients to answer.
  */
 final class MemberConnection extends Channel {
-  /** As much as gRPC's own client takes. */
   private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
 
+  /** As much as gRPC's own client takes. */
   private static final int LONGEST = 4 << 20;
 
   private static final int BUFFER = 4 << 10;
