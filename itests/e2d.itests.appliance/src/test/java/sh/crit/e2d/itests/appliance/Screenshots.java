@@ -60,6 +60,11 @@ class Screenshots {
       browser.awaitText("#backups", "passed");
       browser.awaitText("#sentence", "Fine");
       browser.screenshot("#timeline-section", images.resolve("healthy.png"));
+      // The picture shows the data directory of the packages instead of this temporary one.
+      browser.driver.executeScript(
+          "const code = document.getElementById('copy-unpack').previousSibling;"
+              + " code.textContent = code.textContent.replace(arguments[0], '/var/lib/e2d')",
+          first.dataDir().toString());
       browser.screenshot("main", images.resolve("whole.png"));
 
       nodes.get(2).powerOff();
