@@ -34,6 +34,7 @@
     <module>e2d.discovery.static</module>
     <module>e2d.storage.file</module>
     <module>e2d.storage.s3</module>
+    <module>e2d.cloud.google</module>
     <module>e2d.plugins</module>
     <module>e2d.shell</module>
     <module>e2d.db</module>

@@ -70,6 +70,9 @@
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.runtime</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.command</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.jline</artifactId></dependency>
+
+    <!-- plugins/available/: the modules e2d.cloud.*, which a node loads when it needs them. -->
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.google</artifactId><version>${project.version}</version></dependency>
   </dependencies>
 
   <build>

@@ -107,8 +107,16 @@
         <exclude>sh.crit.e2d:e2d.launcher</exclude>
         <exclude>sh.crit.e2d:e2d.api</exclude>
         <exclude>sh.crit.e2d:e2d.spi</exclude>
+        <exclude>sh.crit.e2d:e2d.cloud.*</exclude>
         <exclude>org.osgi:*</exclude>
       </excludes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>plugins/available</outputDirectory>
+      <outputFileNameMapping>${artifact.artifactId}.jar</outputFileNameMapping>
+      <useProjectArtifact>false</useProjectArtifact>
+      <useTransitiveDependencies>false</useTransitiveDependencies>
+      <includes><include>sh.crit.e2d:e2d.cloud.*</include></includes>
     </dependencySet>
   </dependencySets>
 </assembly>

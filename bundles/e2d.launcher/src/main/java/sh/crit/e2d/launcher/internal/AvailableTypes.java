@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.StorageOffers;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.BundleOffers;
@@ -45,7 +46,11 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
 
   /** A loader that accepts only these. */
   ConfigurationLoader only(ConfigurationLoader loader) {
-    return loader.with(types, schemes::contains, "; or the plugin for it is missing: " + plugins);
+    return loader.with(types, this::serves, "; or the plugin for it is missing: " + plugins);
+  }
+
+  private boolean serves(String scheme) {
+    return StorageOffers.serve(schemes, scheme);
   }
 
   /** A loader that also accepts the configured values, because a plugin may be added later. */
@@ -64,7 +69,7 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
       missing.add(problem(read, TYPE, type, String.join(", ", names())));
     }
     named.stream()
-        .filter(scheme -> !schemes.contains(scheme))
+        .filter(scheme -> !serves(scheme))
         .map(scheme -> problem(read, FILE, scheme, String.join(", ", schemes)))
         .forEach(missing::add);
     return missing;

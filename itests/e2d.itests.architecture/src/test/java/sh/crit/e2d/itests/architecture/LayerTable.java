@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The allowed imports between bundles. A bundle that is missing in the table breaks the rule, so
@@ -116,7 +117,7 @@ final class LayerTable {
   }
 
   private static Optional<Set<String>> allowed(String bundle) {
-    if (bundle.startsWith("storage.") || bundle.startsWith("discovery.")) {
+    if (Stream.of("storage.", "discovery.", "cloud.").anyMatch(bundle::startsWith)) {
       return Optional.of(PROVIDER);
     }
     return Optional.ofNullable(MAY_IMPORT.get(bundle));

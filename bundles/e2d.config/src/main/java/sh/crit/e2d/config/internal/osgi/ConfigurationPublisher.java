@@ -30,6 +30,7 @@ import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.Preflight;
+import sh.crit.e2d.config.StorageOffers;
 import sh.crit.e2d.config.internal.machine.DatabaseQuota;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
@@ -215,7 +216,7 @@ public final class ConfigurationPublisher implements WarningSource {
   }
 
   private boolean servesScheme(String scheme) {
-    return providers.storageSchemes(inForce).contains(scheme);
+    return StorageOffers.serve(providers.storageSchemes(inForce), scheme);
   }
 
   private void apply(LoadResult.Loaded loaded) {

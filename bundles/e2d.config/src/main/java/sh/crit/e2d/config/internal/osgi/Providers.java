@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import sh.crit.e2d.config.Configuration;
@@ -29,8 +30,8 @@ final class Providers {
   Set<String> discoveryTypes(Configuration inForce) {
     String type = inForce.discovery().type();
     Set<String> types =
-        declared(DISCOVERY).stream()
-            .map(entry -> entry.split(";", 2)[0].strip().equals(type) ? bare(entry) : entry)
+        declared(DISCOVERY, "e2d.available.discovery").stream()
+            .map(entry -> name(entry).equals(type) ? bare(entry) : entry)
             .collect(Collectors.toCollection(TreeSet::new));
     if (!types.isEmpty()) {
       types.add(type);
@@ -44,7 +45,7 @@ final class Providers {
 
   /** The schemes besides the built-in ones. */
   Set<String> storageSchemes(Configuration inForce) {
-    Set<String> schemes = declared(STORAGE);
+    Set<String> schemes = declared(STORAGE, "e2d.available.storage");
     inForce
         .snapshot()
         .file()
@@ -53,17 +54,26 @@ final class Providers {
     return schemes;
   }
 
-  private Set<String> declared(String header) {
+  /**
+   * @param available the framework property with the entries of plugins that are loaded on demand
+   */
+  private Set<String> declared(String header, String available) {
     Set<String> all = new TreeSet<>();
     for (Bundle bundle : context.getBundles()) {
-      String list = bundle.getHeaders("").get(header);
-      if (list != null) {
-        Arrays.stream(list.split(",", -1))
-            .map(String::strip)
-            .filter(each -> !each.isEmpty())
-            .forEach(all::add);
-      }
+      entries(bundle.getHeaders("").get(header)).forEach(all::add);
     }
+    Set<String> taken = all.stream().map(Providers::name).collect(Collectors.toSet());
+    entries(context.getProperty(available)).filter(e -> !taken.contains(name(e))).forEach(all::add);
     return all;
+  }
+
+  private static String name(String entry) {
+    return entry.split(";", 2)[0].strip();
+  }
+
+  private static Stream<String> entries(String list) {
+    return Arrays.stream((list == null ? "" : list).split(",", -1))
+        .map(String::strip)
+        .filter(each -> !each.isEmpty());
   }
 }

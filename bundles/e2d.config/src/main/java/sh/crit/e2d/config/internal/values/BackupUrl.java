@@ -117,7 +117,8 @@ final class BackupUrl {
     if ((KNOWN.contains(scheme) && !https) || (https && spaces && named)) {
       return;
     }
-    if (provided.storageSchemes().test(scheme)) {
+    if ((https && provided.storageSchemes().test("https://" + authority))
+        || provided.storageSchemes().test(scheme)) {
       return;
     }
     if (https) {

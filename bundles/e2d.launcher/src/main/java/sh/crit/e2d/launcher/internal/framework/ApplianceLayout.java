@@ -28,6 +28,11 @@ public record ApplianceLayout(Path home, Path plugins) {
     return home.resolve("bundles").resolve(artifact + "-" + version + ".jar");
   }
 
+  /** The index of the plugins that come with the appliance; may be absent. */
+  public Path availablePlugins() {
+    return home.resolve("lib").resolve("available-plugins");
+  }
+
   /** The bundled etcd binary; may be absent. */
   public Path etcd() {
     return home.resolve("etcd").resolve("etcd");

@@ -48,9 +48,9 @@ public enum BundleOffers {
   }
 
   /**
-   * Collects the values from bundles and plugins. An unreadable plugin, or an unreadable directory
-   * of plugins, provides nothing: that must not prevent a start, and is reported while the node
-   * runs.
+   * Collects the values from bundles, plugins and available plugins. An unreadable plugin, or an
+   * unreadable directory of plugins, provides nothing: that must not prevent a start, and is
+   * reported while the node runs.
    *
    * @throws IOException if the bundles cannot be read
    */
@@ -69,6 +69,12 @@ public enum BundleOffers {
     } catch (IOException e) {
       LOG.debug("cannot read {}, so it provides nothing", layout.plugins(), e);
     }
+    Set<String> taken = names.stream().map(BundleOffers::offered).collect(Collectors.toSet());
+    for (AvailablePlugin plugin : AvailablePlugin.of(layout)) {
+      plugin.offers(this).stream()
+          .filter(name -> !taken.contains(offered(name)))
+          .forEach(names::add);
+    }
     return names;
   }
 
@@ -82,7 +88,7 @@ public enum BundleOffers {
   }
 
   /** The provided values without their requirements. */
-  private static String offered(String entry) {
+  static String offered(String entry) {
     return entry.split(";", 2)[0].strip();
   }
 

@@ -34,7 +34,11 @@ import sh.crit.e2d.api.error.ErrorCode;
 public final class FrameworkHost {
   private static final Logger LOG = LoggerFactory.getLogger(FrameworkHost.class);
 
+  /** The start order of discovery: after the configuration and the plugins, before core. */
+  private static final int DISCOVERY_ORDER = 12;
+
   private final Framework framework;
+  private final PluginLoader available;
   private final Map<String, Long> installedAt = new HashMap<>();
 
   /**
@@ -44,7 +48,14 @@ public final class FrameworkHost {
    * @param properties available to bundles through {@code BundleContext.getProperty}
    */
   public FrameworkHost(Path storage, Map<String, String> properties) {
+    this(storage, properties, new PluginLoader(List.of(), "static"));
+  }
+
+  /** The same with plugins that are loaded on demand. */
+  public FrameworkHost(Path storage, Map<String, String> properties, PluginLoader available) {
+    this.available = available;
     Map<String, String> settings = new LinkedHashMap<>(properties);
+    settings.putAll(available.properties());
     settings.put(Constants.FRAMEWORK_STORAGE, storage.toString());
     settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
     // Every start publishes the configuration again, and a full disk must not prevent that.
@@ -75,7 +86,12 @@ public final class FrameworkHost {
     }
     framework.adapt(FrameworkWiring.class).resolveBundles(installed.values());
     boolean configured = assembly.configurations().isEmpty();
+    boolean attached = false;
     for (Map.Entry<BundleEntry, Bundle> each : installed.entrySet()) {
+      if (!attached && each.getKey().startOrder() >= DISCOVERY_ORDER) {
+        attached = true;
+        available.attach(framework.getBundleContext());
+      }
       startBundle(each.getKey(), each.getValue());
       configured = configured || configure(assembly.configurations());
     }

@@ -3,6 +3,7 @@ package sh.crit.e2d.launcher.internal.node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jline.utils.Signals;
 import org.slf4j.Logger;
@@ -12,8 +13,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
+import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
+import sh.crit.e2d.launcher.internal.framework.PluginLoader;
 
 /** Runs the appliance in this process, from taking its lock to its end. */
 public final class NodeRun {
@@ -55,7 +58,8 @@ public final class NodeRun {
     NodeFiles files = node.files();
     try (ApplianceLock lock = ApplianceLock.acquire(files)) {
       Assembly assembly = new FeatureReader(layout, node.caKey(), node.discoveryType()).read();
-      FrameworkHost host = new FrameworkHost(files.cache(), properties(files, choice));
+      FrameworkHost host =
+          new FrameworkHost(files.cache(), properties(files, choice), available(node));
       OrderlyStop stop = new OrderlyStop(host, new OrphanedEtcd(files));
       Signals.register("TERM", () -> stop.request("SIGTERM"));
       Signals.register("INT", () -> stop.request("SIGINT"));
@@ -81,6 +85,16 @@ public final class NodeRun {
           files.appliancePid().toString(),
           files.appliancePid() + " cannot be deleted: " + e.getMessage(),
           e);
+    }
+  }
+
+  /** A damaged index must not keep a node with data from serving. */
+  private PluginLoader available(ConfigurationChecker.Checked node) {
+    try {
+      return new PluginLoader(AvailablePlugin.of(layout), node.discoveryType());
+    } catch (IOException e) {
+      LOG.error("the plugins in plugins/available cannot be used: {}", e.getMessage());
+      return new PluginLoader(List.of(), node.discoveryType());
     }
   }
 

@@ -1,0 +1,61 @@
+package sh.crit.e2d.launcher.internal.framework;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A plugin that comes with the appliance, in {@code plugins/available}. It is known from an index
+ * that the build writes, so that a node which does not use it never opens its jar.
+ *
+ * @param jar its file
+ * @param sha256 of the file that the build has put there
+ * @param types the entries of its header of discovery types
+ * @param schemes the entries of its header of storage schemes
+ */
+public record AvailablePlugin(Path jar, String sha256, List<String> types, List<String> schemes) {
+  private static final int COLUMNS = 4;
+
+  public AvailablePlugin {
+    types = List.copyOf(types);
+    schemes = List.copyOf(schemes);
+  }
+
+  /**
+   * Reads the index: a line for each plugin, with tabs between the components.
+   *
+   * @return none if there is no index
+   * @throws IOException if it cannot be read
+   */
+  public static List<AvailablePlugin> of(ApplianceLayout layout) throws IOException {
+    Path index = layout.availablePlugins();
+    List<AvailablePlugin> all = new ArrayList<>();
+    for (String line : Files.exists(index) ? Files.readAllLines(index) : List.<String>of()) {
+      String[] parts = line.split("\t", -1);
+      if (parts.length != COLUMNS) {
+        throw new IOException(index + " is damaged; install e2d again");
+      }
+      Path jar = layout.home().resolve("plugins").resolve("available").resolve(parts[0]);
+      all.add(new AvailablePlugin(jar, parts[1], entries(parts[2]), entries(parts[3])));
+    }
+    return all;
+  }
+
+  /** The entries of a header, which may be null. */
+  static List<String> entries(String header) {
+    List<String> entries = new ArrayList<>();
+    for (String entry : (header == null ? "" : header).split(",", -1)) {
+      if (!entry.isBlank()) {
+        entries.add(entry.strip());
+      }
+    }
+    return entries;
+  }
+
+  /** The entries of one of its headers. */
+  List<String> offers(BundleOffers kind) {
+    return kind == BundleOffers.DISCOVERY_TYPES ? types : schemes;
+  }
+}

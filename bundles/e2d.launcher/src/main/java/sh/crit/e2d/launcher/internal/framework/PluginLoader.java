@@ -1,0 +1,204 @@
+package sh.crit.e2d.launcher.internal.framework;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Dictionary;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationEvent;
+import org.osgi.service.cm.ConfigurationListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.config.StorageOffers;
+import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.spi.storage.StorageProvider;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Starts an {@link AvailablePlugin} when it is needed: when the configuration names one of its
+ * discovery types, or when a store is opened with one of its URLs. For that it stands in for their
+ * storage providers. What an installed bundle provides is never loaded.
+ *
+ * <p>Safe for several threads.
+ */
+public final class PluginLoader implements StorageProvider, ConfigurationListener {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginLoader.class);
+  private static final String CORE = "sh.crit.e2d.core";
+
+  private final List<AvailablePlugin> plugins;
+  private final Map<AvailablePlugin, Bundle> loaded = new ConcurrentHashMap<>();
+  private volatile String discoveryType;
+  private volatile BundleContext context;
+
+  /**
+   * @param discoveryType the configuration's {@code discovery.type} at the start
+   */
+  public PluginLoader(List<AvailablePlugin> plugins, String discoveryType) {
+    this.plugins = List.copyOf(plugins);
+    this.discoveryType = discoveryType;
+  }
+
+  /** The framework properties by which a change of the configuration is checked. */
+  public Map<String, String> properties() {
+    return Map.of(
+        "e2d.available.discovery", String.join(",", offers(BundleOffers.DISCOVERY_TYPES)),
+        "e2d.available.storage", String.join(",", offers(BundleOffers.STORAGE_SCHEMES)));
+  }
+
+  private List<String> offers(BundleOffers kind) {
+    List<String> all = new ArrayList<>();
+    for (AvailablePlugin plugin : plugins) {
+      all.addAll(plugin.offers(kind));
+    }
+    return all;
+  }
+
+  /** Loads the configured discovery and registers the services. */
+  void attach(BundleContext framework) {
+    context = framework;
+    List<String> schemes = new ArrayList<>();
+    for (String entry : offers(BundleOffers.STORAGE_SCHEMES)) {
+      schemes.add(entry.split(":", 2)[0]);
+    }
+    framework.registerService(
+        StorageProvider.class,
+        this,
+        FrameworkUtil.asDictionary(Map.of(SCHEMES_PROPERTY, schemes.toArray(new String[0]))));
+    framework.registerService(ConfigurationListener.class, this, null);
+    framework.addBundleListener(
+        event -> {
+          // It may have been the plugin that was preferred to the available one.
+          if (event.getType() == BundleEvent.UNINSTALLED) {
+            loadDiscovery();
+          }
+        });
+    loadDiscovery();
+  }
+
+  @Override
+  public void configurationEvent(ConfigurationEvent event) {
+    if (!CORE.equals(event.getPid()) || event.getType() != ConfigurationEvent.CM_UPDATED) {
+      return;
+    }
+    try {
+      ConfigurationAdmin admin = context.getService(event.getReference());
+      Dictionary<String, Object> core =
+          admin == null ? null : admin.getConfiguration(CORE, "?").getProperties();
+      if (core != null) {
+        discoveryType = String.valueOf(core.get("discoveryType"));
+        loadDiscovery();
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot read the configured discovery type: {}", e.toString());
+    }
+  }
+
+  private void loadDiscovery() {
+    String type = discoveryType;
+    Optional<AvailablePlugin> plugin =
+        needed(
+            BundleOffers.DISCOVERY_TYPES,
+            entries -> entries.stream().map(BundleOffers::offered).anyMatch(type::equals));
+    try {
+      if (plugin.isPresent()) {
+        load(plugin.get());
+      }
+    } catch (E2dException e) {
+      LOG.error("discovery.type {}: {}", type, e.getMessage());
+    }
+  }
+
+  @Override
+  public boolean accepts(String url) {
+    return storage(url).isPresent();
+  }
+
+  private Optional<AvailablePlugin> storage(String url) {
+    return needed(BundleOffers.STORAGE_SCHEMES, entries -> StorageOffers.serve(entries, url));
+  }
+
+  @Override
+  public Store open(String url) throws E2dException {
+    Optional<AvailablePlugin> plugin = storage(url);
+    ServiceReference<?>[] services =
+        plugin.isPresent() ? load(plugin.get()).getRegisteredServices() : null;
+    for (ServiceReference<?> each : services == null ? new ServiceReference<?>[0] : services) {
+      if (each.getProperty(SCHEMES_PROPERTY) != null
+          && context.getService(each) instanceof StorageProvider provider
+          && provider.accepts(url)) {
+        return provider.open(url);
+      }
+    }
+    throw new E2dException(
+        ErrorCode.STORAGE_UNUSABLE,
+        "launcher.plugin",
+        url,
+        "the plugin for '" + url + "' provides no storage; see e2d plugins and the log");
+  }
+
+  /** The available plugin that offers something, unless another bundle does. */
+  private Optional<AvailablePlugin> needed(BundleOffers kind, Predicate<List<String>> wanted) {
+    for (AvailablePlugin plugin : plugins) {
+      if (wanted.test(plugin.offers(kind))) {
+        boolean other =
+            Stream.of(context.getBundles())
+                .filter(bundle -> !bundle.equals(loaded.get(plugin)))
+                .map(bundle -> AvailablePlugin.entries(bundle.getHeaders("").get(kind.header())))
+                .anyMatch(wanted);
+        return other ? Optional.empty() : Optional.of(plugin);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private synchronized Bundle load(AvailablePlugin plugin) throws E2dException {
+    Bundle bundle = loaded.get(plugin);
+    try {
+      if (bundle == null || bundle.getState() == Bundle.UNINSTALLED) {
+        bundle = context.installBundle("reference:" + copy(plugin).toUri());
+        loaded.put(plugin, bundle);
+        LOG.info("loaded {}", plugin.jar());
+      }
+      bundle.start(Bundle.START_TRANSIENT);
+      return bundle;
+    } catch (IOException | BundleException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "launcher.plugin",
+          plugin.jar().toString(),
+          plugin.jar()
+              + " cannot be loaded: "
+              + (e instanceof NoSuchFileException ? "it is missing" : e.getMessage())
+              + "; restore it from the package of e2d, and restart the node if e2d was upgraded",
+          e);
+    }
+  }
+
+  /** Needs no signature, so it must be what the build has put there, whoever writes to plugins/. */
+  private Path copy(AvailablePlugin plugin) throws IOException {
+    Path copy = context.getDataFile(plugin.jar().getFileName().toString()).toPath();
+    Files.copy(plugin.jar(), copy, StandardCopyOption.REPLACE_EXISTING);
+    if (!Sha256.of(copy).equals(plugin.sha256())) {
+      Files.delete(copy);
+      throw new IOException("it is not the file that came with this e2d");
+    }
+    return copy;
+  }
+}

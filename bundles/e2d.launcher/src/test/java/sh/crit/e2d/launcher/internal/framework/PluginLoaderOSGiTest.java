@@ -1,0 +1,134 @@
+package sh.crit.e2d.launcher.internal.framework;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.service.cm.ConfigurationAdmin;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.files.Sha256;
+
+class PluginLoaderOSGiTest {
+  private static final String TYPES = "E2D-Discovery-Types";
+  private static final String SCHEMES = "E2D-Storage-Schemes";
+  private static final String OFFERED = "cloud, https://*.cloud.test";
+
+  @TempDir Path directory;
+  private TestAppliance appliance;
+  private FrameworkHost host;
+  private Path jar;
+
+  @BeforeEach
+  void unpack() throws Exception {
+    appliance = new TestAppliance(directory.resolve("home")).feature("runtime");
+    ApplianceLayout layout = appliance.layout();
+    jar = Files.createDirectory(layout.plugins().resolve("available")).resolve("cloud.jar");
+    Files.move(
+        appliance.bundle("cloud", false, false, TYPES, "cloud/tags", SCHEMES, OFFERED).jar(), jar);
+    Files.createDirectories(layout.availablePlugins().getParent());
+    Files.writeString(
+        layout.availablePlugins(),
+        String.join("\t", "cloud.jar", Sha256.of(jar), "cloud/tags;needs=*", OFFERED) + "\n");
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    if (host != null) {
+      host.stop();
+      assertTrue(host.awaitStop(Duration.ofMinutes(2).toMillis()));
+    }
+  }
+
+  private PluginLoader start(String type, String... headersOfAnother) throws Exception {
+    PluginLoader loader = new PluginLoader(AvailablePlugin.of(appliance.layout()), type);
+    host = new FrameworkHost(directory.resolve("cache"), Map.of(), loader);
+    host.start(appliance.with(Map.of(), appliance.bundle("other", false, false, headersOfAnother)));
+    return loader;
+  }
+
+  private ConfigurationAdmin admin() {
+    return (ConfigurationAdmin) host.service(ConfigurationAdmin.class.getName());
+  }
+
+  private Optional<Bundle> bundle(String name) {
+    return Stream.of(FrameworkUtil.getBundle(admin().getClass()).getBundleContext().getBundles())
+        .filter(bundle -> name.equals(bundle.getSymbolicName()))
+        .findFirst();
+  }
+
+  private boolean isActive() {
+    return bundle("cloud").filter(bundle -> bundle.getState() == Bundle.ACTIVE).isPresent();
+  }
+
+  @Test
+  void offersAreKnownWithoutTheJar() throws Exception {
+    Files.delete(jar);
+    assertEquals(Set.of("cloud/tags;needs=*"), BundleOffers.DISCOVERY_TYPES.of(appliance.layout()));
+  }
+
+  @Test
+  void theConfiguredDiscoveryIsThereWhenTheStartReturns() throws Exception {
+    start("cloud/tags");
+    assertTrue(isActive());
+  }
+
+  @Test
+  void nothingIsLoadedUntilTheConfigurationNamesIt() throws Exception {
+    start("static");
+    assertEquals(Optional.empty(), bundle("cloud"));
+    admin()
+        .getConfiguration("sh.crit.e2d.core", "?")
+        .update(FrameworkUtil.asDictionary(Map.of("discoveryType", "cloud/tags")));
+    await().until(this::isActive);
+  }
+
+  @Test
+  void aStoreLoadsItsPluginWhenItIsOpened() throws Exception {
+    PluginLoader loader = start("static");
+    assertTrue(loader.accepts("https://Account.Cloud.test/container/name"));
+    assertFalse(loader.accepts("https://elsewhere.test/.cloud.test"));
+    assertFalse(loader.accepts("clouds://bucket/name"));
+    assertEquals(Optional.empty(), bundle("cloud"));
+
+    E2dException e = assertThrows(E2dException.class, () -> loader.open("cloud://bucket/name"));
+
+    assertTrue(e.getMessage().contains("provides no storage"), e.getMessage());
+    assertTrue(isActive());
+  }
+
+  @Test
+  void anInstalledBundleIsPreferredUntilItIsRemoved() throws Exception {
+    PluginLoader loader = start("cloud/tags", TYPES, "cloud/tags;needs=x", SCHEMES, "cloud");
+    assertFalse(loader.accepts("cloud://bucket/name"));
+    assertEquals(Optional.empty(), bundle("cloud"));
+    bundle("other").orElseThrow().uninstall();
+    await().until(this::isActive);
+  }
+
+  @Test
+  void aChangedJarIsNotLoaded() throws Exception {
+    Files.writeString(jar, "x", StandardOpenOption.APPEND);
+    PluginLoader loader = start("cloud/tags");
+
+    E2dException e = assertThrows(E2dException.class, () -> loader.open("cloud://bucket/name"));
+
+    assertTrue(e.getMessage().contains("is not the file that came with this e2d"), e.getMessage());
+    assertEquals(Optional.empty(), bundle("cloud"));
+  }
+}
