@@ -9,10 +9,10 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +39,6 @@ import sh.crit.e2d.api.error.ErrorCode;
  */
 public final class HttpApi implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
-  private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final Duration ENDLESS = Duration.ofDays(1000);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
   private static final int ATTEMPTS = 5;
@@ -56,7 +55,7 @@ public final class HttpApi implements AutoCloseable {
   private final Proxies proxies;
   private final Set<ResponseBody> running = ConcurrentHashMap.newKeySet();
   private final CountDownLatch closing = new CountDownLatch(1);
-  private HttpClient client;
+  private final LazyHttpClient client;
 
   /** Creates the request for each connection, with a valid token. */
   public interface Source {
@@ -95,6 +94,17 @@ public final class HttpApi implements AutoCloseable {
     this.operation = operation;
     this.timeout = timeout;
     this.proxies = proxies;
+    this.client = new LazyHttpClient(proxies, timeout);
+  }
+
+  /**
+   * Trusts these authorities from now on, instead of Java's. Call it again to follow the file.
+   *
+   * @param certificates a PEM file
+   * @throws E2dException BAD_CONFIGURATION if it cannot be read or has no certificate
+   */
+  public void trust(Path certificates) throws E2dException {
+    client.trust(certificates);
   }
 
   /**
@@ -277,7 +287,7 @@ public final class HttpApi implements AutoCloseable {
     ResponseBody body = new ResponseBody(limit, running::remove);
     running.add(body);
     CompletableFuture<HttpResponse<ResponseBody>> answer =
-        client().sendAsync(RequestBody.watched(withLogin(request), limit), info -> body);
+        client.get().sendAsync(RequestBody.watched(withLogin(request), limit), info -> body);
     body.of(answer);
     try {
       // Either close() has ended this request, or its effect is seen here.
@@ -333,21 +343,6 @@ public final class HttpApi implements AutoCloseable {
         .filter(token -> token.length() >= SHORTEST_TOKEN)
         .map(token -> text.replace(token, "…"))
         .orElse(text);
-  }
-
-  /** Created on demand, because it has threads and many plugins are never used. */
-  private synchronized HttpClient client() {
-    if (client == null) {
-      client =
-          HttpClient.newBuilder()
-              // One connection for each request, so that cancelling one affects no other.
-              .version(HttpClient.Version.HTTP_1_1)
-              .followRedirects(HttpClient.Redirect.NEVER)
-              .proxy(proxies)
-              .connectTimeout(timeout.compareTo(CONNECT) < 0 ? timeout : CONNECT)
-              .build();
-    }
-    return client;
   }
 
   private boolean isClosed() {

@@ -1,0 +1,119 @@
+package sh.crit.e2d.spi.discovery;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+import sh.crit.e2d.spi.http.Reply;
+
+/**
+ * One call of {@link DiscoveryProvider#discover} that asks an HTTP API: its matches, its deadline,
+ * its errors, and what it has found. For one thread.
+ */
+public final class PeerSearch {
+  private final Query query;
+  private final String operation;
+  private final String platform;
+  private final long endNanos;
+  private final List<HostPort> peers = new ArrayList<>();
+  private final List<String> leftOut = new ArrayList<>();
+
+  /**
+   * Begins the search; its deadline counts from now.
+   *
+   * @param operation for errors, for example {@code discovery.hetzner}
+   * @param platform the first words of messages, for example {@code Hetzner Cloud}
+   */
+  public PeerSearch(Query query, String operation, String platform) {
+    this.query = query;
+    this.operation = operation;
+    this.platform = platform;
+    this.endNanos = System.nanoTime() + query.deadline().toNanos();
+  }
+
+  /** A value of {@code discovery.matches}; empty if it is missing or blank. */
+  public Optional<String> match(String key) {
+    return Optional.ofNullable(query.matches().get(key))
+        .map(String::strip)
+        .filter(v -> !v.isEmpty());
+  }
+
+  /**
+   * The time for the next request.
+   *
+   * @throws E2dException UNREACHABLE if none is left, which also ends pages that go in a circle
+   */
+  public Duration left() throws E2dException {
+    long nanos = endNanos - System.nanoTime();
+    if (nanos <= 0) {
+      throw failure(ErrorCode.UNREACHABLE, "has not answered completely in time");
+    }
+    return Duration.ofNanos(nanos);
+  }
+
+  /**
+   * Parses an answer.
+   *
+   * @param reader parses the body; if it throws an exception or returns null, the answer is invalid
+   * @param reason finds the server's words in the body of a refusal; may fail in the same ways
+   * @param remedy what helps if access is denied
+   * @throws E2dException for any status but 200, retryable unless somebody must correct something
+   */
+  public <T> T read(
+      Reply reply, Function<String, T> reader, Function<String, String> reason, String remedy)
+      throws E2dException {
+    int status = reply.status();
+    if (status == 200) {
+      return reply
+          .read(reader)
+          .orElseThrow(() -> failure(ErrorCode.UNREACHABLE, "sent an invalid answer"));
+    }
+    String said =
+        " (" + status + reply.read(reason).map(r -> ", " + Reply.line(r)).orElse("") + ")";
+    throw switch (status) {
+      case 401, 403 -> failure(ErrorCode.BAD_CONFIGURATION, "denies access" + said + "; " + remedy);
+      case 400, 404, 422 -> failure(ErrorCode.BAD_CONFIGURATION, "refuses the request" + said);
+      case 429 -> failure(ErrorCode.REFUSED_FOR_NOW, "is asked too often" + said);
+      default -> failure(ErrorCode.UNREACHABLE, "failed" + said);
+    };
+  }
+
+  /**
+   * Adds a peer at the default port.
+   *
+   * @throws E2dException UNREACHABLE if the platform has sent what is no host
+   */
+  public void add(String host) throws E2dException {
+    if (!host.matches("[A-Za-z0-9:][A-Za-z0-9:._-]*")) {
+      throw failure(ErrorCode.UNREACHABLE, "sent an invalid address: " + Reply.line(host));
+    }
+    peers.add(new HostPort(host, query.defaultPort()));
+  }
+
+  /** Records what matches but is no peer. */
+  public void leaveOut(String what, String why) {
+    leftOut.add(what + ": " + why);
+  }
+
+  /** All that was found. */
+  public Answer answer() {
+    return new Answer(peers, leftOut);
+  }
+
+  /** An error whose message is the platform's name followed by {@code what}. */
+  public E2dException failure(ErrorCode code, String what) {
+    return new E2dException(code, operation, platform, platform + " " + what);
+  }
+
+  /** An error in a key of {@code discovery.matches}. */
+  public E2dException wrong(String key, String why) {
+    String name = "discovery.matches." + key;
+    return new E2dException(ErrorCode.BAD_CONFIGURATION, operation, name, name + ": " + why);
+  }
+}
