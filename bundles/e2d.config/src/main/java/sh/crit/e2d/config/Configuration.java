@@ -126,6 +126,7 @@ public record Configuration(
    * PEM files. A certificate always has its key.
    *
    * @param life how long certificates issued by the node are valid; zero if it issues none
+   * @param serverNames what a server certificate that it issues has besides the node's own names
    * @param plaintext whether nodes and clients without certificates are accepted, while a cluster
    *     changes to TLS
    */
@@ -137,6 +138,7 @@ public record Configuration(
       Optional<Path> peerCert,
       Optional<Path> peerKey,
       Duration life,
+      List<String> serverNames,
       boolean plaintext) {
     /** Whether the node issues and renews its own certificates. */
     public boolean issued() {

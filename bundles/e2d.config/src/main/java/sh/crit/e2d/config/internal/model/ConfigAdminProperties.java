@@ -113,6 +113,7 @@ public final class ConfigAdminProperties {
             .map(listener -> listener.advertised().host())
             .distinct()
             .toArray(String[]::new));
+    properties.put("serverNames", certificates.serverNames().toArray(String[]::new));
     properties.put("lifeMillis", certificates.life().toMillis());
     return properties;
   }

@@ -95,6 +95,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
         fresh.peerCert(),
         fresh.peerKey(),
         running.life(),
+        running.serverNames(),
         running.plaintext());
   }
 
@@ -167,6 +168,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
       fixed.put(Key.PEER_KEY, from.certificates().peerKey());
     }
     fixed.put(Key.ALLOW_PLAINTEXT, from.certificates().plaintext());
+    fixed.put(Key.SERVER_NAMES, from.certificates().serverNames());
     fixed.put(Key.CERT_LIFE, GoDuration.format(from.certificates().life()));
     return fixed;
   }

@@ -84,6 +84,8 @@ public enum Key {
   PEER_KEY("tls.peerKey", "peerKey", TEXT, "", "E2D_PEER_KEY"),
   /** Validity of the certificates that the node issues; 0 to issue none. */
   CERT_LIFE("tls.certLife", "certLife", LITERAL, "2160h", "E2D_CERT_LIFE"),
+  /** More names for the server certificate that the node issues, such as a load balancer's. */
+  SERVER_NAMES("tls.serverNames", LIST, "", "E2D_SERVER_NAMES"),
   /** Whether nodes and clients without TLS are accepted too, while a cluster changes to TLS. */
   ALLOW_PLAINTEXT("tls.allowPlaintext", FLAG, "false", "E2D_ALLOW_PLAINTEXT"),
   /** The etcd to run; by default the one in the appliance, otherwise the one on PATH. */

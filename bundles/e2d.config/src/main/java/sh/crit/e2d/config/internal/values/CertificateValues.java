@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.internal.model.Draft;
+import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.schema.Key;
+import sh.crit.e2d.spi.crypto.OwnHosts;
 
 /** Determines the certificates that the node uses, and whether it issues them itself. */
 final class CertificateValues {
@@ -45,7 +48,23 @@ final class CertificateValues {
         peer ? own("peer.crt") : file(Key.PEER_CERT, issues),
         peer ? own("peer.key") : file(Key.PEER_KEY, issues),
         life,
+        serverNames(issues),
         plaintext);
+  }
+
+  private List<String> serverNames(boolean issues) {
+    List<GivenValue.Scalar> names =
+        draft.items(Key.SERVER_NAMES).map(GivenValue.Items::items).orElse(List.of());
+    for (GivenValue.Scalar name : names) {
+      String text = name.text();
+      if (!OwnHosts.isName(text) && !(Address.isHost(text) && Address.isLiteral(text))) {
+        values.refuse(
+            Key.SERVER_NAMES, name, "is no host name or address; write it without port or scheme");
+      } else if (!issues) {
+        problems.warn(name.origin(), "has no effect, because this node issues no certificates");
+      }
+    }
+    return names.stream().map(GivenValue.Scalar::text).toList();
   }
 
   private Duration life() {

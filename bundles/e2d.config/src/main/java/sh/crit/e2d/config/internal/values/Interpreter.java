@@ -126,6 +126,7 @@ public final class Interpreter {
     values.resolve(Key.SERVER_KEY, to.certificates().serverKey());
     values.resolve(Key.PEER_CERT, to.certificates().peerCert());
     values.resolve(Key.PEER_KEY, to.certificates().peerKey());
+    values.resolve(Key.SERVER_NAMES, to.certificates().serverNames());
     values.resolve(Key.ETCD_FLAGS, to.etcdFlags());
     values.resolve(Key.INITIAL_PEERS, to.discovery().initialPeers());
     values.resolve(Key.DISCOVERY_MATCHES, to.discovery().matches());

@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,6 +90,9 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
     @AttributeDefinition(description = "Names and addresses of this node")
     String[] hosts() default {};
 
+    @AttributeDefinition(description = "More names and addresses for the client port")
+    String[] serverNames() default {};
+
     @AttributeDefinition(description = "Validity of issued certificates; 0: none are issued")
     long lifeMillis() default 0;
   }
@@ -131,8 +135,11 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
       if (!certificate.isEmpty()) {
         CertificatePair pair = new CertificatePair(Path.of(certificate), Path.of(key));
         boolean exclusive = pair.certificate().startsWith(own);
-        leaves.add(
-            new IssuedLeaf(leaf, pair, exclusive, Set.copyOf(List.of(config.hosts())), life));
+        Set<String> hosts = new HashSet<>(List.of(config.hosts()));
+        if (leaf == CertificateProfile.SERVER) {
+          hosts.addAll(List.of(config.serverNames()));
+        }
+        leaves.add(new IssuedLeaf(leaf, pair, exclusive, hosts, life));
       }
     }
     return leaves;
