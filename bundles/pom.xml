@@ -35,6 +35,9 @@
     <module>e2d.storage.file</module>
     <module>e2d.storage.s3</module>
     <module>e2d.cloud.google</module>
+    <module>e2d.cloud.hetzner</module>
+    <module>e2d.cloud.kubernetes</module>
+    <module>e2d.cloud.openstack</module>
     <module>e2d.plugins</module>
     <module>e2d.shell</module>
     <module>e2d.db</module>

@@ -73,6 +73,9 @@
 
     <!-- plugins/available/: the modules e2d.cloud.*, which a node loads when it needs them. -->
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.google</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.hetzner</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.kubernetes</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.openstack</artifactId><version>${project.version}</version></dependency>
   </dependencies>
 
   <build>

@@ -55,14 +55,13 @@ class PluginsIT {
     Path projects = directory.resolve("projects");
     make(projects, "from-template-1", "discovery", "acme/tags", "org.acme.tags", "AcmeTags");
     make(projects, "from-template-2", "storage", "acme", "org.acme.store", "AcmeStorage");
-    copy(PLUGINS.resolve("examples/hetzner-labels"), projects.resolve("hetzner-labels"));
     copy(PLUGINS.resolve("examples/google-storage"), projects.resolve("google-storage"));
     Files.writeString(
         projects.resolve("pom.xml"),
         "<project><modelVersion>4.0.0</modelVersion><groupId>all</groupId>"
             + "<artifactId>all</artifactId><version>1</version><packaging>pom</packaging><modules>"
             + "<module>from-template-1</module><module>from-template-2</module>"
-            + "<module>hetzner-labels</module><module>google-storage</module>"
+            + "<module>google-storage</module>"
             + "</modules></project>");
     try (PluginAuthor kit = new PluginAuthor(directory.resolve("kit"))) {
       outcome = kit.verify(projects);
@@ -111,7 +110,6 @@ class PluginsIT {
   @CsvSource({
     "from-template-1, AcmeTagsTest, 7",
     "from-template-2, AcmeStorageTest, 17",
-    "hetzner-labels, HetznerLabelsTest, 8",
     "google-storage, GcsStorageTest, 16"
   })
   void runsTheContractTests(String project, String test, int least) throws Exception {
@@ -131,8 +129,6 @@ class PluginsIT {
       value = {
         "from-template-1 | E2D-Discovery-Types | acme/tags;needs=hosts | spi.discovery",
         "from-template-2 | E2D-Storage-Schemes | acme | spi.storage",
-        "hetzner-labels | E2D-Discovery-Types |"
-            + " hetzner/labels;needs=selector;takes=network+address;env=HCLOUD_TOKEN | spi.http",
         "google-storage | E2D-Storage-Schemes | gs | spi.http",
       })
   void theManifestsDescribeServicesAndNeeds(
@@ -149,7 +145,7 @@ class PluginsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"hetzner-labels", "google-storage"})
+  @ValueSource(strings = {"google-storage"})
   void theExamplesStaySmall(String example) throws Exception {
     try (Stream<Path> files = Files.walk(PLUGINS.resolve("examples/" + example + "/src/main"))) {
       List<Path> sources = files.filter(file -> file.toString().endsWith(".java")).toList();
@@ -164,10 +160,7 @@ class PluginsIT {
 
   /** Generated from the template, and only changed in what they offer. */
   @ParameterizedTest
-  @CsvSource({
-    "hetzner-labels, discovery, hetzner/labels, com.example.hetzner, HetznerLabels",
-    "google-storage, storage, gs, com.example.gcs, GcsStorage"
-  })
+  @CsvSource({"google-storage, storage, gs, com.example.gcs, GcsStorage"})
   void theExamplesMatchTheTemplate(
       String example, String kind, String name, String pack, String type) throws Exception {
     Path fresh = directory.resolve("fresh-" + example);
@@ -186,8 +179,7 @@ class PluginsIT {
   @Test
   void theyStartWithThePackagesOfTheAppliance() throws Exception {
     try (BundleFramework framework = new BundleFramework(directory.resolve("cache"), SHARED)) {
-      for (String project :
-          List.of("from-template-1", "from-template-2", "hetzner-labels", "google-storage")) {
+      for (String project : List.of("from-template-1", "from-template-2", "google-storage")) {
         framework.start(jar(project));
       }
       BundleContext context = framework.context();
@@ -200,8 +192,8 @@ class PluginsIT {
       assertEquals(
           2, context.getServiceReferences(StorageProvider.class, "(e2d.storage.schemes=*)").size());
       assertEquals(
-          "HCLOUD_TOKEN: is not set; it must contain a token",
-          refusal(context, "hetzner/labels").getMessage());
+          "discovery.matches.hosts: is missing; write the peers, as in '10.0.2.15,10.0.2.16'",
+          refusal(context, "acme/tags").getMessage());
     }
   }
 

@@ -1,0 +1,153 @@
+package sh.crit.e2d.cloud.hetzner.internal;
+
+import com.google.gson.Gson;
+import com.google.gson.annotations.SerializedName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.PeerSearch;
+import sh.crit.e2d.spi.http.HttpApi;
+import sh.crit.e2d.spi.http.Reply;
+
+/**
+ * The servers of a Hetzner Cloud project that a label selector finds, by their private addresses.
+ * Matches: {@code selector}, as the API takes it; {@code network}, the number of one where servers
+ * are in several; {@code address: public} for those without a private network.
+ */
+@Component(property = DiscoveryProvider.TYPE_PROPERTY + "=hetzner/labels")
+public final class HetznerLabels implements DiscoveryProvider {
+  static final String TOKEN = "HCLOUD_TOKEN";
+
+  /** Another API server than Hetzner's, as its own tools take it. */
+  static final String ENDPOINT = "HCLOUD_ENDPOINT";
+
+  private static final String USUAL = "https://api.hetzner.cloud/v1";
+  private static final String OPERATION = "discovery.hetzner";
+  private static final Gson GSON = new Gson();
+
+  /** In any other status, such as migrating or unknown, a server may run with its data. */
+  private static final Set<String> GONE = Set.of("off", "deleting");
+
+  /** A project gets one more request each second, which it shares with its other programs. */
+  private static final Duration REST = Duration.ofSeconds(30);
+
+  private final HttpApi http = new HttpApi(OPERATION);
+  private final Map<String, String> environment;
+  private final LongSupplier nanos;
+  private volatile long restsUntil;
+
+  private record Page(List<HetznerServer> servers, Meta meta) {
+    Page {
+      servers = List.copyOf(servers);
+      Objects.requireNonNull(meta.pagination());
+    }
+  }
+
+  private record Meta(Pagination pagination) {}
+
+  private record Pagination(
+      @SerializedName("next_page") Integer next, @SerializedName("total_entries") Integer total) {}
+
+  private record Refused(Reason error) {}
+
+  private record Reason(String code, String message) {}
+
+  /** In the environment of the process. */
+  @Activate
+  public HetznerLabels() {
+    this(System.getenv(), System::nanoTime);
+  }
+
+  HetznerLabels(Map<String, String> environment, LongSupplier nanos) {
+    this.environment = Map.copyOf(environment);
+    this.nanos = nanos;
+    this.restsUntil = nanos.getAsLong();
+  }
+
+  @Deactivate
+  void stop() {
+    http.close();
+  }
+
+  @Override
+  public Answer discover(Query query) throws E2dException {
+    PeerSearch search = new PeerSearch(query, OPERATION, "Hetzner Cloud");
+    Optional<String> selector = search.match("selector");
+    String address = search.match("address").orElse("private");
+    Optional<String> network = search.match("network");
+    if (selector.isEmpty()) {
+      throw search.wrong("selector", "is missing; write the labels of the servers: 'etcd=prod'");
+    }
+    if (!address.matches("private|public")) {
+      throw search.wrong("address", "is '" + address + "'; it can be private or public");
+    }
+    if (!network.orElse("0").matches("[0-9]+")) {
+      throw search.wrong("network", "must be the network's ID, as in 'hcloud network list'");
+    }
+    for (HetznerServer server : servers(selector.get(), search)) {
+      Optional<String> host = address.equals("private") ? server.inside(network) : server.outside();
+      if (GONE.contains(server.status())) {
+        search.leaveOut(server.label(), "its status is " + server.status());
+      } else if (host.isEmpty()) {
+        search.leaveOut(server.label(), "it has no " + address + " address");
+      } else {
+        search.add(host.get());
+      }
+    }
+    return search.answer();
+  }
+
+  /** All pages; a list that changed between two of them may lack somebody, and is no answer. */
+  private List<HetznerServer> servers(String selector, PeerSearch search) throws E2dException {
+    List<HetznerServer> all = new ArrayList<>();
+    Set<Integer> totals = new HashSet<>();
+    for (Integer number = 1; number != null; ) {
+      Page page = page(selector, number, search);
+      all.addAll(page.servers());
+      Pagination at = page.meta().pagination();
+      totals.add(at.total());
+      boolean fits =
+          at.next() == null ? at.total() == null || at.total() == all.size() : at.next() > number;
+      if (totals.size() > 1 || !fits) {
+        throw search.failure(ErrorCode.UNREACHABLE, "changed its list while it was read");
+      }
+      number = at.next();
+    }
+    return all;
+  }
+
+  private Page page(String selector, int number, PeerSearch search) throws E2dException {
+    if (nanos.getAsLong() - restsUntil < 0) {
+      String why = "was asked too often, and is left alone for " + REST.toSeconds() + " s";
+      throw search.failure(ErrorCode.REFUSED_FOR_NOW, why);
+    }
+    String url =
+        HttpApi.endpoint(environment, ENDPOINT, USUAL)
+            + "/servers?per_page=50&sort=id:asc&page=%s&label_selector=%s"
+                .formatted(number, HttpApi.encoded(selector));
+    Reply reply =
+        http.ask(HttpApi.authorized(url, TOKEN, environment.get(TOKEN)).build(), search.left());
+    if (reply.status() == 429) {
+      restsUntil = nanos.getAsLong() + REST.toNanos();
+    }
+    return search.read(
+        reply, body -> GSON.fromJson(body, Page.class), HetznerLabels::reason, "correct " + TOKEN);
+  }
+
+  private static String reason(String body) {
+    Reason reason = GSON.fromJson(body, Refused.class).error();
+    return reason.code() + ": " + reason.message();
+  }
+}

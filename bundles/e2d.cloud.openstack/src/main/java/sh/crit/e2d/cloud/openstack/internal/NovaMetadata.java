@@ -1,0 +1,164 @@
+package sh.crit.e2d.cloud.openstack.internal;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.PeerSearch;
+import sh.crit.e2d.spi.http.HttpApi;
+import sh.crit.e2d.spi.http.Reply;
+
+/**
+ * The servers of a project that have all of the matches as metadata, by their fixed addresses. The
+ * match {@code network} is no metadata: it names the network where servers are in several.
+ */
+@Component(property = DiscoveryProvider.TYPE_PROPERTY + "=openstack/metadata")
+public final class NovaMetadata implements DiscoveryProvider {
+  private static final String OPERATION = "discovery.openstack";
+  private static final String NETWORK = "network";
+  private static final Gson GSON = new Gson();
+
+  /** In any other status, such as MIGRATING or ERROR, a server may run with its data. */
+  private static final Set<String> GONE =
+      Set.of("SHUTOFF", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED", "DELETED");
+
+  private final HttpApi http = new HttpApi(OPERATION);
+  private final Keystone keystone;
+
+  private record Page(List<Server> servers, @SerializedName("servers_links") List<Link> links) {
+    Page {
+      servers = List.copyOf(servers);
+      links = links == null ? List.of() : List.copyOf(links);
+    }
+  }
+
+  private record Link(String rel) {}
+
+  private record Server(
+      String id,
+      String name,
+      String status,
+      Map<String, String> metadata,
+      Map<String, List<Address>> addresses) {
+    Server {
+      Objects.requireNonNull(id);
+      Objects.requireNonNull(status);
+      addresses = addresses == null ? Map.of() : addresses;
+    }
+  }
+
+  private record Address(
+      String addr, int version, @SerializedName("OS-EXT-IPS:type") String type) {}
+
+  /** In the environment of the process. */
+  @Activate
+  public NovaMetadata() {
+    this(System.getenv());
+  }
+
+  NovaMetadata(Map<String, String> environment) {
+    this.keystone = new Keystone(environment);
+  }
+
+  @Deactivate
+  void stop() {
+    http.close();
+  }
+
+  @Override
+  public Answer discover(Query query) throws E2dException {
+    PeerSearch search = new PeerSearch(query, OPERATION, "Nova");
+    Map<String, String> wanted = new HashMap<>(query.matches());
+    wanted.remove(NETWORK);
+    if (wanted.isEmpty()) {
+      throw search.wrong(NETWORK, "is not enough; add metadata, such as 'cluster: etcd-prod'");
+    }
+    for (String marker = ""; marker != null; ) {
+      Page page = page(marker, search);
+      marker = null;
+      boolean more = page.links().stream().anyMatch(link -> "next".equals(link.rel()));
+      for (Server server : page.servers()) {
+        if (server.metadata() == null) {
+          String why = "cannot describe server " + Reply.line(server.id()) + ": its cell is down";
+          throw search.failure(ErrorCode.UNREACHABLE, why);
+        }
+        if (server.metadata().entrySet().containsAll(wanted.entrySet())) {
+          take(server, search);
+        }
+        marker = more ? server.id() : null;
+      }
+    }
+    return search.answer();
+  }
+
+  /**
+   * Nova silently skips the servers of a cell that is down, unless it is asked in version 2.69
+   * without any parameter. It cannot filter by metadata for ordinary users anyway.
+   */
+  private Page page(String marker, PeerSearch search) throws E2dException {
+    String path =
+        "/servers/detail" + (marker.isEmpty() ? "" : "?marker=" + HttpApi.encoded(marker));
+    Reply reply = get(path, "2.69", search);
+    if (reply.status() == 406) {
+      reply = get(path, "2.1", search);
+    }
+    if (reply.status() == 400 && !marker.isEmpty()) {
+      throw search.failure(ErrorCode.UNREACHABLE, "changed its list while it was read");
+    }
+    return search.read(
+        reply,
+        body -> GSON.fromJson(body, Page.class),
+        NovaMetadata::reason,
+        "the user needs the role reader in the project");
+  }
+
+  private Reply get(String path, String version, PeerSearch search) throws E2dException {
+    return keystone.send(
+        http,
+        request -> http.ask(request, search.left()),
+        "compute",
+        path,
+        request ->
+            request
+                .header("Accept", "application/json")
+                .header("OpenStack-API-Version", "compute " + version));
+  }
+
+  /** The only key of a fault is its kind, such as {@code forbidden}. */
+  private static String reason(String body) {
+    JsonElement fault = GSON.fromJson(body, JsonObject.class).asMap().values().iterator().next();
+    return fault.getAsJsonObject().get("message").getAsString();
+  }
+
+  private static void take(Server server, PeerSearch search) throws E2dException {
+    Optional<String> network = search.match(NETWORK);
+    Optional<String> host =
+        server.addresses().entrySet().stream()
+            .filter(each -> network.isEmpty() || network.get().equals(each.getKey()))
+            .flatMap(each -> each.getValue().stream())
+            .filter(address -> !"floating".equals(address.type()))
+            .min(Comparator.comparingInt(Address::version))
+            .map(Address::addr);
+    String label = "server " + server.name() + " (" + server.id() + ")";
+    if (GONE.contains(server.status())) {
+      search.leaveOut(label, "its status is " + server.status());
+    } else if (host.isEmpty()) {
+      search.leaveOut(label, "it has no fixed address" + network.map(n -> " in " + n).orElse(""));
+    } else {
+      search.add(host.get());
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package sh.crit.e2d.cloud.openstack.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.http.Reply;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * The segments of one upload of a static large object. They lie in the same container, as {@code
+ * .segments/KEY/UPLOAD/NUMBER}, and belong to that object alone. Its metadata names them.
+ *
+ * @param count of the segments with data
+ * @param groups the number of inner manifests, which follow them
+ */
+record SwiftSegments(String key, String upload, int count, int groups) {
+  static final String HEADER = "X-Object-Meta-E2d-Segments";
+
+  private static final Logger LOG = LoggerFactory.getLogger(SwiftSegments.class);
+  private static final String FOLDER = ".segments/";
+  private static final Pattern VALUE = Pattern.compile("([0-9a-f-]{36}) ([0-9]{1,6}) ([0-9]{1,4})");
+  private static final Pattern NAME = Pattern.compile("\\.segments/(.+)/([0-9a-f-]{36})/[0-9]+");
+  private static final Duration ABANDONED = Duration.ofDays(1);
+
+  /** Empty for ordinary objects and those of other programs, whose segments are never deleted. */
+  static Optional<SwiftSegments> of(String key, Reply head) {
+    Matcher value = VALUE.matcher(head.header(HEADER).orElse(""));
+    if (!isLarge(head) || !value.matches()) {
+      return Optional.empty();
+    }
+    int count = Integer.parseInt(value.group(2));
+    return Optional.of(
+        new SwiftSegments(key, value.group(1), count, Integer.parseInt(value.group(3))));
+  }
+
+  static boolean isLarge(Reply head) {
+    return head.header("X-Static-Large-Object").orElse("").equalsIgnoreCase("true");
+  }
+
+  String header() {
+    return upload + " " + count + " " + groups;
+  }
+
+  String name(int number) {
+    return String.format(Locale.ROOT, "%s%s/%s/%06d", FOLDER, key, upload, number);
+  }
+
+  List<String> names() {
+    return IntStream.range(0, count + groups).mapToObj(this::name).toList();
+  }
+
+  /** Deletes them after their object is gone; what stays is found by {@link #sweep}. */
+  void discard(SwiftStore store) {
+    try {
+      for (String name : names()) {
+        store.erase(name);
+      }
+    } catch (E2dException e) {
+      LOG.warn("segments of a former object are left for later: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * Deletes the segments that killed processes have left in the store's folder.
+   *
+   * @param now by the store's clock
+   */
+  static void sweep(SwiftStore store, Instant now) throws E2dException {
+    Map<SwiftSegments, List<StoredObject>> uploads = new LinkedHashMap<>();
+    for (StoredObject each : store.search(FOLDER + store.place().folder())) {
+      Matcher name = NAME.matcher(each.name());
+      if (name.matches()) {
+        SwiftSegments of = new SwiftSegments(name.group(1), name.group(2), 0, 0);
+        uploads.computeIfAbsent(of, any -> new ArrayList<>()).add(each);
+      }
+    }
+    Instant limit = now.minus(ABANDONED);
+    for (Map.Entry<SwiftSegments, List<StoredObject>> upload : uploads.entrySet()) {
+      boolean old = upload.getValue().stream().allMatch(each -> each.modified().isBefore(limit));
+      if (old && upload.getKey().isUnused(store)) {
+        for (StoredObject each : upload.getValue()) {
+          store.erase(each.name());
+        }
+      }
+    }
+  }
+
+  /**
+   * An object may seem to be missing while its servers are down, so the list must agree. A large
+   * object without the metadata, which a POST removes, may still use these segments.
+   */
+  private boolean isUnused(SwiftStore store) throws E2dException {
+    Optional<SwiftStore.Head> head = store.head(key);
+    return head.isEmpty()
+        ? store.search(key).stream().noneMatch(each -> each.name().equals(key))
+        : head.get()
+            .segments()
+            .map(used -> !used.upload.equals(upload))
+            .orElse(!head.get().large());
+  }
+}

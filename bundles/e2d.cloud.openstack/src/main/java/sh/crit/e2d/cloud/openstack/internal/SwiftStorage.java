@@ -1,0 +1,61 @@
+package sh.crit.e2d.cloud.openstack.internal;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.storage.ObjectUrl;
+import sh.crit.e2d.spi.storage.StorageProvider;
+import sh.crit.e2d.spi.storage.Store;
+
+/** Serves {@code swift://container/name}. Its stores share one token. */
+@Component(property = StorageProvider.SCHEMES_PROPERTY + "=swift")
+public final class SwiftStorage implements StorageProvider {
+  private static final Pattern CONTAINERS = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._~-]{0,255}");
+
+  private final Keystone keystone;
+  private final Limits limits;
+  private final Map<ObjectUrl, Long> swept = new ConcurrentHashMap<>();
+
+  /**
+   * Sizes and times.
+   *
+   * @param segment bytes of a segment
+   * @param manifest the most segments in one manifest
+   * @param timeout how long a request may make no progress
+   */
+  record Limits(int segment, int manifest, Duration timeout) {
+    static final Limits USUAL = new Limits(8 << 20, 1000, Duration.ofSeconds(45));
+  }
+
+  /** In the environment of the process. */
+  @Activate
+  public SwiftStorage() {
+    this(System.getenv(), Limits.USUAL);
+  }
+
+  SwiftStorage(Map<String, String> environment, Limits limits) {
+    this.keystone = new Keystone(environment);
+    this.limits = limits;
+  }
+
+  @Override
+  public boolean accepts(String url) {
+    return url.startsWith("swift://");
+  }
+
+  @Override
+  public Store open(String url) throws E2dException {
+    ObjectUrl at = ObjectUrl.parse(url, CONTAINERS);
+    return new SwiftStore(at, keystone, limits, () -> sweepIsDue(at));
+  }
+
+  /** True once a day. */
+  private boolean sweepIsDue(ObjectUrl at) {
+    Long day = Duration.ofNanos(System.nanoTime()).toDays();
+    return !day.equals(swept.put(at, day));
+  }
+}

@@ -1,0 +1,275 @@
+package sh.crit.e2d.cloud.openstack.internal;
+
+import com.google.gson.Gson;
+import com.google.gson.annotations.SerializedName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.http.HttpApi;
+import sh.crit.e2d.spi.http.Reply;
+import sh.crit.e2d.spi.storage.ChunkedUpload;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.HttpStore;
+import sh.crit.e2d.spi.storage.ObjectUrl;
+import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.storage.Upload;
+
+/**
+ * A folder in a container of Swift. The version of an object is its ETag. Replicas may lag, so each
+ * request asks for the newest one; lists may lag all the same, so no condition depends on them.
+ */
+final class SwiftStore extends HttpStore {
+  private static final String SERVICE = "object-store";
+  private static final Gson GSON = new Gson();
+  private static final Duration BRIEF = Duration.ofSeconds(10);
+
+  private final Keystone keystone;
+  private final SwiftStorage.Limits limits;
+  private final BooleanSupplier sweepIsDue;
+
+  /** An object, with its segments if e2d has written it in segments. */
+  record Head(StoredObject object, boolean large, Optional<SwiftSegments> segments) {}
+
+  private record Listed(
+      String name,
+      long bytes,
+      String hash,
+      @SerializedName("slo_etag") String ofSegments,
+      @SerializedName("last_modified") String modified) {
+    /** Headers have the time rounded up to seconds. */
+    StoredObject object() {
+      Instant exact = LocalDateTime.parse(modified.replace("Z", "")).toInstant(ZoneOffset.UTC);
+      Instant time = exact.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
+      return new StoredObject(name, bytes, time, bare(ofSegments == null ? hash : ofSegments));
+    }
+  }
+
+  SwiftStore(
+      ObjectUrl at, Keystone keystone, SwiftStorage.Limits limits, BooleanSupplier sweepIsDue) {
+    super("storage.swift", at, limits.segment(), limits.timeout());
+    this.keystone = keystone;
+    this.limits = limits;
+    this.sweepIsDue = sweepIsDue;
+  }
+
+  @Override
+  protected StoredObject lookUp(String key) throws E2dException {
+    return head(key)
+        .orElseThrow(() -> error(ErrorCode.NOT_FOUND, key, "the object does not exist"))
+        .object();
+  }
+
+  Optional<Head> head(String key) throws E2dException {
+    Reply reply = send(key, path(key), http()::call, request -> request.method("HEAD", none()));
+    if (reply.status() == 404) {
+      return Optional.empty();
+    }
+    long size =
+        answered(key, reply, body -> Long.valueOf(reply.header("Content-Length").orElse("")));
+    return Optional.of(
+        new Head(
+            object(key, size, reply), SwiftSegments.isLarge(reply), SwiftSegments.of(key, reply)));
+  }
+
+  /** The object that the headers of an answer describe. */
+  StoredObject object(String key, long size, Reply reply) throws E2dException {
+    return answered(
+        key,
+        reply,
+        body -> {
+          String time = reply.header("Last-Modified").or(() -> reply.header("Date")).orElseThrow();
+          Instant modified =
+              ZonedDateTime.parse(time, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
+          return new StoredObject(key, size, modified, bare(reply.header("ETag").orElseThrow()));
+        });
+  }
+
+  private static String bare(String etag) {
+    return etag.replace("\"", "");
+  }
+
+  /** Only an empty page is the last one: a server may send fewer than it is asked for. */
+  @Override
+  protected List<StoredObject> search(String prefix) throws E2dException {
+    List<StoredObject> all = new ArrayList<>();
+    String query =
+        "/" + at().bucket() + "?format=json&limit=2000&prefix=" + HttpApi.encoded(prefix);
+    for (String marker = ""; ; marker = all.get(all.size() - 1).name()) {
+      String path = query + "&marker=" + HttpApi.encoded(marker);
+      Reply reply = send(prefix, path, http()::call, HttpRequest.Builder::GET);
+      List<StoredObject> page =
+          reply.status() == 204 ? List.of() : answered(prefix, reply, SwiftStore::page);
+      if (page.isEmpty()) {
+        return all;
+      }
+      if (page.get(page.size() - 1).name().equals(marker)) {
+        throw error(ErrorCode.UNREACHABLE, prefix, "the server repeats a page of its list");
+      }
+      all.addAll(page);
+    }
+  }
+
+  private static List<StoredObject> page(String body) {
+    return Stream.of(GSON.fromJson(body, Listed[].class)).map(Listed::object).toList();
+  }
+
+  @Override
+  protected InputStream open(StoredObject object, long offset) throws E2dException {
+    String key = object.name();
+    HttpApi.Source source =
+        () -> {
+          try {
+            return keystone
+                .request(http(), http()::call, SERVICE, path(key))
+                .header("X-Newest", "true")
+                .header("If-Match", '"' + object.version() + '"')
+                .build();
+          } catch (E2dException e) {
+            throw ofLogin(key, e);
+          }
+        };
+    return http().read(source, offset, object.size(), reply -> unread(key, reply));
+  }
+
+  private E2dException unread(String key, Reply reply) {
+    return switch (reply.status()) {
+      case 409 -> error(ErrorCode.STORAGE_UNUSABLE, key, "a segment is missing or was changed");
+      case 412 -> error(ErrorCode.UNREACHABLE, key, "was replaced while it was read");
+      default -> refusal(key, reply);
+    };
+  }
+
+  @Override
+  protected SwiftUpload begin(String key) {
+    return new SwiftUpload(this, key, limits.manifest(), sweepIsDue);
+  }
+
+  /**
+   * Swift's own copy takes no condition for its target, and ends at 5 GiB. So segments are copied
+   * one by one within the server, and other objects pass through this process.
+   */
+  @Override
+  protected StoredObject copy(StoredObject from, String to, Condition condition)
+      throws E2dException {
+    Optional<SwiftSegments> segments =
+        head(from.name()).filter(now -> now.object().equals(from)).flatMap(Head::segments);
+    SwiftUpload chunks = begin(to);
+    try (Upload upload = new ChunkedUpload(limits.segment(), chunks, ended -> {})) {
+      if (segments.isPresent()) {
+        chunks.copy(segments.get(), from.size());
+      } else {
+        try (InputStream in = open(from, 0)) {
+          in.transferTo(upload.stream());
+        }
+      }
+      return upload.complete(condition);
+    } catch (IOException e) {
+      throw e.getCause() instanceof E2dException cause
+          ? cause
+          : error(ErrorCode.UNREACHABLE, to, "the copy broke off: " + Reply.line(e.getMessage()));
+    }
+  }
+
+  /** The manifest goes first, so that no object is ever without its segments. */
+  @Override
+  protected void remove(String key) throws E2dException {
+    Optional<SwiftSegments> segments = head(key).flatMap(Head::segments);
+    erase(key);
+    if (segments.isPresent()) {
+      segments.get().discard(this);
+    }
+  }
+
+  /** Deletes one object, if it exists. */
+  void erase(String key) throws E2dException {
+    erase(key, http()::call);
+  }
+
+  /** Deletes objects until one attempt fails or a few seconds have passed. */
+  void eraseBriefly(List<String> keys) throws E2dException {
+    long end = System.nanoTime() + BRIEF.toNanos();
+    for (String key : keys) {
+      erase(key, request -> http().ask(request, Duration.ofNanos(end - System.nanoTime())));
+    }
+  }
+
+  private void erase(String key, Keystone.Sender sender) throws E2dException {
+    Reply reply = send(key, path(key), sender, HttpRequest.Builder::DELETE);
+    if (!reply.ok() && reply.status() != 404) {
+      throw refusal(key, reply);
+    }
+  }
+
+  /** Writes an object; returns an answer of any status. */
+  Reply put(String key, String query, byte[] body, Map<String, String> headers)
+      throws E2dException {
+    return send(
+        key,
+        path(key) + query,
+        http()::call,
+        request -> {
+          headers.forEach(request::header);
+          request.header("Content-Type", "application/octet-stream");
+          request.PUT(HttpRequest.BodyPublishers.ofByteArray(body));
+        });
+  }
+
+  private Reply send(
+      String key, String path, Keystone.Sender sender, Consumer<HttpRequest.Builder> request)
+      throws E2dException {
+    try {
+      return keystone.send(
+          http(), sender, SERVICE, path, request.andThen(r -> r.header("X-Newest", "true")));
+    } catch (E2dException e) {
+      throw ofLogin(key, e);
+    }
+  }
+
+  private E2dException ofLogin(String key, E2dException e) {
+    boolean wrong = e.code() == ErrorCode.BAD_CONFIGURATION;
+    return error(wrong ? ErrorCode.STORAGE_UNUSABLE : e.code(), key, e.getMessage());
+  }
+
+  @Override
+  protected E2dException refusal(String key, Reply reply) {
+    return switch (reply.status()) {
+      case 413 -> error(ErrorCode.STORAGE_UNUSABLE, key, "the quota is used up (413)");
+      case 422 -> error(ErrorCode.UNREACHABLE, key, "the content was damaged on its way (422)");
+      case 498 -> error(ErrorCode.UNREACHABLE, key, "too many requests (498)");
+      default -> super.refusal(key, reply);
+    };
+  }
+
+  E2dException error(ErrorCode code, String key, String why) {
+    return failure(code, key, why);
+  }
+
+  ObjectUrl place() {
+    return at();
+  }
+
+  /** The encoded path of an object below the account. */
+  String path(String key) {
+    return "/" + at().bucket() + "/" + HttpApi.encoded(key).replace("%2F", "/");
+  }
+
+  private static HttpRequest.BodyPublisher none() {
+    return HttpRequest.BodyPublishers.noBody();
+  }
+}

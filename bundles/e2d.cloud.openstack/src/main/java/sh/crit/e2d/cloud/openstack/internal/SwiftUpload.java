@@ -1,0 +1,164 @@
+package sh.crit.e2d.cloud.openstack.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.http.Reply;
+import sh.crit.e2d.spi.storage.ChunkedUpload;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/** Writes a small object in one request, and a large one as segments and then their manifest. */
+final class SwiftUpload implements ChunkedUpload.Chunks {
+  private static final Logger LOG = LoggerFactory.getLogger(SwiftUpload.class);
+  private static final String MANIFEST = "?multipart-manifest=put";
+  private static final Gson GSON = new Gson();
+
+  private final SwiftStore store;
+  private final String key;
+  private final int perManifest;
+  private final BooleanSupplier sweepIsDue;
+  private final String id = UUID.randomUUID().toString();
+  private final List<Part> parts = new ArrayList<>();
+  private final AtomicInteger begun = new AtomicInteger();
+
+  /** Set by the first of two: the manifest, which may then exist, or the clean-up. */
+  private final AtomicBoolean claimed = new AtomicBoolean();
+
+  private long size;
+
+  /** An entry of a manifest; Swift checks the ETag when the manifest is written and read. */
+  private record Part(String path, String etag) {}
+
+  SwiftUpload(SwiftStore store, String key, int perManifest, BooleanSupplier sweepIsDue) {
+    this.store = store;
+    this.key = key;
+    this.perManifest = perManifest;
+    this.sweepIsDue = sweepIsDue;
+  }
+
+  @Override
+  public void send(byte[] chunk) throws E2dException {
+    parts.add(part("", chunk, Map.of("ETag", md5(chunk))));
+    size += chunk.length;
+  }
+
+  /** Takes copies of another object's segments as the whole content. */
+  void copy(SwiftSegments from, long bytes) throws E2dException {
+    for (int i = 0; i < from.count(); i++) {
+      parts.add(part("", new byte[0], Map.of("X-Copy-From", store.path(from.name(i)))));
+    }
+    size = bytes;
+  }
+
+  private Part part(String query, byte[] body, Map<String, String> headers) throws E2dException {
+    String name = segments().name(begun.getAndIncrement());
+    StoredObject written = store.object(key, 0, store.put(name, query, body, headers));
+    if (begun.get() == 1 && sweepIsDue.getAsBoolean()) {
+      try {
+        SwiftSegments.sweep(store, written.modified());
+      } catch (E2dException e) {
+        LOG.warn("abandoned segments are left for later: {}", e.getMessage());
+      }
+    }
+    return new Part("/" + store.place().bucket() + "/" + name, written.version());
+  }
+
+  private SwiftSegments segments() {
+    return new SwiftSegments(key, id, parts.size(), begun.get() - parts.size());
+  }
+
+  @Override
+  public StoredObject finish(byte[] rest, Condition condition) throws E2dException {
+    if (parts.isEmpty()) {
+      size = rest.length;
+      return commit("", rest, Map.of("ETag", md5(rest)), condition);
+    }
+    if (rest.length > 0) {
+      send(rest);
+    }
+    List<Part> top = parts;
+    while (top.size() > perManifest) {
+      List<Part> groups = new ArrayList<>();
+      for (int i = 0; i < top.size(); i += perManifest) {
+        groups.add(
+            part(MANIFEST, json(top.subList(i, Math.min(top.size(), i + perManifest))), Map.of()));
+      }
+      top = groups;
+    }
+    return commit(
+        MANIFEST, json(top), Map.of(SwiftSegments.HEADER, segments().header()), condition);
+  }
+
+  /** Swift checks only that an object is absent; a version is compared just before the write. */
+  private StoredObject commit(
+      String query, byte[] body, Map<String, String> given, Condition condition)
+      throws E2dException {
+    Map<String, String> headers = new HashMap<>(given);
+    Optional<SwiftStore.Head> before = condition.absent() ? Optional.empty() : store.head(key);
+    if (condition.absent()) {
+      headers.put("If-None-Match", "*");
+    } else if (!condition.holds(before.map(SwiftStore.Head::object))) {
+      String why = "was changed by another writer, so it was not replaced";
+      throw store.error(ErrorCode.PRECONDITION_FAILED, key, why);
+    }
+    if (claimed.getAndSet(true)) {
+      throw store.error(ErrorCode.FAILED, key, "the upload was cancelled");
+    }
+    Reply reply = store.put(key, query, body, headers);
+    if (reply.status() / 100 == 4 && !reply.repeated()) {
+      claimed.set(false);
+    }
+    StoredObject written = store.object(key, size, reply);
+    if (reply.status() == 202) {
+      throw store.error(ErrorCode.UNREACHABLE, key, "a newer write may have won (202)");
+    }
+    // Without the middleware for large objects, Swift stores the manifest as the content.
+    if (!query.isEmpty() && written.version().equals(md5(body)) && isPlain()) {
+      claimed.set(false);
+      store.erase(key);
+      throw store.error(ErrorCode.STORAGE_UNUSABLE, key, "the server has no static large objects");
+    }
+    before.flatMap(SwiftStore.Head::segments).ifPresent(former -> former.discard(store));
+    return written;
+  }
+
+  private boolean isPlain() throws E2dException {
+    return store.head(key).filter(head -> !head.large()).isPresent();
+  }
+
+  @Override
+  public void clear() throws E2dException {
+    if (!claimed.getAndSet(true)) {
+      store.eraseBriefly(new SwiftSegments(key, id, begun.get(), 0).names());
+    }
+  }
+
+  private static byte[] json(List<Part> manifest) {
+    return GSON.toJson(manifest).getBytes(UTF_8);
+  }
+
+  private static String md5(byte[] bytes) {
+    try {
+      return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this Java has no MD5", e);
+    }
+  }
+}
