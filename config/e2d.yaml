@@ -111,6 +111,13 @@ listen:
 #    roleArn: arn:aws:iam::123456789012:role/etcd-backup
 #    roleSessionName: node-1
 
+# Recovery bundles: backup, configuration and keys in one encrypted file, in a second store (live).
+#bundle:
+#  url: file:///mnt/offsite/e2d/
+#  passphraseFile: /etc/e2d/pki/passphrase
+#  interval: 24h
+#  keep: 3
+
 # Who is told when the cluster is in trouble for longer than "after"; the same on all nodes (live).
 #alerts:
 #  webhook: https://hooks.example/etcd

@@ -31,6 +31,7 @@ import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
  * @param timing intervals and timeouts
  * @param discovery how peers are found
  * @param snapshot how backups are made
+ * @param bundle how recovery bundles are made
  * @param pluginSigners the PEM file with the certificates of permitted plugin signers, absolute;
  *     empty if plugins need no signature
  * @param webAddress the configured address for health, metrics and the status page
@@ -53,6 +54,7 @@ public record Configuration(
     Timing timing,
     Discovery discovery,
     Snapshot snapshot,
+    RecoveryBundle bundle,
     Optional<Path> pluginSigners,
     Optional<HostPort> webAddress,
     StatusPage page,
@@ -215,6 +217,17 @@ public record Configuration(
    * @param atLeast how many of the latest verified backups are kept, whatever their age; at least 1
    */
   public record Keep(Duration all, Duration hourly, Duration daily, int atLeast) {}
+
+  /**
+   * How recovery bundles are made.
+   *
+   * @param url the folder that they are stored in; empty for none
+   * @param passphraseFile absolute; present if the URL is
+   * @param interval zero for none by schedule
+   * @param keep how many stay in the folder; at least 1
+   */
+  public record RecoveryBundle(
+      Optional<String> url, Optional<Path> passphraseFile, Duration interval, int keep) {}
 
   /** The compression of backups. */
   public enum Compression {

@@ -107,6 +107,7 @@ public final class ConfigurationLoader {
             problems.version(),
             interpreter.values(),
             interpreter.origins(),
+            draft.values(),
             source.label(),
             problems.warnings());
       }
@@ -187,7 +188,7 @@ public final class ConfigurationLoader {
   }
 
   /** Whether the source could be read. Otherwise further checks would be misleading. */
-  private static boolean readSource(ConfigurationSource source, Draft draft, Problems problems) {
+  static boolean readSource(ConfigurationSource source, Draft draft, Problems problems) {
     Optional<MappingNode> document =
         new SourceReader(problems)
             .read(source)

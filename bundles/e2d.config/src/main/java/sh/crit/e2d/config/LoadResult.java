@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 import sh.crit.e2d.config.internal.values.Interpreter;
@@ -34,6 +35,7 @@ public sealed interface LoadResult {
    * @param values the value of each key, including defaults
    * @param origins where each key was set, and why the address of this machine was chosen; other
    *     keys with their default are absent
+   * @param given the values as the source and the environment have them
    * @param label the name of the source in messages
    * @param warnings see {@link LoadResult#warnings}
    */
@@ -42,12 +44,14 @@ public sealed interface LoadResult {
       SchemaVersion version,
       Map<Key, Object> values,
       Map<Key, ValueOrigin> origins,
+      Map<Key, GivenValue> given,
       String label,
       List<ConfigurationProblem> warnings)
       implements LoadResult {
     public Loaded {
       values = Map.copyOf(values);
       origins = Map.copyOf(origins);
+      given = Map.copyOf(given);
       warnings = List.copyOf(warnings);
     }
 

@@ -12,6 +12,9 @@ class PidPropertiesTest {
   @Test
   void everyPidHasAllItsProperties() {
     Map<String, Map<String, Object>> pids = Loading.valid("snapshot: {file: file:///b/s}").toPids();
+    assertEquals(
+        Set.of("dataDir", "url", "passphraseFile", "intervalMillis", "keep"),
+        pids.remove("sh.crit.e2d.recovery").keySet());
     Map<String, Set<String>> keys =
         Map.of(
             "sh.crit.e2d.web",

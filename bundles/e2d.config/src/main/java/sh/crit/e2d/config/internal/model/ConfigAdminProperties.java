@@ -24,6 +24,7 @@ public final class ConfigAdminProperties {
   private static final String STATIC_DISCOVERY = "sh.crit.e2d.discovery.static";
   private static final String SHELL = "sh.crit.e2d.shell";
   private static final String SNAPSHOT = "sh.crit.e2d.snapshot";
+  private static final String RECOVERY = "sh.crit.e2d.recovery";
   private static final String PLUGINS = "sh.crit.e2d.plugins";
   private static final String DB = "sh.crit.e2d.db";
   private static final String WEB = "sh.crit.e2d.web";
@@ -31,7 +32,7 @@ public final class ConfigAdminProperties {
   private static final String S3 = "sh.crit.e2d.storage.s3";
 
   /** PIDs that exist only if they are configured. */
-  public static final Set<String> OPTIONAL = Set.of(SNAPSHOT, CERTIFICATES);
+  public static final Set<String> OPTIONAL = Set.of(SNAPSHOT, RECOVERY, CERTIFICATES);
 
   private ConfigAdminProperties() {}
 
@@ -49,6 +50,7 @@ public final class ConfigAdminProperties {
     all.put(DB, db(from));
     all.put(PLUGINS, Map.of("signers", text(from.pluginSigners())));
     from.snapshot().file().ifPresent(url -> all.put(SNAPSHOT, snapshot(from, url)));
+    from.snapshot().file().ifPresent(url -> all.put(RECOVERY, recovery(from)));
     all.put(WEB, web(from));
     all.put(CORE, core(from));
     return all;
@@ -206,6 +208,16 @@ public final class ConfigAdminProperties {
     properties.put("pathStyle", from.s3().pathStyle());
     properties.put("roleArn", from.s3().roleArn());
     properties.put("roleSessionName", from.s3().roleSessionName());
+    return properties;
+  }
+
+  private static Map<String, Object> recovery(Configuration from) {
+    Map<String, Object> properties = new LinkedHashMap<>();
+    properties.put("dataDir", from.dataDir().toString());
+    properties.put("url", from.bundle().url().orElse(""));
+    properties.put("passphraseFile", text(from.bundle().passphraseFile()));
+    properties.put("intervalMillis", from.bundle().interval().toMillis());
+    properties.put("keep", from.bundle().keep());
     return properties;
   }
 

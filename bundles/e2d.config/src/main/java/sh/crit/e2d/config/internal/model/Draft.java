@@ -15,6 +15,20 @@ public final class Draft {
     given.putIfAbsent(key, value);
   }
 
+  /** Replaces the value. */
+  public void set(Key key, GivenValue value) {
+    given.put(key, value);
+  }
+
+  public void remove(Key key) {
+    given.remove(key);
+  }
+
+  /** All values. */
+  public Map<Key, GivenValue> values() {
+    return Map.copyOf(given);
+  }
+
   public boolean has(Key key) {
     return given.containsKey(key);
   }

@@ -135,6 +135,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
         fresh.timing(),
         fresh.discovery(),
         snapshot,
+        fresh.bundle(),
         fresh.pluginSigners(),
         fresh.webAddress(),
         fresh.page(),

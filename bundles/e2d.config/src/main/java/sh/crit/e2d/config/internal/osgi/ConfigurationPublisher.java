@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.osgi.annotation.bundle.Export;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
@@ -33,9 +34,11 @@ import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.StorageOffers;
 import sh.crit.e2d.config.internal.machine.DatabaseQuota;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+import sh.crit.e2d.config.internal.model.Exporter;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
 import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 /**
  * Publishes the configuration to Config Admin and follows the file while the node runs. Activation
@@ -43,8 +46,10 @@ import sh.crit.e2d.spi.notice.WarningSource;
  *
  * <p>Warns as long as the file and the active configuration differ.
  */
-@Component(immediate = true, service = WarningSource.class)
-public final class ConfigurationPublisher implements WarningSource {
+@Component(
+    immediate = true,
+    service = {WarningSource.class, EffectiveConfiguration.class})
+public final class ConfigurationPublisher implements WarningSource, EffectiveConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationPublisher.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
@@ -66,6 +71,7 @@ public final class ConfigurationPublisher implements WarningSource {
   private final BundleListener bundles = this::changed;
 
   private Configuration inForce;
+  private LoadResult.Loaded applied;
   private volatile boolean rejected;
   private volatile List<String> notices = List.of();
 
@@ -149,6 +155,11 @@ public final class ConfigurationPublisher implements WarningSource {
         .orElseGet(() -> Stream.concat(address.warning().stream(), notices.stream()).toList());
   }
 
+  @Override
+  public synchronized Optional<Export> export() {
+    return Optional.ofNullable(applied).map(loaded -> Exporter.export(loaded, inForce));
+  }
+
   private synchronized void reload() {
     ConfigurationLoader now =
         inForce == null
@@ -230,6 +241,7 @@ public final class ConfigurationPublisher implements WarningSource {
         LOG.info("applied the configuration of {} to {}", loaded.label(), written);
       }
       inForce = update.inForce();
+      applied = loaded;
       address.follow(loaded.isHostDetected() ? inForce.host() : null);
       successor.leave(inForce);
     } catch (IOException e) {

@@ -155,6 +155,14 @@ public enum Key {
   /** Name of the sessions of {@link #S3_ROLE_ARN}. */
   S3_ROLE_SESSION_NAME(
       "snapshot.s3.roleSessionName", Key.SAME, TEXT, "", "E2D_AWS_ROLE_SESSION_NAME"),
+  /** URL of the folder that recovery bundles are stored in. */
+  BUNDLE_URL("bundle.url", TEXT, "", "E2D_BUNDLE_URL"),
+  /** File with the passphrase of recovery bundles. */
+  BUNDLE_PASSPHRASE_FILE("bundle.passphraseFile", TEXT, "", "E2D_BUNDLE_PASSPHRASE_FILE"),
+  /** Between recovery bundles; 0 for none by schedule. */
+  BUNDLE_INTERVAL("bundle.interval", LITERAL, "24h", "E2D_BUNDLE_INTERVAL"),
+  /** How many recovery bundles are kept. */
+  BUNDLE_KEEP("bundle.keep", NUMBER, "3", "E2D_BUNDLE_KEEP"),
   /** URL that alerts are posted to. */
   ALERTS_WEBHOOK("alerts.webhook", LITERAL, "", "E2D_ALERTS_WEBHOOK"),
   /** {@code json}, {@code slack} or {@code alertmanager}; by default the URL decides. */

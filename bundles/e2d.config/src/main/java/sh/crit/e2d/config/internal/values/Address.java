@@ -120,7 +120,7 @@ public record Address(String host, int port) {
   }
 
   /** Whether the host is a loopback address or the usual name of it. */
-  static boolean isLoopback(String host) {
+  public static boolean isLoopback(String host) {
     return host.startsWith("127.") || host.equals("::1") || host.equals("localhost");
   }
 

@@ -26,6 +26,7 @@ final class BackupUrl {
   private static final String RIGHT =
       "write file:///path, s3://bucket/path or https://REGION" + SPACES + "/space/path";
 
+  private final Key key;
   private final Draft draft;
   private final ValueParser values;
   private final ProvidedTypes provided;
@@ -34,6 +35,12 @@ final class BackupUrl {
    * @param provided asked only for schemes that are not built in
    */
   BackupUrl(Draft draft, ValueParser values, ProvidedTypes provided) {
+    this(Key.SNAPSHOT_FILE, draft, values, provided);
+  }
+
+  /** The same for another key with the URL of a store. */
+  BackupUrl(Key key, Draft draft, ValueParser values, ProvidedTypes provided) {
+    this.key = key;
     this.draft = draft;
     this.values = values;
     this.provided = provided;
@@ -43,7 +50,7 @@ final class BackupUrl {
   Optional<String> url() {
     Optional<Scalar> given =
         draft
-            .scalar(Key.SNAPSHOT_FILE)
+            .scalar(key)
             .filter(url -> !url.text().isEmpty())
             .map(url -> new Scalar(whole(url.text()), url.origin()));
     given.ifPresent(values::warnOfVariable);
@@ -70,23 +77,22 @@ final class BackupUrl {
     if (authority.indexOf('@') >= 0) {
       // Does not repeat the value, because it contains a password.
       values.refuse(
-          Key.SNAPSHOT_FILE,
+          key,
           url.origin(),
           "contains credentials; set them in the environment, for example E2D_AWS_SECRET_KEY");
     } else if (scheme.isEmpty() || !MessageText.madeOf(scheme, "+-.")) {
-      values.refuse(Key.SNAPSHOT_FILE, url, "is not a URL; " + RIGHT);
+      values.refuse(key, url, "is not a URL; " + RIGHT);
     } else if (!text.chars().allMatch(c -> c > ' ' && c != 127)) {
-      values.refuse(Key.SNAPSHOT_FILE, url, "has a space in it; write %20 for a space");
+      values.refuse(key, url, "has a space in it; write %20 for a space");
     } else if (scheme.equals("file") && !authority.isEmpty()) {
-      values.refuse(Key.SNAPSHOT_FILE, url, "is not an absolute path; write file:/// and the path");
+      values.refuse(key, url, "is not an absolute path; write file:/// and the path");
     } else if (!scheme.equals("file") && authority.isEmpty()) {
-      values.refuse(
-          Key.SNAPSHOT_FILE, url, "has no bucket or host; write it after " + scheme + "://");
+      values.refuse(key, url, "has no bucket or host; write it after " + scheme + "://");
     } else if (scheme.equals("file") && rest.length() < 2) {
-      values.refuse(Key.SNAPSHOT_FILE, url, "has no file name; write file:///path");
+      values.refuse(key, url, "has no file name; write file:///path");
     } else if (KNOWN.contains(scheme) && !isName(rest)) {
       values.refuse(
-          Key.SNAPSHOT_FILE,
+          key,
           url,
           "ends in a name that backups cannot have; use letters, digits, '.', '_' and '-', and no"
               + " '.' first");
@@ -123,7 +129,7 @@ final class BackupUrl {
     }
     if (https) {
       values.refuse(
-          Key.SNAPSHOT_FILE,
+          key,
           url,
           "has a host that no installed storage supports; "
               + RIGHT
@@ -134,7 +140,7 @@ final class BackupUrl {
     String near =
         Spelling.nearest(scheme, KNOWN).map(known -> "did you mean " + known + "? ").orElse("");
     values.refuse(
-        Key.SNAPSHOT_FILE,
+        key,
         url,
         "has a scheme that no installed storage supports; "
             + near

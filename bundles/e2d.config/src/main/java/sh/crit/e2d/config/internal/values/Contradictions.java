@@ -48,6 +48,7 @@ final class Contradictions {
     needs(Key.PEER_CERT, Key.CA_CERT, "the CA that signed this certificate");
     needs(Key.ETCD_USER, Key.ETCD_PASSWORD, "the password of this user");
     needs(Key.ETCD_PASSWORD, Key.ETCD_USER, "the user of this password");
+    needs(Key.BUNDLE_URL, Key.BUNDLE_PASSPHRASE_FILE, "a file with the passphrase of the bundles");
     plaintext(configuration);
     page(configuration);
     halfSecured(configuration);
@@ -192,7 +193,10 @@ final class Contradictions {
     Optional<String> url = snapshot.file().filter(any -> values.isValid(Key.SNAPSHOT_FILE));
     boolean amazon = url.filter(any -> any.startsWith("s3://")).isPresent();
     Predicate<Key> given = key -> values.given(key) && values.isValid(key);
-    if (url.isPresent() && !amazon && !snapshot.inSpaces()) {
+    if (url.isPresent()
+        && !amazon
+        && !snapshot.inSpaces()
+        && !values.holds(Key.BUNDLE_URL, "s3:")) {
       Stream.of(Key.S3_ENDPOINT, Key.S3_REGION, Key.S3_PATH_STYLE, Key.S3_ROLE_ARN)
           .filter(given)
           .forEach(key -> warn(key, "has no effect without an s3:// URL in snapshot.file"));

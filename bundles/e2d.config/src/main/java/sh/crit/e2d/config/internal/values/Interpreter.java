@@ -84,6 +84,7 @@ public final class Interpreter {
             timing(),
             discovery,
             snapshot(),
+            new BundleValues(draft, values, problems).bundle(provided),
             values.file(Key.PLUGINS_SIGNERS),
             web,
             networkValues.page(network, web),

@@ -1,0 +1,247 @@
+package sh.crit.e2d.config;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.config.internal.model.Draft;
+import sh.crit.e2d.config.internal.model.Exporter;
+import sh.crit.e2d.config.internal.model.GivenValue;
+import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.config.internal.schema.Key;
+import sh.crit.e2d.config.internal.values.Address;
+import sh.crit.e2d.config.internal.yaml.DocumentWriter;
+
+/**
+ * Adapts the configuration of a recovery bundle to another machine. One thread; reads no bundle.
+ */
+public final class Relocation {
+  private static final List<Key> PAIRS =
+      List.of(Key.SERVER_CERT, Key.SERVER_KEY, Key.PEER_CERT, Key.PEER_KEY);
+  private static final List<Key> LISTENERS =
+      List.of(
+          Key.LISTEN_CLIENT, Key.LISTEN_PEER, Key.LISTEN_GOSSIP, Key.LISTEN_WEB, Key.LISTEN_PAGE);
+
+  private final Draft old;
+
+  /**
+   * The new place of a node.
+   *
+   * @param host its address; empty to have it detected
+   * @param peers addresses of the nodes, separated by commas; empty for the former discovery
+   * @param pki the directory of certificates and keys
+   * @param store the URL of its backups
+   */
+  public record Place(
+      Optional<String> host, Optional<String> peers, Path dataDir, Path pki, String store) {}
+
+  /**
+   * A configuration for the new place.
+   *
+   * @param files the names of the files that it needs in the directory of certificates
+   * @param notes what the operator has to know of the changes, one line each
+   */
+  public record Moved(String document, Set<String> files, List<String> notes) {}
+
+  private Relocation(Draft old) {
+    this.old = old;
+  }
+
+  /**
+   * Reads an exported configuration.
+   *
+   * @throws E2dException BAD_CONFIGURATION with its first problem
+   */
+  public static Relocation of(String document) throws E2dException {
+    Problems problems = new Problems();
+    Draft draft = new Draft();
+    ConfigurationLoader.readSource(
+        new ConfigurationSource.StandardInput(document), draft, problems);
+    requireNone(problems.errors());
+    return new Relocation(draft);
+  }
+
+  /**
+   * Checks a moved configuration whose files exist. What needs plugins or credentials is left to
+   * the start of the node.
+   *
+   * @throws E2dException BAD_CONFIGURATION with its first problem
+   */
+  public static Configuration check(String document) throws E2dException {
+    LoadResult result =
+        new ConfigurationLoader(Set.of(), scheme -> true)
+            .load(new ConfigurationSource.StandardInput(document), Map.of());
+    requireNone(result.problems());
+    return result.configuration();
+  }
+
+  private static void requireNone(List<ConfigurationProblem> problems) throws E2dException {
+    if (!problems.isEmpty()) {
+      String key = problems.get(0).origin().key();
+      throw new E2dException(
+          ErrorCode.BAD_CONFIGURATION,
+          "config.relocate",
+          key,
+          key + ": " + problems.get(0).message());
+    }
+  }
+
+  /** The former data directory. */
+  public Path dataDir() {
+    return Path.of(text(Key.DATA_DIR));
+  }
+
+  /** The former {@code snapshot.file}. */
+  public String store() {
+    return text(Key.SNAPSHOT_FILE);
+  }
+
+  /**
+   * Keeps all that belongs to the cluster, and replaces what belongs to the former machine.
+   *
+   * @throws E2dException BAD_USAGE if the place lacks an address
+   */
+  public Moved to(Place place) throws E2dException {
+    Draft draft = new Draft();
+    old.values().forEach(draft::set);
+    List<String> notes = new ArrayList<>();
+    draft.remove(Key.NAME);
+    draft.remove(Key.HOST);
+    place.host().ifPresent(host -> draft.set(Key.HOST, Exporter.text(host)));
+    draft.set(Key.DATA_DIR, Exporter.text(place.dataDir()));
+    draft.set(Key.SNAPSHOT_FILE, Exporter.text(place.store()));
+    for (Key key : LISTENERS) {
+      listener(draft, key, place.host());
+    }
+    discovery(draft, place.peers(), notes);
+    certificates(draft, notes);
+    otherStores(draft, notes);
+    etcd(draft, notes);
+    Set<String> files = new TreeSet<>();
+    Exporter.FILES.forEach(
+        (key, name) -> {
+          if (draft.has(key)) {
+            files.add(name);
+            draft.set(key, Exporter.text(place.pki().resolve(name)));
+          }
+        });
+    return new Moved(new DocumentWriter().write(draft), files, notes);
+  }
+
+  /** Never widens a listener: one for a single address gets a single one, and loopback stays. */
+  private void listener(Draft draft, Key key, Optional<String> host) throws E2dException {
+    String bound = boundHost(key);
+    boolean loopback = Address.isLoopback(bound);
+    boolean own = bound.equals(text(Key.HOST)) || bound.equals(boundHost(Key.LISTEN_GOSSIP));
+    if (Address.isUnspecified(bound) || (loopback && (host.isEmpty() || !own))) {
+      return;
+    }
+    if (host.isEmpty()) {
+      throw usage(
+          "the former node had "
+              + key.fullName()
+              + ": "
+              + text(key)
+              + "; give the address of this machine with --host");
+    }
+    int port = Address.parse(text(key), 0).port();
+    String bare = host.get().replaceAll("[\\[\\]]", "");
+    draft.set(
+        key,
+        Exporter.text(
+            (bare.contains(":") ? "[" + bare + "]" : bare) + (port == 0 ? "" : ":" + port)));
+  }
+
+  private String boundHost(Key key) {
+    String text = text(key);
+    try {
+      return text.matches("(?i)[0-9]*|off|no|false|never|none")
+          ? Address.ANY
+          : Address.parse(text, 0).host();
+    } catch (IllegalArgumentException e) {
+      // The check of the moved configuration reports it.
+      return Address.ANY;
+    }
+  }
+
+  private void discovery(Draft draft, Optional<String> peers, List<String> notes)
+      throws E2dException {
+    draft.remove(Key.INITIAL_PEERS);
+    String type = text(Key.DISCOVERY_TYPE);
+    if (peers.isPresent()) {
+      GivenValue.Scalar all = Exporter.text(peers.get());
+      draft.set(Key.INITIAL_PEERS, GivenValue.Items.of(List.of(all), all.origin()));
+      draft.remove(Key.DISCOVERY_TYPE);
+      draft.remove(Key.DISCOVERY_MATCHES);
+    } else if (!type.equalsIgnoreCase(Key.DISCOVERY_TYPE.fallback())) {
+      notes.add("peers are found by " + type + " as before; check discovery.matches");
+    } else if (!text(Key.CLUSTER_SIZE).equals("1")) {
+      throw usage(
+          "the cluster has "
+              + text(Key.CLUSTER_SIZE)
+              + " members; give the addresses of their new machines with --peers");
+    }
+  }
+
+  private void certificates(Draft draft, List<String> notes) {
+    if (PAIRS.stream().noneMatch(old::has)) {
+      return;
+    }
+    if (!old.has(Key.CA_KEY)) {
+      notes.add(
+          "the certificates for server and peer are those of a former node; replace them unless they name this machine");
+      return;
+    }
+    PAIRS.forEach(draft::remove);
+    if (text(Key.CERT_LIFE).equals("0")) {
+      draft.remove(Key.CERT_LIFE);
+    }
+    notes.add(
+        "the node issues its certificates itself, because the former ones name other machines; put further names into tls.serverNames");
+  }
+
+  /** A restored cluster counts by itself, and a trial must not delete bundles of the real one. */
+  private void otherStores(Draft draft, List<String> notes) {
+    for (Key key : Key.values()) {
+      String section = key.fullName().split("\\.", 2)[0];
+      if (section.equals("bundle") || section.equals("follow")) {
+        draft.remove(key);
+      }
+    }
+    if (old.has(Key.BUNDLE_URL)) {
+      notes.add(
+          "no bundles are made until bundle.url and bundle.passphraseFile are set again; they went to "
+              + text(Key.BUNDLE_URL));
+    }
+  }
+
+  private void etcd(Draft draft, List<String> notes) {
+    if (old.has(Key.ETCD_BINARY) && !Files.isExecutable(Path.of(text(Key.ETCD_BINARY)))) {
+      draft.remove(Key.ETCD_BINARY);
+      notes.add("there is no " + text(Key.ETCD_BINARY) + " here, so etcd.binary is left out");
+    }
+    old.pairs(Key.ETCD_FLAGS).stream()
+        .flatMap(flags -> flags.pairs().stream())
+        .filter(flag -> flag.value().text().contains("/"))
+        .forEach(
+            flag ->
+                notes.add(
+                    "check "
+                        + flag.name()
+                        + " in etcd.flags: it may name a file or address of the former machine"));
+  }
+
+  private String text(Key key) {
+    return old.scalar(key).map(GivenValue.Scalar::text).orElse(key.fallback());
+  }
+
+  private static E2dException usage(String message) {
+    return new E2dException(ErrorCode.BAD_USAGE, "config.relocate", "arguments", message);
+  }
+}
