@@ -24,6 +24,7 @@
       <scope>test</scope>
     </dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><scope>test</scope></dependency>
     <!-- The S3 server of the tests; it runs in a process of its own. -->
     <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -54,6 +55,7 @@
         <configuration>
           <systemPropertyVariables>
             <e2d.distribution.dir>${maven.multiModuleProjectDirectory}/distribution/target/e2d-${project.version}</e2d.distribution.dir>
+            <e2d.manifests>${maven.multiModuleProjectDirectory}/docs/kubernetes/etcd.yaml</e2d.manifests>
             <e2d.chaos.reports>${project.build.directory}/chaos-reports</e2d.chaos.reports>
           </systemPropertyVariables>
         </configuration>

@@ -1,0 +1,20 @@
+package sh.crit.e2d.itests.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The StatefulSet of the manual, played with whole appliances; see {@link PlayedSet}. */
+class PodsIT {
+  @Test
+  void survivesARollingUpdateAndTheDeathOfAllPods() throws Exception {
+    Namespaces.requireNamespaces();
+    List<String> arguments =
+        List.of(System.getProperty("e2d.manifests"), System.getProperty("e2d.pods.speed", "10"));
+
+    String text = Namespaces.run(0, PlayedSet.class, "pods", arguments);
+
+    assertTrue(text.contains(PlayedSet.DONE), text);
+  }
+}
