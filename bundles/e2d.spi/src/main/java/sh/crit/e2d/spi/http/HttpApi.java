@@ -4,14 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URLEncoder;
-import java.net.UnknownHostException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -63,6 +59,12 @@ public final class HttpApi implements AutoCloseable {
     HttpRequest request() throws E2dException;
   }
 
+  /** The same for a part of the object. */
+  public interface Ranges {
+    /** The request with this value of the header {@code Range}; not null. */
+    HttpRequest request(String range) throws E2dException;
+  }
+
   /** Converts an answer without the requested content to an error. */
   public interface Refusal {
     /** The error; never null. */
@@ -91,10 +93,19 @@ public final class HttpApi implements AutoCloseable {
   }
 
   HttpApi(String operation, Duration timeout, Proxies proxies) {
+    this(operation, timeout, proxies, new LazyHttpClient(proxies, timeout));
+  }
+
+  private HttpApi(String operation, Duration timeout, Proxies proxies, LazyHttpClient client) {
     this.operation = operation;
     this.timeout = timeout;
     this.proxies = proxies;
-    this.client = new LazyHttpClient(proxies, timeout);
+    this.client = client;
+  }
+
+  /** Returns a client with the same connections and threads, which is closed on its own. */
+  public HttpApi share() {
+    return new HttpApi(operation, timeout, proxies, client);
   }
 
   /**
@@ -117,21 +128,7 @@ public final class HttpApi implements AutoCloseable {
    */
   public static String endpoint(Map<String, String> environment, String key, String usual)
       throws E2dException {
-    String text = environment.getOrDefault(key, usual).strip().replaceAll("/+$", "");
-    try {
-      URI uri = new URI(text);
-      boolean http = "https".equals(uri.getScheme()) || "http".equals(uri.getScheme());
-      boolean plain = uri.getRawUserInfo() == null && uri.getRawQuery() == null;
-      if (http && uri.getHost() != null && plain && uri.getRawFragment() == null) {
-        return text;
-      }
-      throw new URISyntaxException("", "no endpoint");
-    } catch (URISyntaxException e) {
-      throw refused(
-          key,
-          "must be https://HOST or https://HOST:PORT, without credentials"
-              + (text.indexOf('_') < 0 ? "" : ", and a host without underscores"));
-    }
+    return Variables.endpoint(key, environment.getOrDefault(key, usual));
   }
 
   /**
@@ -158,7 +155,7 @@ public final class HttpApi implements AutoCloseable {
     return URLEncoder.encode(text, UTF_8).replace("+", "%20");
   }
 
-  private static E2dException refused(String key, String why) {
+  static E2dException refused(String key, String why) {
     return new E2dException(ErrorCode.BAD_CONFIGURATION, "http.request", key, key + ": " + why);
   }
 
@@ -199,16 +196,22 @@ public final class HttpApi implements AutoCloseable {
    */
   public InputStream read(Source source, long offset, long end, Refusal refusal)
       throws E2dException {
-    String url = shown(source.request().uri());
-    return new ResumingStream(url, at -> open(source.request(), at, refusal), offset, end);
+    return readRanges(range -> with(source.request(), "Range", range), offset, end, refusal);
   }
 
-  private InputStream open(HttpRequest request, long position, Refusal refusal)
+  /** The same as {@link #read}, for requests whose signature covers the range. */
+  public InputStream readRanges(Ranges source, long offset, long end, Refusal refusal)
       throws E2dException {
-    HttpRequest ranged =
-        HttpRequest.newBuilder(request, (name, value) -> true)
-            .setHeader("Range", "bytes=" + position + "-")
-            .build();
+    String url = shown(source.request("bytes=0-").uri());
+    return new ResumingStream(
+        url, at -> open(source.request("bytes=" + at + "-"), at, refusal), offset, end);
+  }
+
+  private static HttpRequest with(HttpRequest request, String header, String value) {
+    return HttpRequest.newBuilder(request, (n, v) -> true).setHeader(header, value).build();
+  }
+
+  private InputStream open(HttpRequest ranged, long position, Refusal refusal) throws E2dException {
     return attempts(
         ranged,
         (response, repeated) -> {
@@ -273,11 +276,7 @@ public final class HttpApi implements AutoCloseable {
   private HttpRequest withLogin(HttpRequest request) {
     return proxies
         .authorization(request.uri())
-        .map(
-            login ->
-                HttpRequest.newBuilder(request, (name, value) -> true)
-                    .setHeader("Proxy-Authorization", login)
-                    .build())
+        .map(login -> with(request, "Proxy-Authorization", login))
         .orElse(request);
   }
 
@@ -301,7 +300,7 @@ public final class HttpApi implements AutoCloseable {
     } catch (CancellationException e) {
       throw closed(request);
     } catch (ExecutionException e) {
-      throw new IOException(words(e.getCause()), e.getCause());
+      throw new IOException(FailureWords.of(e.getCause()), e.getCause());
     } finally {
       if (!answer.isDone() || answer.isCompletedExceptionally()) {
         body.close();
@@ -364,27 +363,13 @@ public final class HttpApi implements AutoCloseable {
         interrupted ? ErrorCode.CANCELLED : ErrorCode.UNREACHABLE,
         operation,
         url,
-        url + (interrupted ? ": interrupted" : ": request failed: " + words(e)),
+        url + (interrupted ? ": interrupted" : ": request failed: " + FailureWords.of(e)),
         e);
   }
 
   private static String shown(URI uri) {
     String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
     return uri.getScheme() + "://" + uri.getHost() + port + uri.getPath();
-  }
-
-  /** The reason of a failure; many exceptions of the JDK have no message. */
-  static String words(Throwable failure) {
-    for (Throwable e = failure; e != null; e = e.getCause()) {
-      if (e instanceof UnresolvedAddressException || e instanceof UnknownHostException) {
-        return "its host name cannot be resolved";
-      }
-      if (e instanceof ConnectException && e.getMessage() == null) {
-        return "nothing answers there";
-      }
-    }
-    String kind = failure.getClass().getSimpleName().replaceAll("Exception$", "");
-    return failure.getMessage() == null ? kind : Reply.line(failure.getMessage());
   }
 
   @Override

@@ -113,7 +113,7 @@ final class ResponseBody extends InputStream implements BodySubscriber<ResponseB
     }
     end = next;
     if (next.failure() != null) {
-      throw new IOException(HttpApi.words(next.failure()), next.failure());
+      throw new IOException(FailureWords.of(next.failure()), next.failure());
     }
     return false;
   }

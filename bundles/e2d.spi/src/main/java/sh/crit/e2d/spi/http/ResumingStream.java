@@ -3,21 +3,24 @@ package sh.crit.e2d.spi.http;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.util.Objects;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
  * Reads immutable content. If a connection breaks or ends early, a new one continues at the same
- * position, a limited number of times.
+ * position, a limited number of times. {@link HttpApi#read} uses this class; it is public for
+ * clients of other libraries. For one thread.
  */
-final class ResumingStream extends InputStream {
+public final class ResumingStream extends InputStream {
   private static final int RESUMPTIONS = 5;
 
   // After so many bytes the attempts are counted from zero again.
   private static final long PROGRESS = 16L << 20;
 
   /** Opens a connection at a position, with its own attempts. */
-  interface Connections {
+  public interface Connections {
+    /** The content from there on; closing it must not wait for the rest. */
     InputStream from(long position) throws E2dException;
   }
 
@@ -29,7 +32,14 @@ final class ResumingStream extends InputStream {
   private long brokenAt;
   private int resumptions;
 
-  ResumingStream(String url, Connections connections, long offset, long end) throws E2dException {
+  /**
+   * Opens the first connection, if there is something to read.
+   *
+   * @param url for messages
+   * @param end the total length
+   */
+  public ResumingStream(String url, Connections connections, long offset, long end)
+      throws E2dException {
     this.url = url;
     this.connections = connections;
     this.end = end;
@@ -79,7 +89,7 @@ final class ResumingStream extends InputStream {
   private void broken(IOException e) throws IOException {
     close();
     if (Thread.currentThread().isInterrupted()) {
-      throw e;
+      throw (IOException) new InterruptedIOException(url + ": interrupted").initCause(e);
     }
     if (position - brokenAt >= PROGRESS) {
       resumptions = 0;
@@ -87,7 +97,7 @@ final class ResumingStream extends InputStream {
     brokenAt = position;
     if (++resumptions > RESUMPTIONS) {
       throw new IOException(
-          url + ": broke off at byte " + position + " of " + end + ": " + HttpApi.words(e), e);
+          url + ": broke off at byte " + position + " of " + end + ": " + FailureWords.of(e), e);
     }
   }
 

@@ -42,10 +42,23 @@ public final class Tokens {
     this.issuer = issuer;
   }
 
+  /** For callers that bring the issuer to {@link #valid(Issuer)}. */
+  public Tokens() {
+    this(
+        () -> {
+          throw new IllegalStateException("no issuer");
+        });
+  }
+
   /** Returns a token that does not expire soon, if the issuer provides such tokens. */
-  public synchronized String valid() throws E2dException {
+  public String valid() throws E2dException {
+    return valid(issuer);
+  }
+
+  /** The same with an issuer for this call, for example one that knows its deadline. */
+  public synchronized String valid(Issuer now) throws E2dException {
     if (text == null || endNanos - System.nanoTime() <= 0) {
-      Token token = issuer.issue();
+      Token token = now.issue();
       text = token.text();
       endNanos = System.nanoTime() + token.valid().minus(MARGIN).toNanos();
     }

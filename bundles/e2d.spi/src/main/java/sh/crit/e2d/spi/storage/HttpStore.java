@@ -1,9 +1,12 @@
 package sh.crit.e2d.spi.storage;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +32,7 @@ public abstract class HttpStore implements Store {
   private final ObjectUrl at;
   private final int chunk;
   private final HttpApi http;
-  private final Tokens tokens = new Tokens(() -> issue());
+  private final Tokens tokens;
   private final Set<Upload> uploads = ConcurrentHashMap.newKeySet();
 
   /**
@@ -43,6 +46,38 @@ public abstract class HttpStore implements Store {
     this.at = at;
     this.chunk = chunk;
     this.http = new HttpApi(operation, timeout);
+    this.tokens = new Tokens(() -> issue());
+  }
+
+  /**
+   * For stores that share the connections and the token of their provider, which is better: stores
+   * are opened every few seconds. {@link #issue} is not used.
+   *
+   * @param http stays open when the store is closed
+   */
+  protected HttpStore(String operation, ObjectUrl at, int chunk, HttpApi http, Tokens tokens) {
+    this.operation = operation;
+    this.at = at;
+    this.chunk = chunk;
+    this.http = http.share();
+    this.tokens = tokens;
+  }
+
+  /**
+   * A part of a list.
+   *
+   * @param next names the next page; null or empty for the last
+   */
+  public record Page(List<StoredObject> objects, String next) {
+    public Page {
+      objects = List.copyOf(objects);
+    }
+  }
+
+  /** Makes the requests for a list. */
+  public interface Paging {
+    /** The request for a page; {@code next} is empty for the first. */
+    HttpRequest.Builder request(String next) throws E2dException;
   }
 
   /**
@@ -124,6 +159,58 @@ public abstract class HttpStore implements Store {
   protected final <T> T call(String key, HttpRequest.Builder request, Function<String, T> reader)
       throws E2dException {
     return answered(key, call(key, request), reader);
+  }
+
+  /** Reads all pages of a list, for {@link #search}. */
+  protected final List<StoredObject> pages(
+      String prefix, Paging paging, Function<String, Page> reader) throws E2dException {
+    List<StoredObject> all = new ArrayList<>();
+    Set<String> seen = new HashSet<>();
+    String next = "";
+    while (seen.add(next)) {
+      Page page = call(prefix, paging.request(next), reader);
+      all.addAll(page.objects());
+      next = page.next();
+      if (next == null || next.isEmpty()) {
+        return all;
+      }
+    }
+    throw failure(ErrorCode.UNREACHABLE, prefix, "the pages of the list repeat themselves");
+  }
+
+  /**
+   * Reads an object, for {@link #open}. One that was replaced meanwhile does not count as missing.
+   *
+   * @param source makes requests for this version, which end with status 404 or 412 if it is gone
+   */
+  protected final InputStream download(StoredObject object, long offset, HttpApi.Ranges source)
+      throws E2dException {
+    String key = object.name();
+    HttpApi.Refusal refusal =
+        reply ->
+            reply.status() == 404 || reply.status() == 412
+                ? failure(
+                    ErrorCode.REFUSED_FOR_NOW, key, "was replaced or deleted while it was read")
+                : refusal(key, reply);
+    return http.readRanges(source, offset, object.size(), refusal);
+  }
+
+  /** Copies by reading and writing, for servers that have no atomic copy with a condition. */
+  protected final StoredObject transfer(StoredObject from, String to, Condition condition)
+      throws E2dException {
+    try (InputStream in = open(from, 0);
+        Upload upload = write(at.name(to).orElseThrow())) {
+      in.transferTo(upload.stream());
+      return upload.complete(condition);
+    } catch (IOException e) {
+      boolean interrupted = Thread.currentThread().isInterrupted();
+      throw e.getCause() instanceof E2dException cause
+          ? cause
+          : failure(
+              interrupted ? ErrorCode.CANCELLED : ErrorCode.UNREACHABLE,
+              to,
+              "cannot be copied: " + e.getMessage());
+    }
   }
 
   /** Parses an existing answer, which may be a refusal. */

@@ -1,0 +1,24 @@
+package sh.crit.e2d.spi.http;
+
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+
+/** Words for failed connections. */
+final class FailureWords {
+  private FailureWords() {}
+
+  /** The reason of a failure; many exceptions of the JDK have no message. */
+  static String of(Throwable failure) {
+    for (Throwable e = failure; e != null; e = e.getCause()) {
+      if (e instanceof UnresolvedAddressException || e instanceof UnknownHostException) {
+        return "its host name cannot be resolved";
+      }
+      if (e instanceof ConnectException && e.getMessage() == null) {
+        return "nothing answers there";
+      }
+    }
+    String kind = failure.getClass().getSimpleName().replaceAll("Exception$", "");
+    return failure.getMessage() == null ? kind : Reply.line(failure.getMessage());
+  }
+}

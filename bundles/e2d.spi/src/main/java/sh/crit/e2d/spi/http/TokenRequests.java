@@ -1,0 +1,186 @@
+package sh.crit.e2d.spi.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+/**
+ * The requests that get one token: from a metadata service, or from a server of OAuth 2.0. Errors
+ * have the server's reason, without the secrets that were sent. For one thread.
+ */
+public final class TokenRequests {
+  private static final Pattern REASON =
+      Pattern.compile("\"(?:error_description|message)\"\\s*:\\s*\"([^\"\\\\]*)");
+  private static final Pattern SECRET_FIELD = Pattern.compile(".*(secret|assertion|token)");
+  private static final int LARGEST_FILE = 1 << 20;
+
+  private final Sender sender;
+  private final ErrorCode lasting;
+
+  private interface Sender {
+    Reply send(HttpRequest request) throws E2dException;
+  }
+
+  private TokenRequests(Sender sender, ErrorCode lasting) {
+    this.sender = sender;
+    this.lasting = lasting;
+  }
+
+  /** For discovery: each is sent once, all within the deadline; refusals are BAD_CONFIGURATION. */
+  public static TokenRequests within(HttpApi http, Duration deadline) {
+    long endNanos = System.nanoTime() + deadline.toNanos();
+    return new TokenRequests(
+        request -> http.ask(request, Duration.ofNanos(endNanos - System.nanoTime())),
+        ErrorCode.BAD_CONFIGURATION);
+  }
+
+  /** For storage: each is repeated as by {@link HttpApi#call}; refusals are STORAGE_UNUSABLE. */
+  public static TokenRequests repeated(HttpApi http) {
+    return new TokenRequests(http::call, ErrorCode.STORAGE_UNUSABLE);
+  }
+
+  /**
+   * Begins a request.
+   *
+   * @param url from a setting; may be null
+   * @param headers names and values
+   * @throws E2dException if they are invalid; it repeats neither
+   */
+  public HttpRequest.Builder to(String url, Map<String, String> headers) throws E2dException {
+    try {
+      HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(String.valueOf(url)));
+      headers.forEach(request::header);
+      return request;
+    } catch (IllegalArgumentException e) {
+      throw unusable("the credentials lack the address of a server, or have an invalid one");
+    }
+  }
+
+  /**
+   * Sends a request and parses its answer.
+   *
+   * @param what the beginning of messages, for example {@code no token for the key in FILE}
+   * @param reader parses the body; if it throws an exception or returns null, the answer is invalid
+   */
+  public <T> T send(String what, HttpRequest.Builder request, Function<String, T> reader)
+      throws E2dException {
+    return send(what, request.build(), List.of(), reader);
+  }
+
+  /** The same for a form. Fields whose names end in secret, assertion or token are secret. */
+  public <T> T post(String what, String url, Map<String, String> form, Function<String, T> reader)
+      throws E2dException {
+    StringJoiner body = new StringJoiner("&");
+    List<String> secrets = new ArrayList<>();
+    form.forEach(
+        (name, value) -> {
+          body.add(name + "=" + HttpApi.encoded(value));
+          if (SECRET_FIELD.matcher(name).matches() && !value.isEmpty()) {
+            secrets.addAll(List.of(value, HttpApi.encoded(value)));
+          }
+        });
+    HttpRequest request =
+        to(url, Map.of("Content-Type", "application/x-www-form-urlencoded"))
+            .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
+            .build();
+    return send(what, request, secrets, reader);
+  }
+
+  private <T> T send(
+      String what, HttpRequest request, List<String> secrets, Function<String, T> reader)
+      throws E2dException {
+    Reply reply;
+    try {
+      reply = sender.send(request);
+    } catch (E2dException e) {
+      throw failure(e.code(), what + ": " + e.getMessage());
+    }
+    int status = reply.status();
+    if (reply.ok()) {
+      try {
+        return Objects.requireNonNull(reader.apply(reply.body()));
+      } catch (RuntimeException e) {
+        // A parser's message may quote the token.
+        throw failure(ErrorCode.UNREACHABLE, what + ": invalid answer");
+      }
+    }
+    boolean passing = status == 408 || status == 410 || status == 429 || status / 100 == 5;
+    throw failure(
+        passing ? ErrorCode.UNREACHABLE : lasting,
+        what + ": HTTP " + status + reason(reply.body(), secrets));
+  }
+
+  private static String reason(String body, List<String> secrets) {
+    String text = body.replace("\\/", "/");
+    for (String secret : secrets) {
+      text = text.replace(secret, "…");
+    }
+    Matcher reason = REASON.matcher(text);
+    return reason.find() ? ", " + Reply.line(reason.group(1)) : "";
+  }
+
+  /**
+   * Reads a small file with a secret, without surrounding white space. Read it for each token:
+   * platforms replace such files.
+   *
+   * @param setting what names the file, for messages. The name itself is shown only if it looks
+   *     like a path, because settings are sometimes given the secret by mistake
+   */
+  public String file(String setting, String name) throws E2dException {
+    // Unlike a channel, this stream does not fail on an interrupted thread.
+    try (InputStream in = new FileInputStream(name)) {
+      return new String(in.readNBytes(LARGEST_FILE), UTF_8).strip();
+    } catch (IOException e) {
+      String shown = name.matches("/[ -~]{0,199}") ? name : "its file";
+      throw unusable(setting + ": " + shown + " is missing or not readable for this user");
+    }
+  }
+
+  /**
+   * Makes a JSON Web Token.
+   *
+   * @param header JSON, with the algorithm RS256
+   * @param claims JSON
+   * @throws GeneralSecurityException if the key is not one of RSA
+   */
+  public static String signed(String header, String claims, PrivateKey key)
+      throws GeneralSecurityException {
+    Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+    String content =
+        base64.encodeToString(header.getBytes(UTF_8))
+            + "."
+            + base64.encodeToString(claims.getBytes(UTF_8));
+    Signature signature = Signature.getInstance("SHA256withRSA");
+    signature.initSign(key);
+    signature.update(content.getBytes(UTF_8));
+    return content + "." + base64.encodeToString(signature.sign());
+  }
+
+  /** The error for credentials that somebody must correct. */
+  public E2dException unusable(String why) {
+    return failure(lasting, why);
+  }
+
+  private static E2dException failure(ErrorCode code, String message) {
+    return new E2dException(code, "http.token", "credentials", message);
+  }
+}
