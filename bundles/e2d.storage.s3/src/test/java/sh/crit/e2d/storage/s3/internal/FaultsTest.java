@@ -94,7 +94,8 @@ class FaultsTest {
     line.tearDown.set(1_000);
 
     IOException e = assertThrows(IOException.class, () -> get(store));
-    assertTrue(e.getMessage().contains("s3://" + bucket + "/a: byte "), e.getMessage());
+    assertTrue(
+        e.getMessage().contains("s3://" + bucket + "/a: broke off at byte "), e.getMessage());
   }
 
   @Test
