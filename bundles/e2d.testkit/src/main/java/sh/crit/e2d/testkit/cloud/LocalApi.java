@@ -37,6 +37,11 @@ import javax.net.ssl.SSLContext;
 
 /** An HTTP server on a free port that answers by a function, and by faults that a test sets. */
 public final class LocalApi implements AutoCloseable {
+  static {
+    // Otherwise each small answer waits 40 ms for an acknowledgement.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+  }
+
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Function<Asked, Told> answers;
