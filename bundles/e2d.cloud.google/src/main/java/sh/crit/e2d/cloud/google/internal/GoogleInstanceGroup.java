@@ -1,0 +1,95 @@
+package sh.crit.e2d.cloud.google.internal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.PeerSearch;
+import sh.crit.e2d.spi.http.HttpApi;
+
+/** The instances of a zonal or regional group; without a name, of this instance's own group. */
+@Component(property = DiscoveryProvider.TYPE_PROPERTY + "=gcp/instance-group")
+public final class GoogleInstanceGroup implements DiscoveryProvider {
+  private static final Pattern MANAGER =
+      Pattern.compile(
+          "projects/[\\w.:-]+/((?:zones|regions)/[\\w-]+)/instanceGroupManagers/([\\w-]+)");
+  private static final Pattern INSTANCE =
+      Pattern.compile("projects/[\\w.:-]+/zones/[\\w-]+/instances/([\\w-]+)$");
+
+  private final ComputeApi api;
+
+  private record Members(String kind, List<Map<String, Object>> items, String nextPageToken)
+      implements ComputeApi.Listing {
+    Members {
+      items = items == null ? List.of() : List.copyOf(items);
+    }
+  }
+
+  /** Uses the environment of this process. */
+  @Activate
+  public GoogleInstanceGroup() {
+    this(System.getenv());
+  }
+
+  GoogleInstanceGroup(Map<String, String> environment) {
+    api = new ComputeApi(environment);
+  }
+
+  @Deactivate
+  void close() {
+    api.close();
+  }
+
+  @Override
+  public Answer discover(Query query) throws E2dException {
+    PeerSearch search = ComputeApi.search(query);
+    String group = group(search);
+    Optional<String> named = search.match("project");
+    String project = HttpApi.encoded(named.isPresent() ? named.get() : api.project(search));
+    String path = "projects/" + project + "/" + group + "/listInstances?maxResults=500";
+    for (Members page : api.pages(search, "POST", path, Members.class)) {
+      for (Map<String, Object> member : page.items()) {
+        Matcher link = INSTANCE.matcher(String.valueOf(member.get("instance")));
+        if (!link.find()) {
+          throw search.failure(ErrorCode.UNREACHABLE, "sent an invalid member of the group");
+        }
+        Optional<ComputeApi.Instance> instance = api.instance(search, link.group());
+        if (instance.isPresent()) {
+          ComputeApi.add(search, instance.get());
+        } else {
+          search.leaveOut("instance " + link.group(1), "it does not exist");
+        }
+      }
+    }
+    return search.answer();
+  }
+
+  /** Its path within the project. */
+  private String group(PeerSearch search) throws E2dException {
+    Optional<String> name = search.match("name").map(HttpApi::encoded);
+    Optional<String> zone = search.match("zone").map(z -> "zones/" + HttpApi.encoded(z));
+    Optional<String> region = search.match("region").map(r -> "regions/" + HttpApi.encoded(r));
+    if (name.isPresent()) {
+      if (zone.isPresent() == region.isPresent()) {
+        throw search.wrong("name", "needs either zone or region beside it");
+      }
+      return zone.or(() -> region).orElseThrow() + "/instanceGroups/" + name.get();
+    }
+    if (zone.isPresent() || region.isPresent()) {
+      throw search.wrong("name", "is needed with zone or region");
+    }
+    String remedy = "set discovery.matches.name";
+    Matcher own = MANAGER.matcher(api.ofMachine(search, "instance/attributes/created-by", remedy));
+    if (!own.matches()) {
+      throw search.wrong("name", "is needed, because this instance is in no managed group");
+    }
+    return own.group(1) + "/instanceGroups/" + own.group(2);
+  }
+}

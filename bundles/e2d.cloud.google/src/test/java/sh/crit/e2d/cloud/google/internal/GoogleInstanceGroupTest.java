@@ -1,0 +1,91 @@
+package sh.crit.e2d.cloud.google.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.contracts.discovery.DiscoveryContract;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+import sh.crit.e2d.testkit.cloud.LocalApi.Told;
+
+class GoogleInstanceGroupTest extends DiscoveryContract {
+  private final FakeGoogleCloud cloud = new FakeGoogleCloud();
+  private final GoogleInstanceGroup provider = new GoogleInstanceGroup(cloud.environment());
+
+  GoogleInstanceGroupTest() throws IOException {}
+
+  @AfterEach
+  void end() {
+    provider.close();
+    cloud.close();
+  }
+
+  @Override
+  protected DiscoveryProvider failing() {
+    cloud.api.fault =
+        (request, usual) -> request.path.contains("etadata") ? usual.get() : Told.of(200, "{}");
+    return provider;
+  }
+
+  @Override
+  protected Optional<DiscoveryProvider> silent(String address) {
+    return Optional.of(new GoogleInstanceGroup(FakeGoogleCloud.environment(address)));
+  }
+
+  private Answer find(Map<String, String> matches) throws E2dException {
+    return provider.discover(new Query(matches, GOSSIP_PORT, Duration.ofMinutes(1)));
+  }
+
+  private void assertFails(ErrorCode code, String words, Map<String, String> matches) {
+    E2dException e = assertThrows(E2dException.class, () -> find(matches));
+    assertEquals(code, e.code(), e.getMessage());
+    assertTrue(e.getMessage().contains(words), e.getMessage());
+  }
+
+  @Override
+  protected DiscoveryProvider providerOf(List<String> hosts) {
+    cloud.instance("10.8.8.8", "RUNNING", Map.of());
+    cloud.groups.put(
+        "regions/r/instanceGroups/etcd",
+        hosts.stream().map(host -> cloud.instance(host, "RUNNING", Map.of())).toList());
+    cloud.metadata.put(
+        "instance/attributes/created-by", "projects/123/regions/r/instanceGroupManagers/etcd");
+    return provider;
+  }
+
+  @Test
+  void aNamedGroupNeedsNoMetadataButTheToken() throws Exception {
+    cloud.metadata.clear();
+    cloud.groups.put(
+        "zones/a/instanceGroups/etcd",
+        List.of(cloud.instance("10.0.0.1", "RUNNING", Map.of()), "gone"));
+    assertEquals(
+        new Answer(at("10.0.0.1"), List.of("instance gone: it does not exist")),
+        find(Map.of("name", "etcd", "zone", "a", "project", "own")));
+  }
+
+  @Test
+  void aGroupThatDoesNotExistIsNotAnEmptyOne() {
+    assertFails(ErrorCode.BAD_CONFIGURATION, "404", Map.of("name", "other", "region", "r"));
+  }
+
+  @Test
+  void saysWhichMatchIsMissing() {
+    assertFails(ErrorCode.BAD_CONFIGURATION, "either zone or region", Map.of("name", "etcd"));
+    assertFails(ErrorCode.BAD_CONFIGURATION, "is needed with zone", Map.of("zone", "a"));
+    assertFails(ErrorCode.BAD_CONFIGURATION, "set discovery.matches.name", Map.of());
+    cloud.metadata.put("instance/attributes/created-by", "a tool");
+    assertFails(ErrorCode.BAD_CONFIGURATION, "in no managed group", Map.of());
+  }
+}

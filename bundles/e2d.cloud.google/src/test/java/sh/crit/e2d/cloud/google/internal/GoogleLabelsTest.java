@@ -1,0 +1,123 @@
+package sh.crit.e2d.cloud.google.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.contracts.discovery.DiscoveryContract;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+import sh.crit.e2d.spi.http.HttpApi;
+import sh.crit.e2d.testkit.cloud.LocalApi.Told;
+
+class GoogleLabelsTest extends DiscoveryContract {
+  private final FakeGoogleCloud cloud = new FakeGoogleCloud();
+  private final GoogleLabels provider = new GoogleLabels(cloud.environment());
+
+  GoogleLabelsTest() throws IOException {}
+
+  @AfterEach
+  void end() {
+    provider.close();
+    cloud.close();
+  }
+
+  @Override
+  protected DiscoveryProvider failing() {
+    cloud.api.fault =
+        (request, usual) -> request.path.contains("etadata") ? usual.get() : Told.of(200, "{}");
+    return provider;
+  }
+
+  @Override
+  protected Optional<DiscoveryProvider> silent(String address) {
+    return Optional.of(new GoogleLabels(FakeGoogleCloud.environment(address)));
+  }
+
+  private Answer find(Map<String, String> matches) throws E2dException {
+    return provider.discover(new Query(matches, GOSSIP_PORT, Duration.ofMinutes(1)));
+  }
+
+  private void assertFails(ErrorCode code, String words, Map<String, String> matches) {
+    E2dException e = assertThrows(E2dException.class, () -> find(matches));
+    assertEquals(code, e.code(), e.getMessage());
+    assertTrue(e.getMessage().contains(words), e.getMessage());
+  }
+
+  @Override
+  protected Map<String, String> matches() {
+    return Map.of("cluster", "etcd", "prod", "");
+  }
+
+  @Override
+  protected DiscoveryProvider providerOf(List<String> hosts) {
+    cloud.instance("10.8.8.8", "RUNNING", Map.of("cluster", "etcd", "prod", "no"));
+    hosts.forEach(host -> cloud.instance(host, "RUNNING", matches()));
+    return provider;
+  }
+
+  @Test
+  void instancesThatAreOffAreLeftOut() throws Exception {
+    cloud.instance("10.0.0.1", "STAGING", matches());
+    cloud.instance("10.0.0.2", "TERMINATED", matches());
+    assertEquals(
+        new Answer(at("10.0.0.1"), List.of("instance vm-1: its status is TERMINATED")),
+        find(matches()));
+    assertEquals(1, cloud.count(HttpApi.encoded("(labels.cluster = \"etcd\") (labels.prod:*)")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "unreachables: [b]",
+        "items: {b: {warning: {code: UNREACHABLE}}}",
+        "warning: {code: PARTIAL_SUCCESS}"
+      })
+  void aZoneThatDoesNotAnswerIsAFailure(String part) {
+    cloud.api.fault =
+        (request, usual) ->
+            request.path.endsWith("instances")
+                ? Told.of(200, "{kind: k, " + part + "}")
+                : usual.get();
+    assertFails(ErrorCode.UNREACHABLE, "all zones", matches());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rateLimitExceeded, REFUSED_FOR_NOW, too often",
+    "forbidden, BAD_CONFIGURATION, roles/compute.viewer"
+  })
+  void aRateLimitIsToldFromAMissingPermission(String reason, ErrorCode code, String words) {
+    cloud.api.fault =
+        (request, usual) ->
+            request.path.endsWith("instances") ? FakeGoogleCloud.error(403, reason) : usual.get();
+    assertFails(code, words, matches());
+  }
+
+  @Test
+  void aRejectedTokenIsReplaced() throws Exception {
+    find(matches());
+    cloud.valid = "ya29.the-next-token";
+    assertFails(ErrorCode.BAD_CONFIGURATION, "401", matches());
+    find(matches());
+    assertEquals(2, cloud.count("/token"));
+  }
+
+  @Test
+  void aLabelThatCannotExistIsAMistake() {
+    assertFails(ErrorCode.BAD_CONFIGURATION, "discovery.matches.Name", Map.of("Name", "etcd"));
+  }
+}
