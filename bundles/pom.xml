@@ -34,6 +34,7 @@
     <module>e2d.discovery.static</module>
     <module>e2d.storage.file</module>
     <module>e2d.storage.s3</module>
+    <module>e2d.cloud.azure</module>
     <module>e2d.cloud.google</module>
     <module>e2d.cloud.hetzner</module>
     <module>e2d.cloud.kubernetes</module>

@@ -72,6 +72,7 @@
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.jline</artifactId></dependency>
 
     <!-- plugins/available/: the modules e2d.cloud.*, which a node loads when it needs them. -->
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.azure</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.google</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.hetzner</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.kubernetes</artifactId><version>${project.version}</version></dependency>

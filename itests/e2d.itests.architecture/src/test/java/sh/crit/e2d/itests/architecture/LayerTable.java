@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The allowed imports between bundles. A bundle that is missing in the table breaks the rule, so
@@ -117,7 +116,10 @@ final class LayerTable {
   }
 
   private static Optional<Set<String>> allowed(String bundle) {
-    if (Stream.of("storage.", "discovery.", "cloud.").anyMatch(bundle::startsWith)) {
+    if (bundle.startsWith("cloud.")) {
+      return Optional.of(PROVIDER_WITH_CLIENT);
+    }
+    if (bundle.startsWith("storage.") || bundle.startsWith("discovery.")) {
       return Optional.of(PROVIDER);
     }
     return Optional.ofNullable(MAY_IMPORT.get(bundle));

@@ -23,6 +23,8 @@ final class BackupUrl {
   /** A name that is valid in every kind of storage. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]*");
 
+  private static final Pattern SIGNED = Pattern.compile("\\?(.*&)?sig=");
+
   private static final String RIGHT =
       "write file:///path, s3://bucket/path or https://REGION" + SPACES + "/space/path";
 
@@ -80,6 +82,11 @@ final class BackupUrl {
           key,
           url.origin(),
           "contains credentials; set them in the environment, for example E2D_AWS_SECRET_KEY");
+    } else if (SIGNED.matcher(text).find()) {
+      values.refuse(
+          Key.SNAPSHOT_FILE,
+          url.origin(),
+          "contains a signature; set it in the environment, for example AZURE_STORAGE_SAS_TOKEN");
     } else if (scheme.isEmpty() || !MessageText.madeOf(scheme, "+-.")) {
       values.refuse(key, url, "is not a URL; " + RIGHT);
     } else if (!text.chars().allMatch(c -> c > ' ' && c != 127)) {

@@ -1,0 +1,81 @@
+package sh.crit.e2d.cloud.azure.internal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A machine, scale set or network interface. What its kind does not have is null. */
+record AzureResource(String id, String name, Map<String, String> tags, Details properties) {
+  /** In all other states a machine runs, or soon will, and may have the data. */
+  private static final Pattern OFF = Pattern.compile("PowerState/(stopp|deallocat)(ing|ed)");
+
+  record Details(
+      String orchestrationMode,
+      InstanceView instanceView,
+      NetworkProfile networkProfile,
+      List<Part> ipConfigurations) {}
+
+  record InstanceView(List<PowerStatus> statuses) {}
+
+  record PowerStatus(String code) {}
+
+  record NetworkProfile(List<Part> networkInterfaces) {}
+
+  /** An interface of a machine, or an address of an interface. */
+  record Part(String id, PartDetails properties) {}
+
+  record PartDetails(boolean primary, String privateIPAddress) {}
+
+  AzureResource {
+    Objects.requireNonNull(id, "id");
+    Objects.requireNonNull(properties, "properties");
+  }
+
+  /** Names of tags are not case-sensitive, values are. */
+  boolean has(Map<String, String> wanted) {
+    Map<String, String> own = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    own.putAll(tags == null ? Map.of() : tags);
+    return wanted.entrySet().stream().allMatch(tag -> tag.getValue().equals(own.get(tag.getKey())));
+  }
+
+  boolean isFlexible() {
+    return "Flexible".equalsIgnoreCase(properties.orchestrationMode());
+  }
+
+  /** The power state of a machine that is known to be off. */
+  Optional<String> off() {
+    return Stream.ofNullable(properties.instanceView())
+        .flatMap(view -> Stream.ofNullable(view.statuses()))
+        .flatMap(List::stream)
+        .map(status -> String.valueOf(status.code()))
+        .filter(code -> OFF.matcher(code).matches())
+        .findFirst();
+  }
+
+  /** The ID of a machine's primary interface. */
+  Optional<String> networkInterface() {
+    return Optional.ofNullable(properties.networkProfile())
+        .flatMap(profile -> primary(profile.networkInterfaces()))
+        .map(Part::id);
+  }
+
+  /** The primary private address of an interface. */
+  Optional<String> address() {
+    return primary(properties.ipConfigurations())
+        .map(Part::properties)
+        .map(PartDetails::privateIPAddress);
+  }
+
+  /** An only one need not be marked. */
+  private static Optional<Part> primary(List<Part> parts) {
+    List<Part> all = parts == null ? List.of() : parts;
+    return all.stream()
+        .filter(part -> part.properties() != null && part.properties().primary())
+        .findFirst()
+        .or(() -> all.stream().findFirst());
+  }
+}

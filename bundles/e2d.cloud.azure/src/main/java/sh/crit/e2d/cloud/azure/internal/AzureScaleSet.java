@@ -1,0 +1,46 @@
+package sh.crit.e2d.cloud.azure.internal;
+
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.PeerSearch;
+
+/** The machines of a uniform or flexible scale set; without a name, of this machine's own set. */
+@Component(property = DiscoveryProvider.TYPE_PROPERTY + "=azure/scale-set")
+public final class AzureScaleSet implements DiscoveryProvider {
+  private final ResourceManager api;
+
+  /** Uses the environment of this process. */
+  @Activate
+  public AzureScaleSet() {
+    this(System.getenv());
+  }
+
+  AzureScaleSet(Map<String, String> environment) {
+    api = new ResourceManager(environment);
+  }
+
+  @Deactivate
+  void close() {
+    api.close();
+  }
+
+  @Override
+  public Answer discover(Query query) throws E2dException {
+    PeerSearch search = ResourceManager.search(query);
+    Optional<String> named = search.match("name");
+    String name = named.isPresent() ? named.get() : api.own(search, "name").vmScaleSetName();
+    if (name == null || name.isEmpty()) {
+      throw search.wrong("name", "is needed, because this machine is in no scale set");
+    }
+    String group = api.group(search);
+    AzureResource set =
+        api.get(search, group + AzureMachines.SETS + "/" + name, AzureMachines.COMPUTE);
+    new AzureMachines(api, search, group).addSet(set);
+    return search.answer();
+  }
+}

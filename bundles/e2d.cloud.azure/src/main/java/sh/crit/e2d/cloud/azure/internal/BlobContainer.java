@@ -1,0 +1,217 @@
+package sh.crit.e2d.cloud.azure.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.http.HttpApi;
+import sh.crit.e2d.spi.http.Reply;
+import sh.crit.e2d.spi.http.Tokens;
+import sh.crit.e2d.spi.storage.ChunkedUpload;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.HttpStore;
+import sh.crit.e2d.spi.storage.ObjectUrl;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/** A folder of a container, as block blobs. */
+final class BlobContainer extends HttpStore {
+  static final String OPERATION = "storage.azure";
+
+  /** A blob has at most 50,000 blocks, which makes 195 GiB. */
+  private static final int BLOCK = 4 << 20;
+
+  private static final String CODE = "x-ms-error-code";
+  private static final Set<String> CONDITIONS = Set.of("BlobAlreadyExists", "ConditionNotMet");
+
+  private final BlobAccount account;
+
+  BlobContainer(ObjectUrl at, BlobAccount account, HttpApi http, Tokens tokens) {
+    super(OPERATION, at, BLOCK, http, tokens);
+    this.account = account;
+  }
+
+  /**
+   * Makes a request.
+   *
+   * @param key of a blob; empty for the container
+   * @param rest adds method, body and headers
+   */
+  private HttpRequest.Builder to(
+      String key, Map<String, String> query, Consumer<HttpRequest.Builder> rest)
+      throws E2dException {
+    String path =
+        "/" + at().bucket() + (key.isEmpty() ? "" : "/" + HttpApi.encoded(key).replace("%2F", "/"));
+    String url = account.url(path, query);
+    HttpRequest.Builder request =
+        account.needsToken()
+            ? authorized(url, "the token of Azure")
+            : HttpRequest.newBuilder(URI.create(url));
+    rest.accept(request);
+    return account.signed(request, query);
+  }
+
+  @Override
+  protected E2dException refusal(String key, Reply reply) {
+    String code = reply.header(CODE).filter(text -> text.matches("\\w{1,80}")).orElse("");
+    String said = " (" + reply.status() + (code.isEmpty() ? "" : ", " + code) + ")";
+    if (code.equals("InvalidBlockList")) {
+      return failure(ErrorCode.UNREACHABLE, key, "another writer has discarded the upload" + said);
+    }
+    if (reply.status() == 403) {
+      String remedy =
+          code.equals("AuthenticationFailed")
+              ? "the key or signature is wrong or has expired, or this machine's clock is wrong"
+              : "it takes the role Storage Blob Data Contributor, and a network that the account allows";
+      return failure(ErrorCode.STORAGE_UNUSABLE, key, "access is denied" + said + "; " + remedy);
+    }
+    // Leases, archived and immutable blobs have the statuses of conditions too.
+    boolean other = List.of(400, 409, 412).contains(reply.status()) && !CONDITIONS.contains(code);
+    return other
+        ? failure(ErrorCode.STORAGE_UNUSABLE, key, "request rejected" + said)
+        : super.refusal(key, reply);
+  }
+
+  private StoredObject object(String key, Reply reply, ToLongFunction<Reply> size)
+      throws E2dException {
+    return answered(
+        key,
+        reply,
+        body ->
+            BlobListing.object(
+                key,
+                size.applyAsLong(reply),
+                reply.header("Last-Modified").orElseThrow(),
+                reply.header("ETag").orElseThrow()));
+  }
+
+  @Override
+  protected StoredObject lookUp(String key) throws E2dException {
+    Reply reply = call(key, to(key, Map.of(), r -> r.method("HEAD", BodyPublishers.noBody())));
+    return object(key, reply, r -> r.headers().firstValueAsLong("Content-Length").orElseThrow());
+  }
+
+  @Override
+  protected List<StoredObject> search(String prefix) throws E2dException {
+    Paging paging =
+        next -> {
+          Map<String, String> query =
+              new TreeMap<>(
+                  Map.of("restype", "container", "comp", "list", "prefix", prefix, "marker", next));
+          query.put("maxresults", "1000");
+          query.values().removeIf(String::isEmpty);
+          return to("", query, HttpRequest.Builder::GET);
+        };
+    return pages(prefix, paging, BlobListing::page);
+  }
+
+  @Override
+  protected InputStream open(StoredObject object, long offset) throws E2dException {
+    Condition same = Condition.unchanged(object);
+    return download(
+        object,
+        offset,
+        range -> to(object.name(), Map.of(), r -> only(r, same).header("Range", range)).build());
+  }
+
+  private static HttpRequest.Builder only(HttpRequest.Builder request, Condition condition) {
+    condition.version().ifPresent(tag -> request.header("If-Match", '"' + tag + '"'));
+    return condition.absent() ? request.header("If-None-Match", "*") : request;
+  }
+
+  /** Azure's Copy Blob may go on in the background, while its target is an empty blob. */
+  @Override
+  protected StoredObject copy(StoredObject from, String to, Condition condition)
+      throws E2dException {
+    return transfer(from, to, condition);
+  }
+
+  @Override
+  protected void remove(String key) throws E2dException {
+    call(key, to(key, Map.of(), r -> r.DELETE().header("x-ms-delete-snapshots", "include")));
+  }
+
+  @Override
+  protected ChunkedUpload.Chunks begin(String key) {
+    return new Blocks(key);
+  }
+
+  /** Blocks are invisible until their list is committed, under the condition. */
+  private final class Blocks implements ChunkedUpload.Chunks {
+    private final String key;
+    private final UUID upload = UUID.randomUUID();
+    private final List<String> ids = new ArrayList<>();
+    private long sent;
+
+    Blocks(String key) {
+      this.key = key;
+    }
+
+    /** All IDs of a blob must have one length, and differ from those of other writers. */
+    @Override
+    public void send(byte[] chunk) throws E2dException {
+      String name = String.format(Locale.ROOT, "%s-%05d", upload, ids.size());
+      String id = Base64.getEncoder().encodeToString(name.getBytes(UTF_8));
+      call(
+          key,
+          to(
+              key,
+              Map.of("comp", "block", "blockid", id),
+              r -> r.PUT(BodyPublishers.ofByteArray(chunk))));
+      ids.add(id);
+      sent += chunk.length;
+    }
+
+    @Override
+    public StoredObject finish(byte[] rest, Condition condition) throws E2dException {
+      long size = sent + rest.length;
+      HttpRequest.Builder request;
+      if (ids.isEmpty()) {
+        request =
+            to(
+                key,
+                Map.of(),
+                r ->
+                    only(r, condition)
+                        .header("x-ms-blob-type", "BlockBlob")
+                        .PUT(BodyPublishers.ofByteArray(rest)));
+      } else {
+        send(rest);
+        String list =
+            "<?xml version=\"1.0\" encoding=\"utf-8\"?><BlockList><Latest>"
+                + String.join("</Latest><Latest>", ids)
+                + "</Latest></BlockList>";
+        request =
+            to(
+                key,
+                Map.of("comp", "blocklist"),
+                r -> only(r, condition).PUT(BodyPublishers.ofString(list)));
+      }
+      Reply reply = http().call(request.build());
+      if (condition.version().isPresent()
+          && reply.header(CODE).equals(Optional.of("BlobNotFound"))) {
+        throw failure(ErrorCode.PRECONDITION_FAILED, key, "was deleted by another writer");
+      }
+      return object(key, reply, r -> size);
+    }
+
+    @Override
+    public void clear() {
+      // Azure has no request for it, and discards uncommitted blocks after a week.
+    }
+  }
+}

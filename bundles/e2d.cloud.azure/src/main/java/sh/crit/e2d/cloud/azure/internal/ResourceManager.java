@@ -1,0 +1,128 @@
+package sh.crit.e2d.cloud.azure.internal;
+
+import com.google.gson.Gson;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.PeerSearch;
+import sh.crit.e2d.spi.http.HttpApi;
+import sh.crit.e2d.spi.http.Proxies;
+import sh.crit.e2d.spi.http.Reply;
+import sh.crit.e2d.spi.http.TokenRequests;
+import sh.crit.e2d.spi.http.Tokens;
+import sh.crit.e2d.spi.http.Variables;
+
+/** Azure Resource Manager, for one provider. */
+final class ResourceManager implements AutoCloseable {
+  private static final String OPERATION = "discovery.azure";
+  private static final String ENDPOINT = "AZURE_RESOURCE_MANAGER_ENDPOINT";
+  private static final Gson GSON = new Gson();
+
+  private final Map<String, String> environment;
+  private final AzureIdentity identity;
+  private final HttpApi http;
+  private final Tokens tokens = new Tokens();
+
+  /** This machine, by the metadata service. */
+  record Own(String subscriptionId, String resourceGroupName, String vmScaleSetName) {
+    Own {
+      Objects.requireNonNull(subscriptionId, "subscriptionId");
+      Objects.requireNonNull(resourceGroupName, "resourceGroupName");
+    }
+  }
+
+  private record Resources(List<AzureResource> value, String nextLink) {
+    Resources {
+      value = List.copyOf(value);
+    }
+  }
+
+  private record Refused(Refused error, String message) {}
+
+  ResourceManager(Map<String, String> variables) {
+    environment = Variables.set(variables);
+    identity = new AzureIdentity(environment);
+    http = new HttpApi(OPERATION, new Proxies(variables));
+  }
+
+  static PeerSearch search(DiscoveryProvider.Query query) {
+    return new PeerSearch(query, OPERATION, "Azure");
+  }
+
+  Own own(PeerSearch search, String wanted) throws E2dException {
+    TokenRequests requests = TokenRequests.within(http, search.left());
+    return requests.send(
+        "set discovery.matches." + wanted + ", because there are no metadata of Azure",
+        identity.metadata(requests, "instance/compute?api-version=2021-02-01"),
+        body -> GSON.fromJson(body, Own.class));
+  }
+
+  /** The path of the resource group that the matches name, or else of this machine's. */
+  String group(PeerSearch search) throws E2dException {
+    String subscription =
+        search.match("subscription").orElse(environment.get("AZURE_SUBSCRIPTION_ID"));
+    String group = search.match("resourceGroup").orElse(null);
+    if (subscription == null || group == null) {
+      Own own = own(search, group == null ? "resourceGroup" : "subscription");
+      subscription = Objects.requireNonNullElse(subscription, own.subscriptionId());
+      group = Objects.requireNonNullElse(group, own.resourceGroupName());
+    }
+    return "/subscriptions/" + subscription + "/resourceGroups/" + group;
+  }
+
+  /** Reads a resource; its path is not encoded, the query is. */
+  AzureResource get(PeerSearch search, String path, String query) throws E2dException {
+    return read(search, encoded(path) + query, AzureResource.class);
+  }
+
+  /** Reads all pages of a list. */
+  List<AzureResource> list(PeerSearch search, String path, String query) throws E2dException {
+    List<AzureResource> all = new ArrayList<>();
+    for (String next = encoded(path) + query; !next.isEmpty(); ) {
+      Resources page = read(search, next, Resources.class);
+      all.addAll(page.value());
+      // The token goes to no other host, and Azure leaves spaces of filters in its links.
+      next =
+          Objects.requireNonNullElse(page.nextLink(), "")
+              .replaceFirst("^https?://[^/]*", "")
+              .replace(" ", "%20");
+    }
+    return all;
+  }
+
+  private static String encoded(String path) {
+    return HttpApi.encoded(path).replace("%2F", "/");
+  }
+
+  private <T> T read(PeerSearch search, String target, Class<T> type) throws E2dException {
+    if (!target.replaceAll("%\\p{XDigit}{2}", "").matches("/[\\w.~!$&'()*+,;=:@/?-]*")) {
+      throw search.failure(ErrorCode.UNREACHABLE, "sent an invalid link");
+    }
+    String api = HttpApi.endpoint(environment, ENDPOINT, "https://management.azure.com");
+    String authority = AzureIdentity.authorityOf(URI.create(api).getHost());
+    String token =
+        tokens.valid(
+            () -> identity.issue(TokenRequests.within(http, search.left()), api, authority));
+    Reply reply =
+        http.ask(
+            HttpApi.authorized(api + target, "the token of Azure", token).build(), search.left());
+    if (reply.status() == 401) {
+      tokens.forget();
+    }
+    return search.read(
+        reply,
+        body -> GSON.fromJson(body, type),
+        body -> GSON.fromJson(body, Refused.class).error().message(),
+        "it takes the role Reader for the resource group");
+  }
+
+  @Override
+  public void close() {
+    http.close();
+  }
+}

@@ -1,0 +1,104 @@
+package sh.crit.e2d.cloud.azure.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.contracts.discovery.DiscoveryContract;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+import sh.crit.e2d.testkit.cloud.LocalApi.Told;
+
+class AzureScaleSetTest extends DiscoveryContract {
+  private final FakeAzure cloud = new FakeAzure();
+  private final AzureScaleSet provider = new AzureScaleSet(cloud.environment());
+
+  AzureScaleSetTest() throws IOException {}
+
+  @AfterEach
+  void end() {
+    provider.close();
+    cloud.close();
+  }
+
+  @Override
+  protected DiscoveryProvider failing() {
+    cloud.api.fault =
+        (request, usual) -> request.path.contains("etadata") ? usual.get() : Told.of(200, "{}");
+    return provider;
+  }
+
+  @Override
+  protected Optional<DiscoveryProvider> silent(String address) {
+    return Optional.of(new AzureScaleSet(FakeAzure.environment(address)));
+  }
+
+  private Answer find(Map<String, String> matches) throws E2dException {
+    return provider.discover(new Query(matches, GOSSIP_PORT, Duration.ofMinutes(1)));
+  }
+
+  private void assertFails(ErrorCode code, String words, Map<String, String> matches) {
+    E2dException e = assertThrows(E2dException.class, () -> find(matches));
+    assertEquals(code, e.code(), e.getMessage());
+    assertTrue(e.getMessage().contains(words), e.getMessage());
+  }
+
+  @Override
+  protected Map<String, String> matches() {
+    return Map.of("name", "etcd");
+  }
+
+  @Override
+  protected DiscoveryProvider providerOf(List<String> hosts) {
+    cloud.uniform(cloud.set("other", "Uniform", Map.of()), "10.8.8.8", "running");
+    String set = cloud.set("etcd", "Uniform", Map.of());
+    hosts.forEach(host -> cloud.uniform(set, host, "running"));
+    return provider;
+  }
+
+  @Test
+  void findsTheOwnFlexibleSetOverSeveralPages() throws Exception {
+    cloud.ownSet = "etcd";
+    String set = cloud.set("etcd", "Flexible", Map.of());
+    cloud.ordinary("", FakeAzure.GROUP, "10.8.8.8", "running", Map.of());
+    cloud.ordinary(set, FakeAzure.GROUP, "10.8.8.9", "deallocated", Map.of());
+    for (int i = 1; i <= 60; i++) {
+      cloud.ordinary(set, FakeAzure.GROUP, "10.0.0." + i, "starting", Map.of());
+    }
+    Answer answer = find(Map.of());
+    assertEquals(60, answer.peers().size());
+    assertEquals(List.of("machine vm3: its state is PowerState/deallocated"), answer.leftOut());
+  }
+
+  @Test
+  void aMachineWhoseInterfaceIsNotListedIsAFailure() {
+    providerOf(List.of("10.0.0.1"));
+    cloud.resources.keySet().removeIf(id -> id.endsWith("/nic"));
+    assertFails(ErrorCode.UNREACHABLE, "does not list the interface", matches());
+  }
+
+  @Test
+  void aSetThatDoesNotExistIsNotAnEmptyOne() {
+    assertFails(ErrorCode.BAD_CONFIGURATION, "because ResourceNotFound", matches());
+    assertFails(ErrorCode.BAD_CONFIGURATION, "in no scale set", Map.of());
+  }
+
+  @Test
+  void withAllMatchesOnlyTheTokenComesFromTheMachine() throws Exception {
+    providerOf(List.of("10.0.0.1"));
+    assertEquals(
+        at("10.0.0.1"),
+        find(Map.of("name", "etcd", "resourceGroup", "own (1)", "subscription", "sub")).peers());
+    assertEquals(0, cloud.count("/metadata/instance"));
+  }
+}

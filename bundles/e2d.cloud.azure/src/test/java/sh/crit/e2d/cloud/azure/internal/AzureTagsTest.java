@@ -1,0 +1,102 @@
+package sh.crit.e2d.cloud.azure.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.contracts.discovery.DiscoveryContract;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+import sh.crit.e2d.testkit.cloud.LocalApi.Told;
+
+class AzureTagsTest extends DiscoveryContract {
+  private final FakeAzure cloud = new FakeAzure();
+  private final AzureTags provider = new AzureTags(cloud.environment());
+
+  AzureTagsTest() throws IOException {}
+
+  @AfterEach
+  void end() {
+    provider.close();
+    cloud.close();
+  }
+
+  @Override
+  protected DiscoveryProvider failing() {
+    cloud.api.fault =
+        (request, usual) -> request.path.contains("etadata") ? usual.get() : Told.of(200, "{}");
+    return provider;
+  }
+
+  @Override
+  protected Optional<DiscoveryProvider> silent(String address) {
+    return Optional.of(new AzureTags(FakeAzure.environment(address)));
+  }
+
+  private Answer find(Map<String, String> matches) throws E2dException {
+    return provider.discover(new Query(matches, GOSSIP_PORT, Duration.ofMinutes(1)));
+  }
+
+  private void assertFails(ErrorCode code, String words, Map<String, String> matches) {
+    E2dException e = assertThrows(E2dException.class, () -> find(matches));
+    assertEquals(code, e.code(), e.getMessage());
+    assertTrue(e.getMessage().contains(words), e.getMessage());
+  }
+
+  @Override
+  protected Map<String, String> matches() {
+    return Map.of("cluster", "etcd", "subscription", "sub");
+  }
+
+  @Override
+  protected DiscoveryProvider providerOf(List<String> hosts) {
+    cloud.ordinary("", FakeAzure.GROUP, "10.8.8.8", "running", Map.of("cluster", "ETCD"));
+    hosts.forEach(
+        host -> cloud.ordinary("", FakeAzure.GROUP, host, "running", Map.of("Cluster", "etcd")));
+    return provider;
+  }
+
+  @Test
+  void findsMachinesOfSetsAndInterfacesOfOtherGroups() throws Exception {
+    Map<String, String> tags = Map.of("cluster", "etcd");
+    cloud.ordinary("", "/subscriptions/sub/resourceGroups/net", "10.0.0.1", "running", tags);
+    cloud.uniform(cloud.set("etcd", "Uniform", tags), "10.0.0.2", "running");
+    cloud.uniform(cloud.set("other", "Uniform", Map.of()), "10.8.8.8", "running");
+    assertEquals(at("10.0.0.1", "10.0.0.2"), find(tags).peers());
+  }
+
+  @Test
+  void onlyTheStateOfAMachineThatIsOffIsAskedEachTime() throws Exception {
+    cloud.ordinary("", FakeAzure.GROUP, "10.0.0.1", "running", Map.of("cluster", "etcd"));
+    cloud.ordinary("", FakeAzure.GROUP, "10.0.0.2", "stopped", Map.of("cluster", "etcd"));
+    assertEquals(at("10.0.0.1"), find(matches()).peers());
+    assertEquals(at("10.0.0.1"), find(matches()).peers());
+    assertEquals(List.of(1L, 2L), List.of(cloud.count("/vm0?"), cloud.count("/vm2?")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"429, REFUSED_FOR_NOW, too often", "403, BAD_CONFIGURATION, role Reader"})
+  void refusalsAreExplained(int status, ErrorCode code, String words) {
+    cloud.api.fault =
+        (request, usual) ->
+            request.path.startsWith("/sub") ? FakeAzure.error(status, "no") : usual.get();
+    assertFails(code, words, matches());
+  }
+
+  @Test
+  void aResourceGroupIsNoTag() {
+    assertFails(ErrorCode.BAD_CONFIGURATION, "at least one tag", Map.of("resourceGroup", "own"));
+  }
+}

@@ -1,0 +1,167 @@
+package sh.crit.e2d.itests.appliance;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.testkit.cloud.LocalApi;
+import sh.crit.e2d.testkit.cloud.LocalApi.Told;
+import sh.crit.e2d.testkit.cloud.StorageEmulator;
+
+/** The plugins of {@code plugins/available} in a whole appliance, as a cluster of one. */
+class CloudPluginsIT {
+  private static final String HOST = "127.0.0.1";
+
+  @TempDir Path dir;
+  private Node node;
+
+  @AfterEach
+  void end() {
+    if (node != null) {
+      node.close();
+    }
+  }
+
+  private void run(String settings, Map<String, String> environment) {
+    node = new Node(dir.resolve("node"), HOST, Ports.free(List.of(HOST)), settings);
+    node.environment(environment);
+    node.run();
+    node.awaitServing(1);
+  }
+
+  /** The names of the loaded plugins for clouds. */
+  private List<String> loaded() {
+    Commands.Result listed =
+        await("the list of plugins")
+            .atMost(Node.PATIENCE)
+            .until(() -> node.ask("plugins"), said -> said.exit() == 0);
+    return JsonParser.parseString(listed.out()).getAsJsonArray().asList().stream()
+        .map(each -> each.getAsJsonObject().get("name").getAsString())
+        .filter(name -> name.startsWith("e2d.cloud."))
+        .toList();
+  }
+
+  /** Writes, makes an encrypted backup, loses the machine with its disk, and starts another. */
+  private void restoresAfterTotalLoss(String url, Map<String, String> environment, String plugin)
+      throws Exception {
+    GoBackup.makeCa(dir);
+    run(
+        "caCert: %s%ncaKey: %s%ncertLife: 0%nsnapshot: {file: '%s', interval: 1h, encryption: true}"
+            .formatted(dir.resolve("ca.crt"), dir.resolve("ca.key"), url),
+        environment);
+    Content.fill(node);
+    String made =
+        await("a backup")
+            .atMost(Node.PATIENCE)
+            .until(() -> node.ask("snapshot"), said -> said.exit() == 0)
+            .out();
+    JsonObject backup = JsonParser.parseString(made).getAsJsonObject();
+    assertTrue(backup.get("url").getAsString().startsWith(url), made);
+    assertNotEquals("none", backup.get("encryption").getAsString());
+    String before = Content.of(node);
+    String cluster = ThreeNodes.clusterId(node);
+
+    node.powerOff();
+    LostCluster.delete(node.dataDir());
+    node.run();
+    node.awaitServing(1);
+
+    assertEquals(before, Content.of(node));
+    assertNotEquals(cluster, ThreeNodes.clusterId(node));
+    assertEquals(List.of(plugin), loaded());
+  }
+
+  @Test
+  void restoresFromGoogleCloudStorage() throws Exception {
+    Optional<StorageEmulator> started = StorageEmulator.google(dir);
+    assumeTrue(started.isPresent(), StorageEmulator.MISSING);
+    try (StorageEmulator google = started.get()) {
+      restoresAfterTotalLoss(
+          "gs://backups/etcd/", Map.of("STORAGE_EMULATOR_HOST", google.url()), "e2d.cloud.google");
+    }
+  }
+
+  @Test
+  void restoresFromAzureBlobStorage() throws Exception {
+    Optional<StorageEmulator> started = StorageEmulator.azure(dir);
+    assumeTrue(started.isPresent(), StorageEmulator.MISSING);
+    try (StorageEmulator azure = started.get()) {
+      restoresAfterTotalLoss(
+          "https://account.blob.core.windows.net/backups/etcd/",
+          Map.of(
+              "AZURE_STORAGE_CONNECTION_STRING",
+              azure.connectionString(),
+              "AZURE_POD_IDENTITY_AUTHORITY_HOST",
+              azure.url()),
+          "e2d.cloud.azure");
+      assertFalse(node.output().contains(StorageEmulator.KEY));
+    }
+  }
+
+  @Test
+  void aPluginIsLoadedOnlyWhenTheConfigurationComesToNameIt() throws Exception {
+    // One answer serves as the token and as the list.
+    String answer =
+        """
+        {access_token: t, expires_in: 3599, kind: list, items: {a: {instances: [
+          {name: a, status: RUNNING, labels: {cluster: etcd}, networkInterfaces: [{networkIP: '127.0.0.1'}]},
+          {name: b, status: TERMINATED, labels: {cluster: etcd}}]}}}
+        """;
+    try (LocalApi google = new LocalApi(request -> Told.of(200, answer))) {
+      run(
+          "",
+          Map.of(
+              "GOOGLE_APPLICATION_CREDENTIALS",
+              "",
+              "CLOUDSDK_CONFIG",
+              dir.toString(),
+              "GOOGLE_CLOUD_PROJECT",
+              "own",
+              "GCE_METADATA_HOST",
+              HOST + ":" + google.port(),
+              "CLOUDSDK_API_ENDPOINT_OVERRIDES_COMPUTE",
+              google.url()));
+      assertEquals(List.of(), loaded());
+
+      node.configure("discovery: {type: gcp/labels, matches: {cluster: etcd}}");
+
+      await("Google's answer")
+          .atMost(Node.PATIENCE)
+          .until(() -> node.ask("discover").out().contains("instance b: its status is TERMINATED"));
+      assertEquals(List.of("e2d.cloud.google"), loaded());
+    }
+  }
+
+  @Test
+  void validatesWhatThePluginsOfferWithoutANode() {
+    node = new Node(dir, HOST, Ports.free(List.of(HOST)), "");
+    assertEquals("", refusal("snapshot: {file: 'https://account.blob.core.windows.net/backups'}"));
+    assertTrue(
+        refusal("snapshot: {file: 'https://example.com/a'}").contains("no installed storage"));
+    assertTrue(refusal("discovery: {type: gcp/label}").contains("did you mean gcp/labels?"));
+    assertTrue(
+        refusal("discovery: {type: azure/scale-set, matches: {zone: a}}")
+            .contains("resourceGroup"));
+    String signed =
+        refusal("snapshot: {file: 'https://account.blob.core.windows.net/a/b?sv=1&sig=hidden'}");
+    assertTrue(signed.contains("contains a signature") && !signed.contains("hidden"), signed);
+  }
+
+  private String refusal(String settings) {
+    node.configure(settings);
+    Commands.Result result = node.bin("e2d", "config", "validate");
+    return result.exit() == 0 ? "" : result.out() + result.err();
+  }
+}
