@@ -61,7 +61,7 @@ class BadInputIT {
       delimiter = '|',
       textBlock =
           """
-          'discovery: {type: gcp/labels}'        | discovery.type      | gcp/labels
+          'discovery: {type: acme/labels}'       | discovery.type      | acme/labels
           'etcd: {binary: /nowhere/etcd}'        | etcd.binary         | /nowhere/etcd
           caCert: /nowhere/ca.crt                | caCert              | /nowhere/ca.crt
           'name: [a'                             | e2d.yaml:7          | YAML
