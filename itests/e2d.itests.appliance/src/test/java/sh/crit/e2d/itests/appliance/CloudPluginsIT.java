@@ -9,13 +9,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.testkit.cloud.FakeOpenStack;
 import sh.crit.e2d.testkit.cloud.LocalApi;
 import sh.crit.e2d.testkit.cloud.LocalApi.Told;
 import sh.crit.e2d.testkit.cloud.StorageEmulator;
@@ -108,6 +111,52 @@ class CloudPluginsIT {
           "e2d.cloud.azure");
       assertFalse(node.output().contains(StorageEmulator.KEY));
     }
+  }
+
+  @Test
+  void restoresFromSwift() throws Exception {
+    try (FakeOpenStack cloud = new FakeOpenStack()) {
+      String yaml =
+          "clouds: {prod: {auth: {auth_url: '%s/identity', user_id: u, project_id: p, password: %s}}}";
+      Path file =
+          Files.writeString(
+              dir.resolve("clouds.yaml"), yaml.formatted(cloud.api.url(), FakeOpenStack.SECRET));
+      restoresAfterTotalLoss(
+          "swift://backups/etcd/",
+          Map.of(
+              "OS_CLOUD",
+              "prod",
+              "OS_CLIENT_CONFIG_FILE",
+              "" + file,
+              "OS_CLIENT_SECURE_FILE",
+              "" + file),
+          "e2d.cloud.openstack");
+      assertEquals(2, cloud.logins.size(), "one login for each run of the node");
+    }
+  }
+
+  @Test
+  void asksOpenStackAndHetznerForPeers() throws Exception {
+    String servers =
+        "{servers: [{id: 1, name: b, status: off}], meta: {pagination: {total_entries: 1}}}";
+    try (FakeOpenStack cloud = new FakeOpenStack();
+        LocalApi hetzner = new LocalApi(request -> Told.of(200, servers))) {
+      cloud.add(HOST, Map.of("cluster", "etcd"));
+      cloud.add("127.0.0.2", Map.of("cluster", "etcd")).put("status", "SHUTOFF");
+      Map<String, String> environment = new HashMap<>(cloud.environment());
+      environment.putAll(
+          Map.of("OS_CLOUD", "", "HCLOUD_TOKEN", "t", "HCLOUD_ENDPOINT", hetzner.url()));
+      run("discovery: {type: openstack/metadata, matches: {cluster: etcd}}", environment);
+      awaitDiscovered("its status is SHUTOFF");
+
+      node.configure("discovery: {type: hetzner/labels, matches: {selector: etcd=prod}}");
+
+      awaitDiscovered("its status is off");
+    }
+  }
+
+  private void awaitDiscovered(String text) {
+    await(text).atMost(Node.PATIENCE).until(() -> node.ask("discover").out().contains(text));
   }
 
   @Test

@@ -164,7 +164,7 @@ final class Node implements AutoCloseable {
   void run() {
     try {
       ProcessBuilder builder = new ProcessBuilder(program("e2d"), "run", "-c", config().toString());
-      builder.environment().keySet().removeIf(k -> k.startsWith("E2D_"));
+      builder.environment().keySet().removeIf(k -> k.startsWith("E2D_") || k.startsWith("OS_"));
       // Most appliances of tests end before the second compiler pays.
       builder.environment().put("E2D_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
       builder.environment().putAll(environment);

@@ -6,18 +6,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.storage.ObjectUrl;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Serves {@code swift://container/name}. Its stores share one token. */
+/** Serves {@code swift://container/name}. Its stores share token and connections. */
 @Component(property = StorageProvider.SCHEMES_PROPERTY + "=swift")
 public final class SwiftStorage implements StorageProvider {
   private static final Pattern CONTAINERS = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._~-]{0,255}");
 
   private final Keystone keystone;
   private final Limits limits;
+  private final HttpApi http;
   private final Map<ObjectUrl, Long> swept = new ConcurrentHashMap<>();
 
   /**
@@ -40,6 +43,12 @@ public final class SwiftStorage implements StorageProvider {
   SwiftStorage(Map<String, String> environment, Limits limits) {
     this.keystone = new Keystone(environment);
     this.limits = limits;
+    this.http = new HttpApi(SwiftStore.OPERATION, limits.timeout());
+  }
+
+  @Deactivate
+  void stop() {
+    http.close();
   }
 
   @Override
@@ -50,7 +59,7 @@ public final class SwiftStorage implements StorageProvider {
   @Override
   public Store open(String url) throws E2dException {
     ObjectUrl at = ObjectUrl.parse(url, CONTAINERS);
-    return new SwiftStore(at, keystone, limits, () -> sweepIsDue(at));
+    return new SwiftStore(at, http, keystone, limits, () -> sweepIsDue(at));
   }
 
   /** True once a day. */

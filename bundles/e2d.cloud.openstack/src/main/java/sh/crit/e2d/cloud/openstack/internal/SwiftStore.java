@@ -23,6 +23,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
+import sh.crit.e2d.spi.http.Tokens;
 import sh.crit.e2d.spi.storage.ChunkedUpload;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.HttpStore;
@@ -35,6 +36,8 @@ import sh.crit.e2d.spi.storage.Upload;
  * request asks for the newest one; lists may lag all the same, so no condition depends on them.
  */
 final class SwiftStore extends HttpStore {
+  static final String OPERATION = "storage.swift";
+
   private static final String SERVICE = "object-store";
   private static final Gson GSON = new Gson();
   private static final Duration BRIEF = Duration.ofSeconds(10);
@@ -61,11 +64,19 @@ final class SwiftStore extends HttpStore {
   }
 
   SwiftStore(
-      ObjectUrl at, Keystone keystone, SwiftStorage.Limits limits, BooleanSupplier sweepIsDue) {
-    super("storage.swift", at, limits.segment(), limits.timeout());
+      ObjectUrl at,
+      HttpApi http,
+      Keystone keystone,
+      SwiftStorage.Limits limits,
+      BooleanSupplier sweepIsDue) {
+    super(OPERATION, at, limits.segment(), http, new Tokens(SwiftStore::noBearerToken));
     this.keystone = keystone;
     this.limits = limits;
     this.sweepIsDue = sweepIsDue;
+  }
+
+  private static Tokens.Token noBearerToken() {
+    throw new IllegalStateException("Keystone adds its own tokens");
   }
 
   @Override
