@@ -26,6 +26,7 @@
     <module>e2d.gossip</module>
     <module>e2d.crypto</module>
     <module>e2d.snapshot</module>
+    <module>e2d.recovery</module>
     <module>e2d.config</module>
     <module>e2d.discovery.digitalocean</module>
     <module>e2d.discovery.aws</module>

@@ -53,6 +53,7 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.shell</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.web</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.snapshot</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.recovery</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.storage.file</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.storage.s3</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.function</artifactId></dependency>
@@ -67,6 +68,7 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpg-jdk18on</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.runtime</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.command</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.jline</artifactId></dependency>

@@ -83,6 +83,12 @@ public enum Command {
       "deletes the backups that retention does not keep",
       "",
       Flag.DRY_RUN),
+  BUNDLE(
+      Group.BACKUP,
+      "bundle",
+      "writes backup, configuration and keys into one encrypted file; without FILE to bundle.url",
+      "[FILE]",
+      Flag.PASSPHRASE_FILE),
   RESTORE(
       Group.BACKUP,
       "restore",
@@ -92,7 +98,13 @@ public enum Command {
       Flag.TO,
       Flag.AT,
       Flag.CONFIRM,
-      Flag.WITHOUT_BACKUP),
+      Flag.WITHOUT_BACKUP,
+      Flag.BUNDLE,
+      Flag.PASSPHRASE_FILE,
+      Flag.HOST,
+      Flag.PEERS,
+      Flag.DATA_DIR,
+      Flag.KEEP_STORE),
   PAUSE(Group.ORDER, "pause", "the node changes nothing until resume, even after restarts", ""),
   RESUME(Group.ORDER, "resume", "ends pause and leave", "", Flag.CONFIRM),
   MOVE_LEADER(
@@ -284,13 +296,14 @@ public enum Command {
     boolean confirmed = group == Group.ORDER || this == RESTORE;
     return flags.stream()
         .filter(flag -> flag != Flag.TIMEOUT && (flag != Flag.CONFIG || confirmed))
+        .filter(flag -> this != RESTORE || !flag.ofBundleRestore())
         .toList();
   }
 
   /** Whether it may take hours. The node reports its progress meanwhile. */
   public boolean lasting() {
     return switch (this) {
-      case SNAPSHOT, SNAPSHOT_VERIFY, SNAPSHOT_DRILL, SNAPSHOT_COPY -> true;
+      case SNAPSHOT, SNAPSHOT_VERIFY, SNAPSHOT_DRILL, SNAPSHOT_COPY, BUNDLE -> true;
       case RESTORE, RESTART, UPGRADE -> true;
       default -> false;
     };

@@ -19,6 +19,15 @@ public enum Flag {
   URL("", "--url", "URL", "URL of the other store, like snapshot.file"),
   AT("", "--at", "TIME", "restores the state at this time, for example 2026-01-02T03:04:05Z"),
   TO("", "--to", "DIR", "the data directory to create"),
+  BUNDLE(
+      "", "--bundle", "FILE", "sets an empty machine up from this recovery bundle; -c is created"),
+  PASSPHRASE_FILE("", "--passphrase-file", "FILE", "the file with the passphrase of the bundle"),
+  HOST("", "--host", "HOST", "with --bundle: the address of this machine (detected)"),
+  PEERS("", "--peers", "HOST,...", "with --bundle: the addresses of all new machines"),
+  DATA_DIR(
+      "", "--data-dir", "DIR", "with --bundle: the data directory (as installed, or as before)"),
+  KEEP_STORE(
+      "", "--keep-store", "", "with --bundle: restores from the former store, and backs up to it"),
   CONFIG(
       "-c", "--config", "FILE", "the node's configuration; finds the running node by its dataDir"),
   DIR("", "--dir", "DIR", "directory of the files; created if missing (current directory)"),
@@ -79,6 +88,11 @@ public enum Flag {
   /** Whether a command that has this flag requires it. */
   public boolean required() {
     return this == NEW || this == FROM || this == URL;
+  }
+
+  /** Whether {@code restore} takes it only for a recovery bundle, which needs no running node. */
+  public boolean ofBundleRestore() {
+    return List.of(BUNDLE, PASSPHRASE_FILE, HOST, PEERS, DATA_DIR, KEEP_STORE).contains(this);
   }
 
   /** Whether the text can be the flag's value. */

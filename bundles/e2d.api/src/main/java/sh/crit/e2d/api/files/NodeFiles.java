@@ -17,6 +17,8 @@ import java.util.HexFormat;
  * dataDir/e2d/pki/        certificates that the node issues to itself, with their keys
  * dataDir/e2d/history/    time lines of the status page; may be lost at any time
  * dataDir/e2d/aside/      member data that was moved aside, by time and reason
+ * dataDir/e2d/bundle/     the backup of a recovery bundle that is being made; may be lost
+ * dataDir/e2d/recovered/  the store that a recovery bundle was unpacked to
  * dataDir/e2d/restore/    backups that are being unpacked; may be lost at any time
  * dataDir/e2d/restore.db  a backup's database, while other nodes need it; may be lost at any time
  * </pre>

@@ -14,7 +14,9 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Command.Group;
 import sh.crit.e2d.commands.Flag;
+import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.launcher.internal.certs.CertsInit;
+import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.cli.CommandLine;
 import sh.crit.e2d.launcher.internal.cli.Completion;
 import sh.crit.e2d.launcher.internal.cli.Help;
@@ -97,6 +99,7 @@ public final class Program {
       case STOP -> stop(call);
       case DETACH -> detach(call);
       case SHELL -> shell(call);
+      case RESTORE -> call.has(Flag.BUNDLE) ? restoreBundle(call) : ask(call);
       case TRAIN -> train();
       default -> ask(call);
     };
@@ -169,6 +172,16 @@ public final class Program {
     made.warnings().forEach(warning -> say("warning: " + warning));
     around.out().println(CertsInit.format(made, call.json()));
     return SUCCESS;
+  }
+
+  private int restoreBundle(Invocation call) throws E2dException {
+    Path file = call.value(Flag.CONFIG).map(around::resolve).orElse(SYSTEM_WIDE);
+    try (CryptoLibrary library = CryptoLibrary.open(around.layout().home().resolve("bundles"))) {
+      return print(
+          new BundleRestore(around, library.recovery(), FreeSpace::ofSystem)
+              .run(call, file)
+              .format(call.json()));
+    }
   }
 
   private int validate(Invocation call) throws E2dException {

@@ -43,6 +43,7 @@ final class LayerTable {
               Map.entry("gossip", PROVIDER),
               Map.entry("crypto", PROVIDER_WITH_CLIENT),
               Map.entry("snapshot", PROVIDER),
+              Map.entry("recovery", PROVIDER),
               Map.entry("config", PROVIDER_WITH_CLIENT),
               Map.entry("plugins", PROVIDER_WITH_CLIENT),
               Map.entry("shell", Set.of("api", "commands")),

@@ -14,11 +14,14 @@ import java.util.ServiceLoader;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.CertificateFiles;
+import sh.crit.e2d.spi.recovery.RecoveryFiles;
 
-/** Loads the bundles for certificates as plain libraries, without a framework. */
-final class CryptoLibrary implements AutoCloseable {
+/**
+ * Loads the bundles for certificates and recovery bundles as plain libraries, without a framework.
+ */
+public final class CryptoLibrary implements AutoCloseable {
   private static final String OPERATION = "launcher.crypto";
-  private static final String JARS = "{e2d.crypto,bcprov-,bcutil-,bcpkix-}*.jar";
+  private static final String JARS = "{e2d.crypto,e2d.recovery,bcpg-,bcprov-,bcutil-,bcpkix-}*.jar";
 
   private final Path bundles;
   private final URLClassLoader loader;
@@ -34,7 +37,7 @@ final class CryptoLibrary implements AutoCloseable {
    * @param bundles the directory of the appliance's bundles
    * @throws E2dException if they cannot be read
    */
-  static CryptoLibrary open(Path bundles) throws E2dException {
+  public static CryptoLibrary open(Path bundles) throws E2dException {
     List<URL> jars = new ArrayList<>();
     try (DirectoryStream<Path> found = Files.newDirectoryStream(bundles, JARS)) {
       for (Path jar : found) {
@@ -57,6 +60,13 @@ final class CryptoLibrary implements AutoCloseable {
     return ServiceLoader.load(CertificateFiles.class, loader)
         .findFirst()
         .orElseThrow(() -> unusable(bundles, "has no bundle that creates certificates", null));
+  }
+
+  /** Valid until this library is closed. */
+  public RecoveryFiles recovery() throws E2dException {
+    return ServiceLoader.load(RecoveryFiles.class, loader)
+        .findFirst()
+        .orElseThrow(() -> unusable(bundles, "lacks e2d.recovery; install e2d again", null));
   }
 
   @Override

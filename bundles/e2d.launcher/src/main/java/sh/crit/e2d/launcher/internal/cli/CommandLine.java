@@ -110,12 +110,32 @@ public final class CommandLine {
    * Restoring the whole cluster has no default, because the newest backup may not be the right one.
    */
   private void requireBackup() throws E2dException {
+    if (command == Command.RESTORE && flags.keySet().stream().anyMatch(Flag::ofBundleRestore)) {
+      requireBundle();
+      return;
+    }
     boolean named = !arguments.isEmpty() || flags.containsKey(Flag.AT);
     if (command == Command.RESTORE && !named && !flags.containsKey(Flag.TO)) {
       throw usage(
           "e2d restore needs the ID of a backup (see e2d snapshot list) or --at TIME to restore"
               + " the running cluster; with --to DIR it unpacks one into a new data directory; "
               + Help.usage(command));
+    }
+  }
+
+  /** The flags for a recovery bundle and those for a running node exclude each other. */
+  private void requireBundle() throws E2dException {
+    boolean bundle = flags.containsKey(Flag.BUNDLE);
+    for (Flag flag : flags.keySet()) {
+      if (!bundle && flag.ofBundleRestore()) {
+        throw usage("e2d restore takes " + flag.longName() + " only with --bundle FILE");
+      }
+      if (bundle && !flag.ofBundleRestore() && flag != Flag.CONFIG && flag != Flag.OUTPUT) {
+        throw usage("e2d restore --bundle does not take " + flag.longName());
+      }
+    }
+    if (!arguments.isEmpty()) {
+      throw usage("e2d restore --bundle takes no ID, but got " + arguments.get(0));
     }
   }
 

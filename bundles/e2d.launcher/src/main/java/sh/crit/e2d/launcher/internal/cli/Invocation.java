@@ -48,7 +48,7 @@ public record Invocation(Command command, Map<Flag, String> flags, List<String> 
    */
   public List<String> words(Function<String, Path> place) {
     List<String> words = new ArrayList<>(List.of(command.fullName().split(" ", -1)));
-    boolean paths = command == Command.UPGRADE;
+    boolean paths = command == Command.UPGRADE || command == Command.BUNDLE;
     arguments.forEach(word -> words.add(paths ? place.apply(word).toString() : word));
     List<Flag> known = command.nodeFlags();
     for (Flag flag : Flag.values()) {
@@ -56,7 +56,8 @@ public record Invocation(Command command, Map<Flag, String> flags, List<String> 
         words.add(flag.longName());
         if (!flag.value().isEmpty()) {
           String value = flags.get(flag);
-          words.add(flag == Flag.TO ? place.apply(value).toString() : value);
+          boolean path = flag == Flag.TO || flag == Flag.PASSPHRASE_FILE;
+          words.add(path ? place.apply(value).toString() : value);
         }
       }
     }

@@ -66,7 +66,10 @@ class CommandsPageTest {
         .filter(line -> line.startsWith("| `e2d "))
         .map(line -> line.replace("\\|", "/").split("\\|", 3)[1])
         .flatMap(cell -> COMMAND.matcher(cell).results())
-        .forEach(found -> told.put(command(found.group(1)).fullName(), flags(found.group(1))));
+        .forEach(
+            found ->
+                told.computeIfAbsent(command(found.group(1)).fullName(), name -> new TreeSet<>())
+                    .addAll(flags(found.group(1))));
     Map<String, Set<String>> known =
         Command.ofProgram().stream()
             .filter(CommandsPageTest::isTold)

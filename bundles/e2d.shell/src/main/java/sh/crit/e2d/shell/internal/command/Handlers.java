@@ -44,6 +44,7 @@ public final class Handlers {
     all.addAll(monitoring());
     all.addAll(backups());
     all.add(RestoreHandler.of());
+    all.add(BundleHandler.of());
     Command.ofNode().stream()
         .filter(command -> command.group() == Command.Group.ORDER)
         .forEach(command -> all.add(OrderHandler.of(command)));

@@ -71,7 +71,7 @@ final class RestoreHandler {
   }
 
   /** Each node may keep its backups on its own disk. */
-  private static void reportNewer(Services services, String backup, Consumer<String> progress) {
+  static void reportNewer(Services services, String backup, Consumer<String> progress) {
     try {
       services.requireAppliance().newerBackups(backup).forEach(progress);
     } catch (E2dException | CommandFailure e) {

@@ -5,6 +5,7 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
+import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.api.service.Snapshots;
 
 /**
@@ -17,6 +18,9 @@ public interface Services {
 
   /** Backups, while they are configured. */
   Optional<Snapshots> snapshots();
+
+  /** Recovery bundles, while backups are configured. */
+  Optional<RecoveryBundles> bundles();
 
   /** Plugins, while e2d.plugins is active. */
   Optional<Plugins> plugins();

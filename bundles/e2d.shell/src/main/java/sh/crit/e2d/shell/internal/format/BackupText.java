@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.api.service.Snapshots;
 
 /** Formats backups for people. No text has a line end after its last line. */
@@ -135,6 +136,20 @@ public final class BackupText {
     page.line(TextStyle.GOOD, "unpacked: a single etcd can be started on this data directory");
     page.field("data directory", unpacked.dataDir());
     add(page.gap(), unpacked.backup());
+    return page.text();
+  }
+
+  /** A recovery bundle. */
+  public static String bundled(RecoveryBundles.Made made, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    page.line(
+        TextStyle.GOOD,
+        "written and read back; keep it and its passphrase apart, and away from the cluster");
+    page.field("bundle", TextStyle.STRONG, made.url());
+    page.field("size", size(made.size()));
+    page.field("backup", made.backup());
+    page.field("revision", number(made.revision()));
+    page.field("passphrase in", made.passphraseFile());
     return page.text();
   }
 

@@ -16,6 +16,7 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
+import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.shell.internal.command.Services;
 
@@ -33,6 +34,7 @@ public final class ServicesRef implements Services {
   private final AtomicReference<Appliance> appliance = new AtomicReference<>();
   private final AtomicReference<Long> goneNanos = new AtomicReference<>();
   private final AtomicReference<Snapshots> snapshots = new AtomicReference<>();
+  private final AtomicReference<RecoveryBundles> bundles = new AtomicReference<>();
   private final AtomicReference<Plugins> plugins = new AtomicReference<>();
   private final AtomicReference<Monitoring> monitoring = new AtomicReference<>();
   private final AtomicReference<Nodes> nodes = new AtomicReference<>();
@@ -65,6 +67,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<Snapshots> snapshots() {
     return Optional.ofNullable(snapshots.get());
+  }
+
+  @Override
+  public Optional<RecoveryBundles> bundles() {
+    return Optional.ofNullable(bundles.get());
   }
 
   @Override
@@ -108,6 +115,19 @@ public final class ServicesRef implements Services {
   /** Removes the backups, unless others have replaced them already. */
   public void unbindSnapshots(Snapshots service) {
     snapshots.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY)
+  public void bindBundles(RecoveryBundles service) {
+    bundles.set(service);
+  }
+
+  /** Removes the service, unless another one has replaced it already. */
+  public void unbindBundles(RecoveryBundles service) {
+    bundles.compareAndSet(service, null);
   }
 
   @Reference(

@@ -103,7 +103,7 @@ class CallTest {
         assertThrows(CommandFailure.class, () -> Call.command(List.of("mebmers")));
     assertEquals(
         "no command \"mebmers\"; the commands are status, members, plan, explain, health, discover,"
-            + " page, test-alert, plugins, snapshot, restore, pause, resume, move-leader, restart,"
+            + " page, test-alert, plugins, snapshot, bundle, restore, pause, resume, move-leader, restart,"
             + " upgrade, defrag, leave, remove, bootstrap, recover, shutdown",
         failure.getMessage());
     assertEquals(2, failure.exitCode());

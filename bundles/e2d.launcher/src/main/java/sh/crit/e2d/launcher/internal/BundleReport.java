@@ -1,0 +1,44 @@
+package sh.crit.e2d.launcher.internal;
+
+import com.google.gson.Gson;
+import java.util.List;
+
+/**
+ * The answer of {@code restore --bundle}.
+ *
+ * @param config the configuration file that was written
+ * @param store its {@code snapshot.file}
+ * @param backup the id of the bundle's backup
+ * @param revision what the bundle reaches at least
+ * @param time when the bundle was made
+ * @param notes what differs from the former node
+ * @param next what the operator does now, in order
+ */
+record BundleReport(
+    String config,
+    String dataDir,
+    String store,
+    String backup,
+    long revision,
+    String time,
+    List<String> notes,
+    List<String> next) {
+  String format(boolean json) {
+    if (json) {
+      return new Gson().toJson(this) + System.lineSeparator();
+    }
+    StringBuilder text = new StringBuilder();
+    text.append(
+        "this machine is set up from the bundle of %s, at revision %d; nothing runs yet%n"
+            .formatted(time, revision));
+    text.append(
+        "configuration   %s%ndata directory  %s%nbackups         %s%n"
+            .formatted(config, dataDir, store));
+    notes.forEach(note -> text.append("note: %s%n".formatted(note)));
+    text.append("%nnext:%n".formatted());
+    for (int i = 0; i < next.size(); i++) {
+      text.append("%d. %s%n".formatted(i + 1, next.get(i)));
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,341 @@
+package sh.crit.e2d.launcher.internal;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.commands.Flag;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Relocation;
+import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.files.FileTree;
+import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.launcher.internal.cli.Invocation;
+import sh.crit.e2d.launcher.internal.node.ApplianceLock;
+import sh.crit.e2d.spi.recovery.RecoveryFiles;
+import sh.crit.e2d.spi.recovery.RecoveryFiles.Contents;
+
+/**
+ * {@code restore --bundle}: sets an empty machine up, so that its node restores the cluster at its
+ * start. Nothing is written before the whole bundle is authenticated, and the configuration comes
+ * last, because a node that has it without its backup could found an empty cluster.
+ */
+final class BundleRestore {
+  private static final String VARIABLE = "E2D_BUNDLE_PASSPHRASE";
+  private static final Path SYSTEM_WIDE = Path.of("/etc/e2d.yaml");
+  private static final Path SYSTEM_KEYS = Path.of("/etc/e2d/pki");
+  private static final Pattern DATA_DIR = Pattern.compile("(?m)^dataDir: (/.*)$");
+
+  private final ProcessEnvironment around;
+  private final RecoveryFiles bundles;
+  private final FreeSpace free;
+
+  /**
+   * What is to be done.
+   *
+   * @param replaces whether the configuration file is there, as it was installed
+   * @param store the directory that the backup is unpacked to; empty for the former store
+   */
+  private record Plan(
+      Path config,
+      boolean replaces,
+      Relocation.Place place,
+      Relocation.Moved moved,
+      String formerStore,
+      Optional<Path> store) {}
+
+  BundleRestore(ProcessEnvironment around, RecoveryFiles bundles, FreeSpace free) {
+    this.around = around;
+    this.bundles = bundles;
+    this.free = free;
+  }
+
+  /**
+   * Writes keys, backup and configuration.
+   *
+   * @param config the file to create
+   * @throws E2dException with one line; nothing was changed then
+   */
+  BundleReport run(Invocation call, Path config) throws E2dException {
+    if (call.value(Flag.CONFIG).filter(Invocation.STANDARD_INPUT::equals).isPresent()) {
+      throw refused(
+          ErrorCode.BAD_USAGE, "restore --bundle writes the configuration; give -c a FILE");
+    }
+    Path bundle = around.resolve(call.value(Flag.BUNDLE).orElseThrow());
+    if (Files.exists(bundle) && !Files.isRegularFile(bundle)) {
+      throw refused(ErrorCode.BAD_USAGE, bundle + " is not a file; name the bundle itself");
+    }
+    try {
+      Optional<Path> installed = installedDataDir(config);
+      String passphrase = passphrase(call);
+      Contents contents = bundles.read(bundle, passphrase);
+      Plan plan = plan(call, config, installed, contents);
+      requireEmpty(plan, contents);
+      try (NewFiles files = new NewFiles(List.of(plan.place().dataDir(), plan.place().pki()))) {
+        writeKeys(files, plan, contents);
+        Configuration checked = Relocation.check(plan.moved().document());
+        if (plan.store().isPresent()) {
+          unpack(files, bundle, passphrase, plan.store().get(), contents);
+        }
+        rememberBackups(files, plan);
+        files.file(config, plan.moved().document().getBytes(UTF_8), plan.replaces());
+        files.keep();
+        return report(plan, contents.description(), checked, files.owner());
+      }
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "launcher.bundle",
+          config.toString(),
+          "this machine cannot be set up: " + FileErrors.fileAndReason(e),
+          e);
+    }
+  }
+
+  private String passphrase(Invocation call) throws E2dException {
+    if (call.has(Flag.PASSPHRASE_FILE)) {
+      return bundles.passphrase(around.resolve(call.value(Flag.PASSPHRASE_FILE).orElseThrow()));
+    }
+    // A shell that fills it from a file leaves a byte order mark and a carriage return.
+    return around
+        .environment()
+        .getOrDefault(VARIABLE, "")
+        .replace("\ufeff", "")
+        .lines()
+        .findFirst()
+        .orElseThrow(
+            () ->
+                refused(
+                    ErrorCode.BAD_USAGE,
+                    "the bundle needs its passphrase; give --passphrase-file FILE, or set "
+                        + VARIABLE));
+  }
+
+  /**
+   * The data directory of a configuration file that is as it was installed; empty without a file.
+   */
+  private Optional<Path> installedDataDir(Path config) throws IOException, E2dException {
+    if (!FileTree.exists(config)) {
+      return Optional.empty();
+    }
+    Path shipped = around.layout().home().resolve("config").resolve("e2d.yaml");
+    if (Files.isRegularFile(config, LinkOption.NOFOLLOW_LINKS)
+        && Files.exists(shipped)
+        && !Files.isSameFile(config, shipped)) {
+      Matcher line = DATA_DIR.matcher(Files.readString(config, ISO_8859_1));
+      String template = DATA_DIR.matcher(Files.readString(shipped, ISO_8859_1)).replaceFirst("");
+      if (line.replaceFirst("").equals(template) && line.find(0)) {
+        Path dataDir = Path.of(new String(line.group(1).getBytes(ISO_8859_1), UTF_8));
+        requireUnused(new NodeFiles(dataDir));
+        return Optional.of(dataDir);
+      }
+    }
+    throw refused(
+        ErrorCode.PRECONDITION_FAILED,
+        config + " exists, and is not overwritten; move it away, or name a new file with -c");
+  }
+
+  private Plan plan(Invocation call, Path config, Optional<Path> installed, Contents contents)
+      throws E2dException {
+    Relocation former;
+    try {
+      former = Relocation.of(contents.configuration());
+    } catch (E2dException e) {
+      throw refused(
+          e.code(),
+          "this e2d cannot read the bundle's configuration; install e2d "
+              + contents.description().versions().get("e2d")
+              + " ("
+              + e.getMessage()
+              + ")");
+    }
+    Path dataDir =
+        call.value(Flag.DATA_DIR)
+            .map(around::resolve)
+            .or(() -> installed)
+            .orElseGet(former::dataDir);
+    Optional<Path> store =
+        Optional.of(new NodeFiles(dataDir).home().resolve("recovered"))
+            .filter(any -> !call.has(Flag.KEEP_STORE));
+    Relocation.Place place =
+        new Relocation.Place(
+            call.value(Flag.HOST),
+            call.value(Flag.PEERS),
+            dataDir,
+            config.equals(SYSTEM_WIDE) ? SYSTEM_KEYS : config.resolveSibling("pki"),
+            store
+                .map(at -> at.resolve(RecoveryFiles.STORE_NAME).toUri().toString())
+                .orElseGet(former::store));
+    return new Plan(config, installed.isPresent(), place, former.to(place), former.store(), store);
+  }
+
+  private static void requireUnused(NodeFiles files) throws IOException, E2dException {
+    ApplianceLock.requireFree(files);
+    if (FileTree.exists(files.member())) {
+      throw refused(
+          ErrorCode.PRECONDITION_FAILED,
+          files.member()
+              + " exists: this machine has data of a member, and a bundle is only for empty ones");
+    }
+  }
+
+  private void requireEmpty(Plan plan, Contents contents) throws IOException, E2dException {
+    requireUnused(new NodeFiles(plan.place().dataDir()));
+    for (String name : plan.moved().files()) {
+      Path file = plan.place().pki().resolve(name);
+      if (!contents.files().containsKey(name)) {
+        throw refused(
+            ErrorCode.SNAPSHOT_UNSUPPORTED, "the bundle lacks " + name + "; use another one");
+      }
+      if (FileTree.exists(file)
+          && !Arrays.equals(Files.readAllBytes(file), contents.files().get(name))) {
+        throw refused(
+            ErrorCode.PRECONDITION_FAILED,
+            file + " differs from the bundle's, and is not overwritten; move it away");
+      }
+    }
+    if (plan.store().isPresent() && FileTree.exists(plan.store().get())) {
+      throw refused(
+          ErrorCode.PRECONDITION_FAILED,
+          plan.store().get() + " has backups of an earlier restore; move it away");
+    }
+    Path disk = plan.place().dataDir();
+    while (!Files.exists(disk)) {
+      disk = disk.getParent();
+    }
+    long needed =
+        contents.description().databaseSize()
+            + (plan.store().isPresent() ? contents.backupBytes() : 0);
+    if (free.at(disk) < needed) {
+      throw refused(
+          ErrorCode.STORAGE_UNUSABLE,
+          "no room: %s has %d MiB free, and the restore needs %d; name another --data-dir"
+              .formatted(disk, free.at(disk) >> 20, (needed >> 20) + 1));
+    }
+  }
+
+  private static void writeKeys(NewFiles files, Plan plan, Contents contents) throws IOException {
+    for (String name : plan.moved().files()) {
+      Path file = plan.place().pki().resolve(name);
+      if (!FileTree.exists(file)) {
+        files.file(file, contents.files().get(name), false);
+      }
+    }
+  }
+
+  private void unpack(NewFiles files, Path bundle, String passphrase, Path store, Contents read)
+      throws IOException, E2dException {
+    Path part = store.resolveSibling(store.getFileName() + ".part");
+    FileTree.delete(part);
+    files.directory(part);
+    if (!bundles.unpack(bundle, passphrase, part).description().equals(read.description())) {
+      throw refused(ErrorCode.PRECONDITION_FAILED, bundle + " was replaced meanwhile; try again");
+    }
+    files.complete(part, store);
+  }
+
+  /**
+   * A store that turns out to be empty then makes the node wait, and not found an empty cluster.
+   */
+  private static void rememberBackups(NewFiles files, Plan plan) throws IOException {
+    Path seen = new NodeFiles(plan.place().dataDir()).seenBackups();
+    boolean there = FileTree.exists(seen);
+    Set<String> urls = new LinkedHashSet<>(there ? Files.readAllLines(seen) : List.of());
+    urls.add(plan.place().store());
+    urls.add(plan.formerStore());
+    files.file(seen, (String.join("\n", urls) + "\n").getBytes(UTF_8), there);
+  }
+
+  private BundleReport report(
+      Plan plan, RecoveryFiles.Description of, Configuration checked, String owner) {
+    List<String> next = new ArrayList<>();
+    next.add(
+        "make sure that the former cluster is gone, or stopped for good: otherwise two clusters take writes");
+    if (checked.requiredClusterSize() > 1) {
+      next.add(
+          "run this command on the other "
+              + (checked.requiredClusterSize() - 1)
+              + " machines, each with its own --host (this one is "
+              + checked.host()
+              + ")");
+    }
+    boolean service = plan.config().equals(SYSTEM_WIDE) && owner.equals("e2d");
+    next.add(
+        "start every node, which restores the backup: "
+            + (service ? "systemctl enable --now e2d" : "e2d start -c " + plan.config()));
+    if (plan.store().isPresent()) {
+      next.add(
+          "when e2d status says running, and not before, set snapshot.file to a store off these machines: until then backups go to their own disks");
+    }
+    next.add(
+        "give clients the new addresses"
+            + (checked.network().client().tls() ? "; their certificates are still valid" : ""));
+    return new BundleReport(
+        plan.config().toString(),
+        plan.place().dataDir().toString(),
+        plan.place().store(),
+        of.backup(),
+        of.revision(),
+        of.time(),
+        notes(plan, of),
+        next);
+  }
+
+  private List<String> notes(Plan plan, RecoveryFiles.Description of) {
+    List<String> notes = new ArrayList<>();
+    if (plan.replaces()) {
+      notes.add(plan.config() + " was as installed, and is replaced");
+    }
+    notes.add(
+        plan.store().isPresent()
+            ? "backups went to "
+                + plan.formerStore()
+                + "; if that is still there it may have newer ones: then make it snapshot.file again before the first start"
+            : "the bundle's backup is not used: the nodes wait for "
+                + plan.formerStore()
+                + ", whose credentials are not in the bundle");
+    notes.addAll(plan.moved().notes());
+    String etcd = Versions.of(around.layout()).etcd();
+    String formerEtcd = of.versions().getOrDefault("etcd", "");
+    if (!formerEtcd.isEmpty() && !formerEtcd.equals(etcd)) {
+      notes.add(
+          "the cluster ran etcd "
+              + formerEtcd
+              + ", and this e2d comes with "
+              + etcd
+              + "; etcd.binary selects another");
+    }
+    of.plugins()
+        .forEach(
+            (file, version) -> {
+              if (!Files.exists(around.layout().plugins().resolve(file))) {
+                notes.add(
+                    "the former node had the plugin "
+                        + file
+                        + " "
+                        + version
+                        + "; copy it to "
+                        + around.layout().plugins());
+              }
+            });
+    return notes;
+  }
+
+  private static E2dException refused(ErrorCode code, String message) {
+    return new E2dException(code, "launcher.bundle", "restore", message);
+  }
+}

@@ -1,0 +1,174 @@
+package sh.crit.e2d.itests.appliance;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cluster and its store are destroyed, and a recovery bundle brings it back at other addresses.
+ */
+class RecoveryBundleIT {
+  private static final List<String> NEW_HOSTS = List.of("127.0.0.4", "127.0.0.5", "127.0.0.6");
+
+  @TempDir Path dir;
+  private final List<Node> nodes = new ArrayList<>();
+  private Ports ports;
+
+  @AfterEach
+  void close() {
+    nodes.forEach(Node::close);
+  }
+
+  @Test
+  void restoresAtOtherAddresses() throws Exception {
+    ports = Ports.free(Stream.concat(ThreeNodes.HOSTS.stream(), NEW_HOSTS.stream()).toList());
+    List<Node> former = found();
+    Node first = former.get(0);
+    etcdctl(first, "put", "early", "in the backup");
+    Path scheduled = awaitScheduled();
+    etcdctl(first, "put", "late", "in the changes");
+    etcdctl(first, "del", "early");
+    JsonObject before = content(first);
+    long revision = before.getAsJsonObject("header").get("revision").getAsLong();
+    await("the changes to be stored")
+        .atMost(Node.PATIENCE)
+        .until(
+            () ->
+                former.stream()
+                    .anyMatch(
+                        node ->
+                            node.ask("snapshot", "status").out().contains("revision " + revision)));
+    Path byHand = dir.resolve("by-hand.tar.gpg");
+    JsonObject made =
+        JsonParser.parseString(first.bin("e2d", "bundle", byHand.toString(), "-o", "json").orFail())
+            .getAsJsonObject();
+    assertEquals(revision, made.get("revision").getAsLong());
+    assertFalse(
+        made.get("backup").getAsString().contains("-" + revision + "-"), "changes follow it");
+
+    former.forEach(Node::powerOff);
+    LostCluster.delete(dir.resolve("old"));
+    // One machine gets the older bundle, and the newest state wins.
+    List<Node> restored =
+        NEW_HOSTS.parallelStream()
+            .map(host -> restore(host, host.equals(NEW_HOSTS.get(0)) ? scheduled : byHand))
+            .toList();
+    nodes.addAll(restored);
+    restored.forEach(Node::run);
+    restored.forEach(node -> node.awaitServing(3));
+
+    for (Node node : restored) {
+      assertEquals(before.get("kvs"), content(node).get("kvs"));
+    }
+    assertTrue(Files.readString(restored.get(0).config()).contains("token: from-the-environment"));
+  }
+
+  private List<Node> found() throws IOException {
+    Path old = dir.resolve("old");
+    Commands.run(
+            List.of(
+                Distribution.bin("e2d"), "certs", "init", "--dir", old.resolve("pki").toString()))
+        .orFail();
+    for (String name : List.of("ca.crt", "client.crt", "client.key")) {
+      Files.copy(old.resolve("pki").resolve(name), dir.resolve(name));
+    }
+    Files.writeString(dir.resolve("passphrase"), "only the operator knows\n");
+    String settings =
+        """
+        requiredClusterSize: 3
+        caCert: ../pki/ca.crt
+        caKey: ../pki/ca.key
+        discovery: {initialPeers: [%s]}
+        snapshot: {file: "%s", interval: 1h, deltaInterval: 200ms, encryption: true}
+        """
+            .formatted(String.join(", ", ThreeNodes.HOSTS), old.resolve("store/etcd").toUri());
+    for (String host : ThreeNodes.HOSTS) {
+      Node node = new Node(old.resolve(host), host, ports, settings);
+      node.environment(
+          Map.of(
+              "E2D_CLUSTER_TOKEN",
+              "from-the-environment",
+              "E2D_BUNDLE_URL",
+              dir.resolve("second").toUri().toString(),
+              "E2D_BUNDLE_PASSPHRASE_FILE",
+              dir.resolve("passphrase").toString()));
+      nodes.add(node);
+      node.run();
+    }
+    nodes.forEach(node -> node.awaitServing(3));
+    return List.copyOf(nodes);
+  }
+
+  private Path awaitScheduled() {
+    return await("a bundle by schedule")
+        .atMost(Node.PATIENCE)
+        .ignoreException(NoSuchFileException.class)
+        .until(
+            () -> {
+              try (Stream<Path> all = Files.list(dir.resolve("second"))) {
+                return all.filter(file -> file.toString().endsWith(".tar.gpg")).findFirst();
+              }
+            },
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private Node restore(String host, Path bundle) {
+    Node node = new Node(dir.resolve(host), host, ports, "");
+    assertDoesNotThrow(() -> Files.delete(node.config()));
+    String said =
+        node.bin(
+                "e2d",
+                "restore",
+                "--bundle",
+                bundle.toString(),
+                "--passphrase-file",
+                dir.resolve("passphrase").toString(),
+                "--host",
+                host,
+                "--peers",
+                String.join(",", NEW_HOSTS),
+                "--data-dir",
+                node.dataDir().toString())
+            .orFail();
+    assertTrue(said.contains("the former cluster is gone"), said);
+    return node;
+  }
+
+  /** All keys after those of e2d. */
+  private JsonObject content(Node node) {
+    return JsonParser.parseString(etcdctl(node, "get", "a", "--from-key", "-w", "json"))
+        .getAsJsonObject();
+  }
+
+  /** With the certificate that the client had before the loss. */
+  private String etcdctl(Node node, String... arguments) {
+    List<String> line =
+        new ArrayList<>(
+            List.of(
+                Distribution.etcd("etcdctl"),
+                "--endpoints=" + node.clientUrl("https"),
+                "--cacert=" + dir.resolve("ca.crt"),
+                "--cert=" + dir.resolve("client.crt"),
+                "--key=" + dir.resolve("client.key")));
+    line.addAll(List.of(arguments));
+    return Commands.run(line).orFail();
+  }
+}
