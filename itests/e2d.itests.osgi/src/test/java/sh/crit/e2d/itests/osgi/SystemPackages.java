@@ -16,7 +16,14 @@ final class SystemPackages {
   private SystemPackages() {}
 
   static List<String> below(String root, String path) throws IOException {
-    URL marker = SystemPackages.class.getClassLoader().getResource(path);
+    // Plugins on the class path may carry a copy of the library.
+    URL marker =
+        SystemPackages.class
+            .getClassLoader()
+            .resources(path)
+            .filter(url -> !url.toString().matches(".*/e2d\\.[^/]*\\.jar!.*"))
+            .findFirst()
+            .orElseThrow();
     String jar = marker.toString().substring(0, marker.toString().indexOf('!'));
     String version = jar.replaceFirst(".*-([0-9.]+)\\.jar$", "$1");
     try (FileSystem files = FileSystems.newFileSystem(URI.create(jar), Map.of());
