@@ -279,7 +279,8 @@ final class BundleRestore {
             + (service ? "systemctl enable --now e2d" : "e2d start -c " + plan.config()));
     if (plan.store().isPresent()) {
       next.add(
-          "when e2d status says running, and not before, set snapshot.file to a store off these machines: until then backups go to their own disks");
+          "when e2d status says running, and not before, set snapshot.file to a store off these machines; after the first backup there, delete "
+              + plan.store().get());
     }
     next.add(
         "give clients the new addresses"

@@ -28,7 +28,8 @@ import sh.crit.e2d.spi.storage.Upload;
  */
 final class BundleFolder implements BundleTarget, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BundleFolder.class);
-  private static final String PREFIX = "e2d-recovery-";
+  private static final String NAME = "e2d-recovery";
+  private static final String PREFIX = NAME + "-";
   private static final String STAMP = "[0-9]{8}T[0-9]{6}Z";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -61,7 +62,7 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
                         "name the FILE to write, or set bundle.url"));
     try {
       return new BundleFolder(
-          stores.open(url.endsWith("/") ? url : url + "/"), clusterId, settings.keep());
+          stores.open(url + (url.endsWith("/") ? "" : "/") + NAME), clusterId, settings.keep());
     } catch (E2dException e) {
       // Stores name the key that they are usually opened for.
       throw BundleErrors.of(
