@@ -48,21 +48,21 @@ public final class HetznerLabels implements DiscoveryProvider {
   private final LongSupplier nanos;
   private volatile long restsUntil;
 
-  private record Page(List<HetznerServer> servers, Meta meta) {
+  record Page(List<HetznerServer> servers, Meta meta) {
     Page {
       servers = List.copyOf(servers);
       Objects.requireNonNull(meta.pagination());
     }
   }
 
-  private record Meta(Pagination pagination) {}
+  record Meta(Pagination pagination) {}
 
-  private record Pagination(
+  record Pagination(
       @SerializedName("next_page") Integer next, @SerializedName("total_entries") Integer total) {}
 
-  private record Refused(Reason error) {}
+  record Refused(Reason error) {}
 
-  private record Reason(String code, String message) {}
+  record Reason(String code, String message) {}
 
   /** In the environment of the process. */
   @Activate

@@ -26,24 +26,24 @@ public final class KubernetesPods implements DiscoveryProvider {
 
   private final KubernetesApi api;
 
-  private record Service(ServiceSpec spec) {
+  record Service(ServiceSpec spec) {
     Service {
       Objects.requireNonNull(spec);
     }
   }
 
-  private record ServiceSpec(Map<String, String> selector) {}
+  record ServiceSpec(Map<String, String> selector) {}
 
-  private record Page(Continued metadata, List<Pod> items) {
+  record Page(Continued metadata, List<Pod> items) {
     Page {
       Objects.requireNonNull(metadata);
       items = List.copyOf(items);
     }
   }
 
-  private record Continued(@SerializedName("continue") String next) {}
+  record Continued(@SerializedName("continue") String next) {}
 
-  private record Pod(Named metadata, PodSpec spec, PodStatus status) {
+  record Pod(Named metadata, PodSpec spec, PodStatus status) {
     Pod {
       Objects.requireNonNull(metadata);
       Objects.requireNonNull(spec);
@@ -51,11 +51,11 @@ public final class KubernetesPods implements DiscoveryProvider {
     }
   }
 
-  private record Named(String name) {}
+  record Named(String name) {}
 
-  private record PodSpec(String hostname, String subdomain) {}
+  record PodSpec(String hostname, String subdomain) {}
 
-  private record PodStatus(String phase, @SerializedName("podIP") String address) {}
+  record PodStatus(String phase, @SerializedName("podIP") String address) {}
 
   /** With the service account of the pod. */
   @Activate

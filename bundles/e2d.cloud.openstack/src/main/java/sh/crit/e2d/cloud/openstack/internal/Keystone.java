@@ -53,20 +53,20 @@ final class Keystone {
     }
   }
 
-  private record Issued(Token token) {}
+  record Issued(Token token) {}
 
-  private record Token(
+  record Token(
       @SerializedName("issued_at") String begin,
       @SerializedName("expires_at") String end,
       List<Service> catalog) {}
 
-  private record Service(String type, List<Address> endpoints) {
+  record Service(String type, List<Address> endpoints) {
     Service {
       endpoints = endpoints == null ? List.of() : List.copyOf(endpoints);
     }
   }
 
-  private record Address(@SerializedName("interface") String kind, String region, String url) {}
+  record Address(@SerializedName("interface") String kind, String region, String url) {}
 
   Keystone(Map<String, String> environment) {
     this.environment = Map.copyOf(environment);

@@ -38,16 +38,16 @@ public final class NovaMetadata implements DiscoveryProvider {
   private final HttpApi http = new HttpApi(OPERATION);
   private final Keystone keystone;
 
-  private record Page(List<Server> servers, @SerializedName("servers_links") List<Link> links) {
+  record Page(List<Server> servers, @SerializedName("servers_links") List<Link> links) {
     Page {
       servers = List.copyOf(servers);
       links = links == null ? List.of() : List.copyOf(links);
     }
   }
 
-  private record Link(String rel) {}
+  record Link(String rel) {}
 
-  private record Server(
+  record Server(
       String id,
       String name,
       String status,
@@ -60,8 +60,7 @@ public final class NovaMetadata implements DiscoveryProvider {
     }
   }
 
-  private record Address(
-      String addr, int version, @SerializedName("OS-EXT-IPS:type") String type) {}
+  record Address(String addr, int version, @SerializedName("OS-EXT-IPS:type") String type) {}
 
   /** In the environment of the process. */
   @Activate
