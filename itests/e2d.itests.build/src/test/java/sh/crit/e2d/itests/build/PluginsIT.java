@@ -137,7 +137,7 @@ class PluginsIT {
       Attributes manifest = jar.getManifest().getMainAttributes();
       assertEquals(value, manifest.getValue(header));
       String imports = manifest.getValue("Import-Package");
-      String range = Pattern.quote("sh.crit.e2d." + imported) + ";version=\"\\[1\\.[01],2\\)\"";
+      String range = Pattern.quote("sh.crit.e2d." + imported) + ";version=\"\\[1\\.[0-9]+,2\\)\"";
       assertTrue(Pattern.compile(range).matcher(imports).find(), imports);
       assertTrue(!imports.contains("java."), imports);
       assertTrue(jar.stream().noneMatch(entry -> entry.getName().startsWith("sh/")));
