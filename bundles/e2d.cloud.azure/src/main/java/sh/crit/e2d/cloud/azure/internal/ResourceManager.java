@@ -36,7 +36,7 @@ final class ResourceManager implements AutoCloseable {
     }
   }
 
-  private record Resources(List<AzureResource> value, String nextLink) {
+  record Resources(List<AzureResource> value, String nextLink) {
     Resources {
       value = List.copyOf(value);
     }

@@ -25,7 +25,7 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
 
   private final ComputeApi api;
 
-  private record Members(String kind, List<Map<String, Object>> items, String nextPageToken)
+  record Members(String kind, List<Map<String, Object>> items, String nextPageToken)
       implements ComputeApi.Listing {
     Members {
       items = items == null ? List.of() : List.copyOf(items);

@@ -43,13 +43,13 @@ public final class GoogleLabels implements DiscoveryProvider {
     }
   }
 
-  private record Zone(List<ComputeApi.Instance> instances, Warning warning) {
+  record Zone(List<ComputeApi.Instance> instances, Warning warning) {
     Zone {
       instances = instances == null ? List.of() : List.copyOf(instances);
     }
   }
 
-  private record Warning(String code) {}
+  record Warning(String code) {}
 
   /** Uses the environment of this process. */
   @Activate
