@@ -46,6 +46,24 @@ class SystemPackagesIT {
     assertEquals(0, check.exitValue(), () -> read(told));
   }
 
+  @Test
+  void anUpgradeReplacesAvailablePluginsAndKeepsOthers() throws IOException {
+    List<String> install =
+        List.of(Distribution.home().resolve("install").toString(), "--root", dir.toString());
+    Commands.run(install).orFail();
+    Path plugins = dir.resolve("usr/lib/e2d/plugins");
+    Path own = Files.writeString(plugins.resolve("own.jar"), "kept");
+    Path shipped = Files.writeString(plugins.resolve("available/e2d.cloud.google.jar"), "older");
+
+    Commands.run(install).orFail();
+
+    assertEquals("kept", Files.readString(own));
+    assertEquals(
+        -1,
+        Files.mismatch(
+            shipped, Distribution.home().resolve("plugins/available/e2d.cloud.google.jar")));
+  }
+
   /** The service has a user of its own, who has to read what root has installed. */
   @Test
   void aStrictMaskOfRootHidesNothingFromTheService() throws IOException {
