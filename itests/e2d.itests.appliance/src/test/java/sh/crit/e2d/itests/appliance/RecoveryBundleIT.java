@@ -23,8 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster and its store are destroyed, and a recovery bundle brings it back at other addresses.
+ * It has one member before and three afterwards: founding three twice would double the time.
  */
 class RecoveryBundleIT {
+  private static final String OLD_HOST = "127.0.0.1";
   private static final List<String> NEW_HOSTS = List.of("127.0.0.4", "127.0.0.5", "127.0.0.6");
 
   @TempDir Path dir;
@@ -38,10 +40,10 @@ class RecoveryBundleIT {
 
   @Test
   void restoresAtOtherAddresses() throws Exception {
-    ports = Ports.free(Stream.concat(ThreeNodes.HOSTS.stream(), NEW_HOSTS.stream()).toList());
-    List<Node> former = found();
-    Node first = former.get(0);
+    ports = Ports.free(Stream.concat(Stream.of(OLD_HOST), NEW_HOSTS.stream()).toList());
+    Node first = found();
     etcdctl(first, "put", "early", "in the backup");
+    await("a backup").atMost(Node.PATIENCE).until(() -> first.ask("snapshot").exit() == 0);
     Path scheduled = awaitScheduled();
     etcdctl(first, "put", "late", "in the changes");
     etcdctl(first, "del", "early");
@@ -49,12 +51,7 @@ class RecoveryBundleIT {
     long revision = before.getAsJsonObject("header").get("revision").getAsLong();
     await("the changes to be stored")
         .atMost(Node.PATIENCE)
-        .until(
-            () ->
-                former.stream()
-                    .anyMatch(
-                        node ->
-                            node.ask("snapshot", "status").out().contains("revision " + revision)));
+        .until(() -> first.ask("snapshot", "status").out().contains("up to revision " + revision));
     Path byHand = dir.resolve("by-hand.tar.gpg");
     JsonObject made =
         JsonParser.parseString(first.bin("e2d", "bundle", byHand.toString(), "-o", "json").orFail())
@@ -63,11 +60,11 @@ class RecoveryBundleIT {
     assertFalse(
         made.get("backup").getAsString().contains("-" + revision + "-"), "changes follow it");
 
-    former.forEach(Node::powerOff);
+    first.powerOff();
     LostCluster.delete(dir.resolve("old"));
     // One machine gets the older bundle, and the newest state wins.
     List<Node> restored =
-        NEW_HOSTS.parallelStream()
+        NEW_HOSTS.stream()
             .map(host -> restore(host, host.equals(NEW_HOSTS.get(0)) ? scheduled : byHand))
             .toList();
     nodes.addAll(restored);
@@ -80,7 +77,7 @@ class RecoveryBundleIT {
     assertTrue(Files.readString(restored.get(0).config()).contains("token: from-the-environment"));
   }
 
-  private List<Node> found() throws IOException {
+  private Node found() throws IOException {
     Path old = dir.resolve("old");
     Commands.run(
             List.of(
@@ -92,28 +89,24 @@ class RecoveryBundleIT {
     Files.writeString(dir.resolve("passphrase"), "only the operator knows\n");
     String settings =
         """
-        requiredClusterSize: 3
         caCert: ../pki/ca.crt
         caKey: ../pki/ca.key
-        discovery: {initialPeers: [%s]}
         snapshot: {file: "%s", interval: 1h, deltaInterval: 200ms, encryption: true}
         """
-            .formatted(String.join(", ", ThreeNodes.HOSTS), old.resolve("store/etcd").toUri());
-    for (String host : ThreeNodes.HOSTS) {
-      Node node = new Node(old.resolve(host), host, ports, settings);
-      node.environment(
-          Map.of(
-              "E2D_CLUSTER_TOKEN",
-              "from-the-environment",
-              "E2D_BUNDLE_URL",
-              dir.resolve("second").toUri().toString(),
-              "E2D_BUNDLE_PASSPHRASE_FILE",
-              dir.resolve("passphrase").toString()));
-      nodes.add(node);
-      node.run();
-    }
-    nodes.forEach(node -> node.awaitServing(3));
-    return List.copyOf(nodes);
+            .formatted(old.resolve("store/etcd").toUri());
+    Node node = new Node(old.resolve("node"), OLD_HOST, ports, settings);
+    node.environment(
+        Map.of(
+            "E2D_CLUSTER_TOKEN",
+            "from-the-environment",
+            "E2D_BUNDLE_URL",
+            dir.resolve("second").toUri().toString(),
+            "E2D_BUNDLE_PASSPHRASE_FILE",
+            dir.resolve("passphrase").toString()));
+    nodes.add(node);
+    node.run();
+    node.awaitServing(1);
+    return node;
   }
 
   private Path awaitScheduled() {
@@ -149,6 +142,7 @@ class RecoveryBundleIT {
                 node.dataDir().toString())
             .orFail();
     assertTrue(said.contains("the former cluster is gone"), said);
+    node.environment(Map.of("E2D_REQUIRED_CLUSTER_SIZE", "3"));
     return node;
   }
 
