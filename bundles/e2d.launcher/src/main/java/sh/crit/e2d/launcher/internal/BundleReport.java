@@ -1,6 +1,6 @@
 package sh.crit.e2d.launcher.internal;
 
-import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import java.util.List;
 
 /**
@@ -25,7 +25,7 @@ record BundleReport(
     List<String> next) {
   String format(boolean json) {
     if (json) {
-      return new Gson().toJson(this) + System.lineSeparator();
+      return new GsonBuilder().disableHtmlEscaping().create().toJson(this) + System.lineSeparator();
     }
     StringBuilder text = new StringBuilder();
     text.append(
