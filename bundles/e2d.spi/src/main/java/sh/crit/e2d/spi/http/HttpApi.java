@@ -229,6 +229,7 @@ public final class HttpApi implements AutoCloseable {
   }
 
   private <T> T attempts(HttpRequest request, Use<T> use) throws E2dException {
+    boolean unclear = false;
     for (int attempt = 1; ; attempt++) {
       Duration pause = timeout.dividedBy(PAUSES).multipliedBy(1L << (attempt - 1));
       try {
@@ -236,8 +237,10 @@ public final class HttpApi implements AutoCloseable {
         int status = response.statusCode();
         boolean passing = status == 408 || status == 429 || status / 100 == 5;
         if (!passing || attempt == ATTEMPTS) {
-          return use.of(response, attempt > 1);
+          return use.of(response, unclear);
         }
+        // What was refused as too frequent has had no effect.
+        unclear |= status != 429;
         response.body().close();
         pause = asked(response, pause);
       } catch (IOException e) {
@@ -245,6 +248,7 @@ public final class HttpApi implements AutoCloseable {
         if (attempt == ATTEMPTS || failure.code() != ErrorCode.UNREACHABLE) {
           throw failure;
         }
+        unclear = true;
       }
       pause(request, pause);
     }

@@ -124,6 +124,15 @@ class HttpApiTest {
     assertEquals(4, asked.get());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {429, 503})
+  void aRequestThatWasOnlyThrottledHasHadNoEffect(int first) throws Exception {
+    int[] statuses = {first, 429, 412};
+    handler = exchange -> answer(exchange, statuses[asked.get() - 1], new byte[0]);
+
+    assertEquals(first != 429, api.call(get()).repeated());
+  }
+
   @Test
   void returnsTheLastAnswerAfterFiveAttempts() throws Exception {
     handler = exchange -> answer(exchange, 429, new byte[0]);
