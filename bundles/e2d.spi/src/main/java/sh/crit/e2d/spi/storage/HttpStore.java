@@ -27,6 +27,7 @@ import sh.crit.e2d.spi.http.Tokens;
  */
 public abstract class HttpStore implements Store {
   private static final Duration BRIEF = Duration.ofSeconds(10);
+  private static final int READS = 3;
 
   private final String operation;
   private final ObjectUrl at;
@@ -270,7 +271,7 @@ public abstract class HttpStore implements Store {
     return at.url(name);
   }
 
-  private static StoredObject named(String name, StoredObject o) {
+  static StoredObject named(String name, StoredObject o) {
     return new StoredObject(name, o.size(), o.modified(), o.version());
   }
 
@@ -325,49 +326,26 @@ public abstract class HttpStore implements Store {
         .orElseThrow(() -> failure(ErrorCode.NOT_FOUND, key, "the object does not exist"));
   }
 
+  /** An object that is replaced before its first byte was read is looked up again. */
   @Override
   public final InputStream read(String name, long offset) throws E2dException {
-    return open(existing(name), offset);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return open(existing(name), offset);
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.REFUSED_FOR_NOW || offset > 0 || attempt == READS) {
+          throw e;
+        }
+      }
+    }
   }
 
   @Override
   public final Upload write(String name) throws E2dException {
-    Upload upload = new ChunkedUpload(chunk, new Named(name), uploads::remove);
+    NamedChunks chunks = new NamedChunks(name, begin(at.key(name)), this::ofBucket);
+    Upload upload = new ChunkedUpload(chunk, chunks, uploads::remove);
     uploads.add(upload);
     return upload;
-  }
-
-  private final class Named implements ChunkedUpload.Chunks {
-    private final String name;
-    private final ChunkedUpload.Chunks chunks;
-
-    Named(String name) throws E2dException {
-      this.name = name;
-      this.chunks = begin(at.key(name));
-    }
-
-    @Override
-    public void send(byte[] chunk) throws E2dException {
-      try {
-        chunks.send(chunk);
-      } catch (E2dException e) {
-        throw ofBucket(e);
-      }
-    }
-
-    @Override
-    public StoredObject finish(byte[] rest, Condition condition) throws E2dException {
-      try {
-        return named(name, chunks.finish(rest, condition));
-      } catch (E2dException e) {
-        throw ofBucket(e);
-      }
-    }
-
-    @Override
-    public void clear() throws E2dException {
-      chunks.clear();
-    }
   }
 
   @Override

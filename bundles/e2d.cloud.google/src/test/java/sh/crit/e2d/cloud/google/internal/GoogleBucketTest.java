@@ -1,6 +1,7 @@
 package sh.crit.e2d.cloud.google.internal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -155,6 +157,20 @@ class GoogleBucketTest extends StoreContract {
         (request, usual) ->
             request.query.containsKey("alt") ? FakeGoogleCloud.error(404, "notFound") : usual.get();
     assertFails(ErrorCode.REFUSED_FOR_NOW, "while it was read", this::read);
+  }
+
+  @Test
+  void anObjectThatIsReplacedOnceWhileItIsOpenedIsReadAnew() throws Exception {
+    write(new byte[1], Condition.NONE);
+    AtomicBoolean replaced = new AtomicBoolean();
+    cloud.api.fault =
+        (request, usual) -> {
+          if (request.query.containsKey("alt") && !replaced.getAndSet(true)) {
+            assertDoesNotThrow(() -> write(new byte[2], Condition.NONE));
+          }
+          return usual.get();
+        };
+    assertEquals(2, read().length);
   }
 
   @Test

@@ -161,7 +161,8 @@ final class SwiftStore extends HttpStore {
   private E2dException unread(String key, Reply reply) {
     return switch (reply.status()) {
       case 409 -> error(ErrorCode.STORAGE_UNUSABLE, key, "a segment is missing or was changed");
-      case 412 -> error(ErrorCode.UNREACHABLE, key, "was replaced while it was read");
+      case 404, 412 ->
+          error(ErrorCode.REFUSED_FOR_NOW, key, "was replaced or deleted while it was read");
       default -> refusal(key, reply);
     };
   }

@@ -1,6 +1,7 @@
 package sh.crit.e2d.cloud.openstack.internal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -171,6 +172,21 @@ class SwiftStoreTest {
       assertTrue(
           assertThrows(IOException.class, in::readAllBytes).getMessage().contains("was replaced"));
     }
+  }
+
+  @Test
+  void anObjectThatIsReplacedWhileItIsOpenedIsReadAnew() throws Exception {
+    put("a", 90);
+    AtomicInteger reads = new AtomicInteger();
+    cloud.api.fault =
+        (request, usual) -> {
+          if (request.method.equals("GET") && reads.getAndIncrement() == 0) {
+            assertDoesNotThrow(() -> put("a", 91));
+          }
+          return usual.get();
+        };
+
+    assertContent(91, "a");
   }
 
   @Test
