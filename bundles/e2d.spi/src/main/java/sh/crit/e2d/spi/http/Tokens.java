@@ -2,17 +2,21 @@ package sh.crit.e2d.spi.http;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * Keeps a token until shortly before it expires. Safe for several threads; while one gets a new
- * token, the others wait for it.
+ * token, the others wait for it or for their interrupt.
  */
 public final class Tokens {
   private static final Duration MARGIN = Duration.ofMinutes(2);
 
   private final Issuer issuer;
-  private String text;
+  private final Lock issuing = new ReentrantLock();
+  private volatile String text;
   private long endNanos;
 
   /** Issues tokens. */
@@ -56,17 +60,36 @@ public final class Tokens {
   }
 
   /** The same with an issuer for this call, for example one that knows its deadline. */
-  public synchronized String valid(Issuer now) throws E2dException {
-    if (text == null || endNanos - System.nanoTime() <= 0) {
+  public String valid(Issuer now) throws E2dException {
+    try {
+      if (!issuing.tryLock()) {
+        issuing.lockInterruptibly();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new E2dException(
+          ErrorCode.CANCELLED,
+          "http.token",
+          "credentials",
+          "interrupted while waiting for a token",
+          e);
+    }
+    try {
+      String kept = text;
+      if (kept != null && endNanos - System.nanoTime() > 0) {
+        return kept;
+      }
       Token token = now.issue();
       text = token.text();
       endNanos = System.nanoTime() + token.valid().minus(MARGIN).toNanos();
+      return token.text();
+    } finally {
+      issuing.unlock();
     }
-    return text;
   }
 
   /** Drops the token because a server has rejected it. */
-  public synchronized void forget() {
+  public void forget() {
     text = null;
   }
 }
