@@ -47,7 +47,7 @@ final class LazyHttpClient {
   synchronized void trust(Path file) throws E2dException {
     // Unlike a channel, this stream does not fail on an interrupted thread.
     try (InputStream in = new FileInputStream(file.toFile())) {
-      byte[] content = in.readAllBytes();
+      byte[] content = ByteOrderMark.removed(in.readAllBytes());
       if (!Arrays.equals(content, trusted)) {
         builder.sslContext(trusting(content));
         trusted = content;

@@ -139,8 +139,8 @@ public final class TokenRequests {
   }
 
   /**
-   * Reads a small file with a secret, without surrounding white space. Read it for each token:
-   * platforms replace such files.
+   * Reads a small file with a secret, without byte order mark and surrounding white space. Read it
+   * for each token: platforms replace such files.
    *
    * @param setting what names the file, for messages. The name itself is shown only if it looks
    *     like a path, because settings are sometimes given the secret by mistake
@@ -148,7 +148,7 @@ public final class TokenRequests {
   public String file(String setting, String name) throws E2dException {
     // Unlike a channel, this stream does not fail on an interrupted thread.
     try (InputStream in = new FileInputStream(name)) {
-      return new String(in.readNBytes(LARGEST_FILE), UTF_8).strip();
+      return new String(ByteOrderMark.removed(in.readNBytes(LARGEST_FILE)), UTF_8).strip();
     } catch (IOException e) {
       String shown = name.matches("/[ -~]{0,199}") ? name : "its file";
       throw unusable(setting + ": " + shown + " is missing or not readable for this user");

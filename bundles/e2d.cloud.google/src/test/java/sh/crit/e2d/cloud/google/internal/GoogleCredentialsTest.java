@@ -11,6 +11,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.URLDecoder;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -216,5 +217,20 @@ class GoogleCredentialsTest {
   void theEndOfTheChainSaysWhatHelps() {
     E2dException e = assertThrows(E2dException.class, this::issue);
     assertTrue(e.getMessage().contains("set GOOGLE_APPLICATION_CREDENTIALS, or"), e.getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void filesMayBeSavedAsOnWindows(Charset charset) throws Exception {
+    Path subject = Files.writeString(dir.resolve("subject"), "\uFEFFof-the-pod\r\n", charset);
+    String json =
+        "\uFEFF{type: external_account, audience: a, subject_token_type: t,\r\n"
+            + "token_url: '%s/token', credential_source: {file: '%s'}}\r\n"
+                .formatted(google.url(), subject);
+    Path file = Files.writeString(dir.resolve("key.json"), json, charset);
+    environment.put("GOOGLE_APPLICATION_CREDENTIALS", file.toString());
+
+    assertEquals("issued", issue().text());
+    assertEquals("of-the-pod", form().get("subject_token"));
   }
 }

@@ -35,7 +35,9 @@ final class OpenStackSettings {
     environment.forEach(
         (name, value) -> {
           if (name.startsWith("OS_")) {
-            put(name.substring(3), value);
+            // Secrets made from files end in a line break. Spaces may belong to a password.
+            boolean secret = name.endsWith("_PASSWORD") || name.endsWith("_SECRET");
+            put(name.substring(3), secret ? value.replaceFirst("[\r\n]+\\z", "") : value.strip());
           }
         });
     Optional<String> cloud = get("cloud");

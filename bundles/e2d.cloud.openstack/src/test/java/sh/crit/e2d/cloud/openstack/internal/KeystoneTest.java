@@ -99,6 +99,22 @@ class KeystoneTest {
   }
 
   @Test
+  void lineBreaksAfterVariablesAndAMarkBeforeTheAuthorityAreIgnored() throws Exception {
+    TestPki pki = new TestPki(dir);
+    pki.issue("api", TestPki.Form.PKCS8_EC);
+    cloud.close();
+    cloud = new FakeOpenStack(pki.cert("api"), pki.key("api"));
+    Path ca = Files.writeString(dir.resolve("saved.pem"), "\uFEFF" + Files.readString(pki.caCert));
+    environment.putAll(cloud.environment());
+    environment.put("OS_CACERT", ca.toString());
+    environment.replaceAll((name, value) -> value + "\r\n");
+
+    assertEquals(200, status());
+    assertLogin(
+        "{identity:{methods:[application_credential],application_credential:{id:'21dced0f',secret:$}}}");
+  }
+
+  @Test
   void readsACloudOfCloudsYamlWithItsSecretAndItsAuthority() throws Exception {
     TestPki pki = new TestPki(dir);
     pki.issue("api", TestPki.Form.PKCS8_EC);
