@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
@@ -35,14 +36,23 @@ public final class TokenRequests {
 
   private final Sender sender;
   private final ErrorCode lasting;
+  private final IntPredicate temporary;
 
   private interface Sender {
     Reply send(HttpRequest request) throws E2dException;
   }
 
   private TokenRequests(Sender sender, ErrorCode lasting) {
+    this(
+        sender,
+        lasting,
+        status -> status == 408 || status == 410 || status == 429 || status / 100 == 5);
+  }
+
+  private TokenRequests(Sender sender, ErrorCode lasting, IntPredicate temporary) {
     this.sender = sender;
     this.lasting = lasting;
+    this.temporary = temporary;
   }
 
   /** For discovery: each is sent once, all within the deadline; refusals are BAD_CONFIGURATION. */
@@ -56,6 +66,11 @@ public final class TokenRequests {
   /** For storage: each is repeated as by {@link HttpApi#call}; refusals are STORAGE_UNUSABLE. */
   public static TokenRequests repeated(HttpApi http) {
     return new TokenRequests(http::call, ErrorCode.STORAGE_UNUSABLE);
+  }
+
+  /** The same requests, for a server whose temporary errors also have this status. */
+  public TokenRequests withTemporary(int status) {
+    return new TokenRequests(sender, lasting, temporary.or(other -> other == status));
   }
 
   /**
@@ -123,9 +138,8 @@ public final class TokenRequests {
         throw failure(ErrorCode.UNREACHABLE, what + ": invalid answer");
       }
     }
-    boolean passing = status == 408 || status == 410 || status == 429 || status / 100 == 5;
     throw failure(
-        passing ? ErrorCode.UNREACHABLE : lasting,
+        temporary.test(status) ? ErrorCode.UNREACHABLE : lasting,
         what + ": HTTP " + status + reason(reply.body(), secrets));
   }
 

@@ -86,10 +86,13 @@ final class AzureIdentity {
     Optional<String> proof =
         Stream.of(SECRET, CERTIFICATE, FEDERATED).filter(environment::containsKey).findFirst();
     if (proof.isEmpty()) {
-      return requests.send(
-          "no credentials for Azure; give the machine a managed identity, or set " + SECRET,
-          managed(requests, resource),
-          AzureIdentity::token);
+      // The metadata service answers 404 while it is updated, and 400 if there is no identity.
+      return requests
+          .withTemporary(404)
+          .send(
+              "no credentials for Azure; give the machine a managed identity, or set " + SECRET,
+              managed(requests, resource),
+              AzureIdentity::token);
     }
     if (!environment.containsKey(CLIENT) || !environment.containsKey(TENANT)) {
       throw requests.unusable(proof.get() + " needs " + CLIENT + " and " + TENANT + " beside it");
@@ -175,9 +178,9 @@ final class AzureIdentity {
 
   private Signer signer(File file) throws IOException, GeneralSecurityException {
     byte[] content = Files.readAllBytes(file.toPath());
-    if (new String(content, ISO_8859_1).contains("-----BEGIN")) {
+    if (new String(content, ISO_8859_1).replace("\0", "").contains("-----BEGIN")) {
       PemFile pem = PemFile.read(file.toPath());
-      return new Signer(pem.certificates().get(0), pem.privateKey());
+      return new Signer(pem.chain().get(0), pem.privateKey());
     }
     char[] password =
         environment.getOrDefault("AZURE_CLIENT_CERTIFICATE_PASSWORD", "").toCharArray();

@@ -1,5 +1,6 @@
 package sh.crit.e2d.cloud.azure.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.TokenRequests;
@@ -33,6 +35,7 @@ import sh.crit.e2d.spi.http.Tokens;
 import sh.crit.e2d.testkit.cloud.LocalApi;
 import sh.crit.e2d.testkit.cloud.LocalApi.Asked;
 import sh.crit.e2d.testkit.cloud.LocalApi.Told;
+import sh.crit.e2d.testkit.net.TestPki;
 
 class AzureIdentityTest {
   private static final String RESOURCE = "https://storage.azure.com";
@@ -143,6 +146,34 @@ class AzureIdentityTest {
           Base64.getUrlDecoder().decode(field(parts[0], "x5t")));
       assertEquals(azure.url() + last.path, field(parts[1], "aud"));
     }
+  }
+
+  @Test
+  void aCertificateMayFollowItsAuthorityInAFileOfPowerShell() throws Exception {
+    TestPki pki = new TestPki(dir);
+    pki.issue("app", TestPki.Form.PKCS8_RSA);
+    String all =
+        Files.readString(pki.caCert)
+            + Files.readString(pki.cert("app"))
+            + Files.readString(pki.key("app"));
+    Path file =
+        Files.writeString(dir.resolve("all.pem"), "\uFEFF" + all.replace("\n", "\r\n"), UTF_16LE);
+
+    String assertion =
+        formWith("AZURE_CLIENT_CERTIFICATE_PATH", file.toString()).get("client_assertion");
+
+    byte[] own = PemFile.read(pki.cert("app")).certificates().get(0).getEncoded();
+    assertArrayEquals(
+        MessageDigest.getInstance("SHA-1").digest(own),
+        Base64.getUrlDecoder().decode(field(assertion.split("\\.", -1)[0], "x5t")));
+  }
+
+  @Test
+  void metadataThatAreBeingUpdatedAreNoMistakeOfTheConfiguration() {
+    azure.fault = (request, usual) -> Told.of(404, "");
+    assertEquals(ErrorCode.UNREACHABLE, assertThrows(E2dException.class, this::issue).code());
+    azure.fault = (request, usual) -> Told.of(400, "");
+    assertEquals(ErrorCode.BAD_CONFIGURATION, assertThrows(E2dException.class, this::issue).code());
   }
 
   private static String field(String part, String name) {
