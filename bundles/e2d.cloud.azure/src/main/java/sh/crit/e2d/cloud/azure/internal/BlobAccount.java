@@ -116,6 +116,16 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
     return key.isEmpty() && signature.isEmpty();
   }
 
+  /** What gives access with this kind of credentials, for messages. */
+  String needs() {
+    if (needsToken()) {
+      return "the role Storage Blob Data Contributor";
+    }
+    return key.isEmpty()
+        ? "a signature for the whole container with the permissions rwdl"
+        : "an account that permits access by key";
+  }
+
   /** The URL of a request; the path is encoded, the query is not. */
   String url(String path, Map<String, String> query) {
     String all =

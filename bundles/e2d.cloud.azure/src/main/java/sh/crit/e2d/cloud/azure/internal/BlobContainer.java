@@ -76,7 +76,7 @@ final class BlobContainer extends HttpStore {
       String remedy =
           code.equals("AuthenticationFailed")
               ? "the key or signature is wrong or has expired, or this machine's clock is wrong"
-              : "it takes the role Storage Blob Data Contributor, and a network that the account allows";
+              : "it takes " + account.needs() + ", and a network that the account allows";
       return failure(ErrorCode.STORAGE_UNUSABLE, key, "access is denied" + said + "; " + remedy);
     }
     // Leases, archived and immutable blobs have the statuses of conditions too.

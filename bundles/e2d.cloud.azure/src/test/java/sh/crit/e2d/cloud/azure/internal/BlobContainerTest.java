@@ -142,6 +142,19 @@ class BlobContainerTest extends StoreContract {
   }
 
   @ParameterizedTest
+  @CsvSource({"SAS_TOKEN, sp=rl&sig=x, permissions rwdl", "KEY, AAAA, access by key"})
+  void aRefusalNamesWhatTheseCredentialsLack(String name, String value, String words)
+      throws Exception {
+    cloud.api.fault = (request, usual) -> FakeAzure.error(403, "AuthorizationFailure");
+    Map<String, String> environment = cloud.environment();
+    environment.put("AZURE_STORAGE_" + name, value);
+    try (Store store =
+        new AzureStorage(environment, Duration.ofSeconds(9)).open(ACCOUNT + "/backups")) {
+      assertFails(ErrorCode.STORAGE_UNUSABLE, words, () -> store.find("a"));
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "",
