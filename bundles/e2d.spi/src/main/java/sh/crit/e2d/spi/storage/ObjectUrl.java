@@ -27,8 +27,8 @@ public record ObjectUrl(String base, String bucket, String folder, String newest
    *
    * @param url with any scheme
    * @param buckets the valid names of buckets
-   * @throws E2dException BAD_CONFIGURATION, with a correct example; passwords in the URL are not
-   *     repeated
+   * @throws E2dException BAD_CONFIGURATION, with a correct example; passwords and signatures in the
+   *     URL are not repeated
    */
   public static ObjectUrl parse(String url, Pattern buckets) throws E2dException {
     if (url.contains("@")) {
@@ -58,6 +58,11 @@ public record ObjectUrl(String base, String bucket, String folder, String newest
   }
 
   private static URI plain(String url) throws E2dException {
+    if (url.contains("?") || url.contains("#")) {
+      throw refused(
+          "snapshot.file",
+          "the URL must not have a query or fragment; write ? as %3F and # as %23");
+    }
     URI uri;
     try {
       uri = new URI(url);
@@ -74,10 +79,6 @@ public record ObjectUrl(String base, String bucket, String folder, String newest
     }
     if (uri.isOpaque() || uri.getScheme() == null) {
       throw refused(url, "'" + url + "' is not of the form scheme://bucket/name");
-    }
-    if (uri.getQuery() != null || uri.getFragment() != null) {
-      throw refused(
-          url, "'" + url + "' must not have a query or fragment; write ? as %3F and # as %23");
     }
     return uri;
   }

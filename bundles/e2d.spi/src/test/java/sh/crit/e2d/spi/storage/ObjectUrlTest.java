@@ -39,6 +39,7 @@ class ObjectUrlTest {
         "gs:bucket | not of the form scheme://bucket/name",
         "bucket/a | not of the form scheme://bucket/name",
         "gs://bucket/a?b=geheim | must not have a query",
+        "gs://bucket/a b?c=geheim | must not have a query",
         "gs://bucket/a b | is not a URL (Illegal character in path at character 13)",
         "gs://bucket/a//b | must not have an empty part",
         "gs://bucket/../b | must not have an empty part",
@@ -49,7 +50,7 @@ class ObjectUrlTest {
 
     assertEquals(ErrorCode.BAD_CONFIGURATION, e.code());
     assertTrue(e.getMessage().contains(words), e.getMessage());
-    assertFalse(url.contains("@") && e.getMessage().contains("geheim"), e.getMessage());
+    assertFalse(e.getMessage().contains("geheim"), e.getMessage());
   }
 
   @Test
