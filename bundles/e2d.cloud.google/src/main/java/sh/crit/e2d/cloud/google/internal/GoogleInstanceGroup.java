@@ -19,7 +19,7 @@ import sh.crit.e2d.spi.http.HttpApi;
 public final class GoogleInstanceGroup implements DiscoveryProvider {
   private static final Pattern MANAGER =
       Pattern.compile(
-          "projects/[\\w.:-]+/((?:zones|regions)/[\\w-]+)/instanceGroupManagers/([\\w-]+)");
+          "projects/([\\w.:-]+)/((?:zones|regions)/[\\w-]+)/instanceGroupManagers/([\\w-]+)");
   private static final Pattern INSTANCE =
       Pattern.compile("projects/[\\w.:-]+/zones/[\\w-]+/instances/([\\w-]+)$");
 
@@ -50,10 +50,7 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
   @Override
   public Answer discover(Query query) throws E2dException {
     PeerSearch search = ComputeApi.search(query);
-    String group = group(search);
-    Optional<String> named = search.match("project");
-    String project = HttpApi.encoded(named.isPresent() ? named.get() : api.project(search));
-    String path = "projects/" + project + "/" + group + "/listInstances?maxResults=500";
+    String path = "projects/" + group(search) + "/listInstances?maxResults=500";
     for (Members page : api.pages(search, "POST", path, Members.class)) {
       for (Map<String, Object> member : page.items()) {
         Matcher link = INSTANCE.matcher(String.valueOf(member.get("instance")));
@@ -71,8 +68,9 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
     return search.answer();
   }
 
-  /** Its path within the project. */
+  /** Its path, beginning with the project. */
   private String group(PeerSearch search) throws E2dException {
+    Optional<String> project = search.match("project");
     Optional<String> name = search.match("name").map(HttpApi::encoded);
     Optional<String> zone = search.match("zone").map(z -> "zones/" + HttpApi.encoded(z));
     Optional<String> region = search.match("region").map(r -> "regions/" + HttpApi.encoded(r));
@@ -80,7 +78,8 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
       if (zone.isPresent() == region.isPresent()) {
         throw search.wrong("name", "needs either zone or region beside it");
       }
-      return zone.or(() -> region).orElseThrow() + "/instanceGroups/" + name.get();
+      String owner = HttpApi.encoded(project.isPresent() ? project.get() : api.project(search));
+      return owner + "/" + zone.or(() -> region).orElseThrow() + "/instanceGroups/" + name.get();
     }
     if (zone.isPresent() || region.isPresent()) {
       throw search.wrong("name", "is needed with zone or region");
@@ -90,6 +89,8 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
     if (!own.matches()) {
       throw search.wrong("name", "is needed, because this instance is in no managed group");
     }
-    return own.group(1) + "/instanceGroups/" + own.group(2);
+    // Not the project of the credentials, which may be that of the backups.
+    String owner = HttpApi.encoded(project.orElse(own.group(1)));
+    return owner + "/" + own.group(2) + "/instanceGroups/" + own.group(3);
   }
 }

@@ -100,7 +100,8 @@ final class FakeGoogleCloud implements AutoCloseable {
   }
 
   private synchronized Told answer(Asked request) {
-    String path = request.path;
+    // The API takes the number of a project as well as its ID.
+    String path = request.path.replace("/projects/123/", "/projects/own/");
     if (path.startsWith("/computeMetadata/v1/")) {
       return metadata(request, path.substring("/computeMetadata/v1/".length()));
     } else if (path.equals("/session")) {

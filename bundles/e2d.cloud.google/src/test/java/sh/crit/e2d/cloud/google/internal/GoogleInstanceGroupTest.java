@@ -76,6 +76,21 @@ class GoogleInstanceGroupTest extends DiscoveryContract {
   }
 
   @Test
+  void theOwnGroupIsInTheProjectOfTheInstance() throws Exception {
+    providerOf(List.of("10.0.0.1"));
+    Map<String, String> environment = cloud.environment();
+    environment.put("GOOGLE_CLOUD_PROJECT", "of-the-backups");
+    GoogleInstanceGroup other = new GoogleInstanceGroup(environment);
+    try {
+      assertEquals(
+          new Answer(at("10.0.0.1"), List.of()),
+          other.discover(new Query(Map.of(), GOSSIP_PORT, Duration.ofMinutes(1))));
+    } finally {
+      other.close();
+    }
+  }
+
+  @Test
   void aGroupThatDoesNotExistIsNotAnEmptyOne() {
     assertFails(ErrorCode.BAD_CONFIGURATION, "404", Map.of("name", "other", "region", "r"));
   }
