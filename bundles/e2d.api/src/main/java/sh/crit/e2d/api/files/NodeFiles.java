@@ -98,6 +98,16 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("etcd.restart");
   }
 
+  /** What the node knows of standbys; absent if its cluster never had or was one. */
+  public Path standby() {
+    return home().resolve("standby.json");
+  }
+
+  /** The certificates with which only this node reaches an etcd that is read-only for clients. */
+  public Path readOnly() {
+    return home().resolve("read-only");
+  }
+
   /** The machine on which the data was last used. */
   public Path machine() {
     return home().resolve("machine");

@@ -34,7 +34,8 @@ public interface EtcdContent {
 
   /**
    * Deletes all keys with a prefix and writes a marker key there, in one revision, unless the
-   * marker already has that value. So a second call changes nothing.
+   * marker already has that value. So a second call changes nothing, nor does one in a cluster with
+   * a {@link EtcdStandby#fence}.
    *
    * @param prefix of the keys to delete. For {@code /_e2d} these are the key {@code /_e2d} and all
    *     below {@code /_e2d/}, but not {@code /_e2dx}; with a slash at its end only those below

@@ -11,9 +11,11 @@ import sh.crit.e2d.api.model.Ballot;
  * @param initialCluster the members of the initial cluster (name and peer URL), this one included;
  *     ignored by etcd if it has data
  * @param token the initial cluster token; ignored by etcd if it has data
+ * @param readOnly whether only this appliance may write. etcd then listens on a port that nobody
+ *     else can use, and the appliance passes the reads of clients on
  */
 public record EtcdLaunch(
-    String name, Mode mode, List<Ballot.Founder> initialCluster, String token) {
+    String name, Mode mode, List<Ballot.Founder> initialCluster, String token, boolean readOnly) {
   /** The kinds of start. */
   public enum Mode {
     /** Begin a new cluster; the data directory must be absent. */
@@ -33,5 +35,10 @@ public record EtcdLaunch(
 
   public EtcdLaunch {
     initialCluster = List.copyOf(initialCluster);
+  }
+
+  /** A start of an etcd that takes writes. */
+  public EtcdLaunch(String name, Mode mode, List<Ballot.Founder> initialCluster, String token) {
+    this(name, mode, initialCluster, token, false);
   }
 }

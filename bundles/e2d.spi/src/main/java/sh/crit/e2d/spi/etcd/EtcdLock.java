@@ -35,8 +35,8 @@ public interface EtcdLock {
     record HeldBy(String claim) implements Answer {}
 
     /**
-     * The database is full, so that no lock can be written; nobody has it. Operations that free
-     * space must not be prevented by that.
+     * The database is full or read-only, so that no lock can be written; nobody has it. Operations
+     * that free space must not be prevented by that.
      */
     record Full(String why) implements Answer {}
   }

@@ -44,6 +44,11 @@ public interface EtcdProcess {
   /** The current state; never blocks. */
   EtcdProcessState state();
 
+  /** Whether etcd runs, and was started {@link EtcdLaunch#readOnly}. */
+  default boolean isReadOnly() {
+    return false;
+  }
+
   /**
    * The version of the running etcd, for example {@code 3.5.30}; if none is running, of the one
    * that {@link #start} would execute.

@@ -43,6 +43,7 @@ final class LeaseKeeper implements AutoCloseable {
 
   private final List<Call> calls;
   private final ScheduledThreadPoolExecutor thread;
+  private volatile boolean failed;
 
   LeaseKeeper(Channel channel) {
     thread =
@@ -62,6 +63,11 @@ final class LeaseKeeper implements AutoCloseable {
 
   boolean has(long lease) {
     return leases.contains(lease);
+  }
+
+  /** Whether a call has ended, so that renewals may be missing. */
+  boolean hasFailed() {
+    return failed;
   }
 
   /** Keeps a lease alive whose remaining time is unknown. */
@@ -152,7 +158,7 @@ final class LeaseKeeper implements AutoCloseable {
       if (answer.getTTL() > 0) {
         renewals.add(Renewal.of(answer.getID(), answer.getTTL()));
       } else if (has(answer.getID())) {
-        LOGGER.warn("lease {} has expired although it was kept alive", answer.getID());
+        LOGGER.debug("lease {} has expired although it was kept alive", answer.getID());
       }
       free = true;
       thread.execute(LeaseKeeper.this::keep);
@@ -160,11 +166,13 @@ final class LeaseKeeper implements AutoCloseable {
 
     @Override
     public void onError(Throwable failure) {
+      failed = true;
       LOGGER.debug("leases are no longer kept alive", failure);
     }
 
     @Override
     public void onCompleted() {
+      failed = true;
       LOGGER.debug("leases are no longer kept alive");
     }
 

@@ -57,6 +57,14 @@ final class LiveReplay implements Replay {
     TxnRequest.Builder request = TxnRequest.newBuilder();
     for (Change change : revision.changes()) {
       add(request, change);
+      if (change instanceof Put put && put.version() > 1) {
+        request.addCompare(
+            Compare.newBuilder()
+                .setKey(string(put.key()))
+                .setTarget(CompareTarget.CREATE)
+                .setResult(CompareResult.EQUAL)
+                .setCreateRevision(put.created()));
+      }
     }
     TxnResponse answer = calls.transact(request.build());
     if (!answer.getSucceeded()) {
@@ -73,18 +81,10 @@ final class LiveReplay implements Replay {
    * First compares the previous state of each key, which proves that the replay has the recorded
    * history.
    */
-  private static void add(TxnRequest.Builder request, Change change) {
+  static void add(TxnRequest.Builder request, Change change) {
     ByteString key = string(change.key());
     if (change instanceof Put put) {
       request.addCompare(version(key, CompareResult.EQUAL, put.version() - 1));
-      if (put.version() > 1) {
-        request.addCompare(
-            Compare.newBuilder()
-                .setKey(key)
-                .setTarget(CompareTarget.CREATE)
-                .setResult(CompareResult.EQUAL)
-                .setCreateRevision(put.created()));
-      }
       request.addSuccess(
           RequestOp.newBuilder()
               .setRequestPut(

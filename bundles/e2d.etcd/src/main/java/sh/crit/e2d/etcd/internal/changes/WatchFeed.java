@@ -51,6 +51,7 @@ final class WatchFeed implements Feed {
   private final Deque<Revision> ready = new ArrayDeque<>();
   private Optional<E2dException> ended = Optional.empty();
   private boolean created;
+  private long compacted;
 
   private WatchFeed(String url, ChannelPool channels, ManagedChannel channel, WatchCall call) {
     this.url = url;
@@ -105,6 +106,16 @@ final class WatchFeed implements Feed {
     return Optional.of(ready.remove());
   }
 
+  /** The next revision, which is known to exist. */
+  Revision require(Duration wait) throws E2dException {
+    return next(wait).orElseThrow(() -> failure(ErrorCode.UNREACHABLE, url, "no answer in time"));
+  }
+
+  /** The last compacted revision, after the feed has failed for that reason. */
+  long compacted() {
+    return compacted;
+  }
+
   /** Waits for the next message and handles it; returns false when none arrived in time. */
   private boolean advance(long nanos) throws E2dException {
     if (ended.isPresent()) {
@@ -139,11 +150,10 @@ final class WatchFeed implements Feed {
   }
 
   private void take(WatchCall.Arrival arrival, WatchResponse message) throws E2dException {
-    if (message.getCompactRevision() > 0) {
+    compacted = message.getCompactRevision();
+    if (compacted > 0) {
       throw failure(
-          ErrorCode.COMPACTED,
-          url,
-          "changes up to revision " + message.getCompactRevision() + " have been compacted");
+          ErrorCode.COMPACTED, url, "changes up to revision " + compacted + " have been compacted");
     }
     if (message.getCanceled()) {
       throw failure(

@@ -78,7 +78,7 @@ public final class ChannelPool implements AutoCloseable {
   private final LastStatuses statuses = new LastStatuses();
   private final List<ManagedChannel> retired = new ArrayList<>();
 
-  /** URLs of etcds that this process runs for itself. Once stopped, they do not come back. */
+  /** URLs of etcds that this process runs for itself. Their channels end with them. */
   private final Set<String> own = new HashSet<>();
 
   /** Connections without gRPC, each for one call, with their URLs. */
@@ -117,11 +117,11 @@ public final class ChannelPool implements AutoCloseable {
   public synchronized ManagedChannel get(String url) throws E2dException {
     requireOpen(url);
     own.removeIf(this::forgetEnded);
+    if (OwnEtcds.isAt(url) && own.add(url) && byUrl.containsKey(url)) {
+      retire(byUrl.remove(url));
+    }
     ManagedChannel channel = byUrl.get(url);
     if (channel == null) {
-      if (OwnEtcds.isAt(url)) {
-        own.add(url);
-      }
       channel = open(url);
       byUrl.put(url, channel);
       if (byUrl.size() > KEPT) {
@@ -216,7 +216,7 @@ public final class ChannelPool implements AutoCloseable {
   /** Opens a connection for one short request, which the caller closes. */
   Socket connectForHttp1(String url, Duration silence) throws IOException, E2dException {
     requireOpen(url);
-    return Http2Connector.forHttp1(endpoint(url), pem, silence);
+    return Http2Connector.forHttp1(endpoint(url), OwnEtcds.at(url, pem), silence);
   }
 
   LastStatuses statuses() {
@@ -354,7 +354,7 @@ public final class ChannelPool implements AutoCloseable {
 
   /** Finds out where to connect for a URL. */
   Endpoint endpoint(String url) throws E2dException {
-    Endpoint published = Endpoint.parse(url);
+    Endpoint published = Endpoint.parse(OwnEtcds.target(url));
     return listener.map(own -> own.applyTo(published)).orElse(published);
   }
 

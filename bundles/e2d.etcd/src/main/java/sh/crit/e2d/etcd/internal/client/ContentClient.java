@@ -9,6 +9,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /** Reads, hashes and marks the content of clusters, over connections that another object owns. */
 final class ContentClient implements EtcdContent {
@@ -82,7 +83,9 @@ final class ContentClient implements EtcdContent {
         endpoints,
         deadline,
         false,
-        (url, calls, status) -> !calls.transact(request).getSucceeded());
+        (url, calls, status) ->
+            EtcdStandby.fences(status.getErrorsList()).isEmpty()
+                && !calls.transact(request).getSucceeded());
   }
 
   @Override

@@ -20,6 +20,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 
 /** Manages the members of clusters, and provides the other clients over the same connections. */
@@ -105,6 +106,11 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
   /** Returns the client for figures of members; as {@link #content}. */
   EtcdStatistics statistics() {
     return new StatisticsClient(channels, this::convert);
+  }
+
+  /** Returns the client for standbys and their primaries; as {@link #content}. */
+  public EtcdStandby standby() {
+    return new StandbyClient(channels, any);
   }
 
   /** Returns the client for changes of keys; as {@link #content}. */

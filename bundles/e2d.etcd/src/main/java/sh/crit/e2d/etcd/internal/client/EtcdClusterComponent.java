@@ -12,6 +12,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 
 /** Registers the services that talk to members, over one set of connections. */
@@ -29,6 +30,7 @@ public final class EtcdClusterComponent {
             context.registerService(EtcdContent.class, client.content(), null),
             context.registerService(EtcdChanges.class, client.changes(), null),
             context.registerService(EtcdStatistics.class, client.statistics(), null),
+            context.registerService(EtcdStandby.class, client.standby(), null),
             context.registerService(EtcdLock.class, client.lock(), null),
             context.registerService(EtcdCluster.class, client, null));
   }

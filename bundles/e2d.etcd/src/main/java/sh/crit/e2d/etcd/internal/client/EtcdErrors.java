@@ -39,6 +39,8 @@ public final class EtcdErrors {
           new Meaning("required revision has been compacted", ErrorCode.NOT_FOUND),
           new Meaning("required revision is a future revision", ErrorCode.REFUSED_FOR_NOW),
           new Meaning("database space exceeded", ErrorCode.STORAGE_UNUSABLE),
+          new Meaning("corrupt cluster", ErrorCode.STORAGE_UNUSABLE),
+          new Meaning("this cluster is read-only", ErrorCode.STORAGE_UNUSABLE),
           new Meaning("requested lease not found", ErrorCode.NOT_FOUND),
           new Meaning("member not found", ErrorCode.NOT_FOUND),
           new Meaning("no leader", ErrorCode.NO_QUORUM),

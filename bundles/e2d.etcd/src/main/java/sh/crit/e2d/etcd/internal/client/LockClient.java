@@ -5,13 +5,16 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /**
  * A lock: a key that is bound to a lease. Renewing it binds the key to a new lease, in a
@@ -30,14 +33,21 @@ final class LockClient implements EtcdLock {
   }
 
   @Override
-  public Answer take(List<String> endpoints, String claim, Duration life, Duration deadline)
+  public Answer take(List<String> members, String claim, Duration life, Duration deadline)
       throws E2dException {
+    // On a standby only this node's own member takes its writes.
+    List<String> endpoints =
+        members.stream().sorted(Comparator.comparing(url -> !OwnEtcds.isAt(url))).toList();
     return any.member(
         OPERATION,
         endpoints,
         deadline,
         false,
         (url, calls, status) -> {
+          if (!EtcdStandby.fences(status.getErrorsList()).isEmpty()) {
+            // A lock from before the fence can neither be released nor expire.
+            return new Answer.Full(url + ": the cluster is fenced");
+          }
           try {
             return take(calls, new Claim(endpoints, claim, life));
           } catch (E2dException e) {

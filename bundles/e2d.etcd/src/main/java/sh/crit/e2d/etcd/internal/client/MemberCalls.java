@@ -72,6 +72,9 @@ final class MemberCalls {
                   .build())
           .build();
 
+  /** The alarm that jetcd's protocol file is too old to contain. */
+  private static final int CORRUPT = 2;
+
   private final String operation;
   private final String url;
   private final ChannelPool channels;
@@ -225,9 +228,17 @@ final class MemberCalls {
         .getAlarmsList();
   }
 
-  /** Deactivates each alarm of a full database. */
+  /**
+   * Deactivates each alarm of a full database, but not beside an alarm CORRUPT: before etcd 3.6
+   * that one would lose its effect too.
+   */
   void acceptWrites() throws E2dException {
-    for (AlarmMember alarm : alarms()) {
+    List<AlarmMember> alarms = alarms();
+    if (alarms.stream().anyMatch(alarm -> alarm.getAlarmValue() == CORRUPT)) {
+      throw new E2dException(
+          ErrorCode.REFUSED_FOR_NOW, operation, url, url + " has the alarm CORRUPT too");
+    }
+    for (AlarmMember alarm : alarms) {
       if (alarm.getAlarm() == AlarmType.NOSPACE) {
         List<AlarmMember> unused =
             alarm(
@@ -237,6 +248,19 @@ final class MemberCalls {
                     .setMemberID(alarm.getMemberID()));
       }
     }
+  }
+
+  /** Raises or lifts the alarm CORRUPT in the name of a member, which need not exist. */
+  void corruptionAlarm(long memberId, boolean raised) throws E2dException {
+    List<AlarmMember> unused =
+        alarm(
+            AlarmRequest.newBuilder()
+                .setAction(
+                    raised
+                        ? AlarmRequest.AlarmAction.ACTIVATE
+                        : AlarmRequest.AlarmAction.DEACTIVATE)
+                .setAlarmValue(CORRUPT)
+                .setMemberID(memberId));
   }
 
   /** Returns etcd's hash of the keys up to a revision, 0 for the newest; asks this member alone. */
@@ -274,7 +298,10 @@ final class MemberCalls {
 
   /** Reads one key through the quorum. */
   RangeResponse read(String key) throws E2dException {
-    RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    return read(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+  }
+
+  RangeResponse read(RangeRequest request) throws E2dException {
     return call(
         ErrorCode.NO_QUORUM, channel -> timed(KVGrpc.newBlockingStub(channel)).range(request));
   }

@@ -7,9 +7,11 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.DataDirectory;
 
 /** The data directory of this node's etcd. */
@@ -55,5 +57,22 @@ public final class EtcdDataDirectory implements DataDirectory {
   @Override
   public Path moveAside(String reason) throws E2dException {
     return aside.take(reason);
+  }
+
+  /** The revision of a database that no etcd uses. */
+  public static long revision(Path database) throws E2dException {
+    try {
+      return DatabaseReader.read(database).revision();
+    } catch (CorruptDataException e) {
+      throw new E2dException(
+          ErrorCode.SNAPSHOT_DAMAGED, "etcd.read", database.toString(), e.getMessage(), e);
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "etcd.read",
+          database.toString(),
+          FileErrors.fileAndReason(e),
+          e);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.process;
 
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -53,6 +54,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   private final StartSpace room;
   private final TailKeeper tail;
   private final Preparation preparation;
+  private final ReadOnlyPort readOnly;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final ReentrantLock order = new ReentrantLock();
   private volatile EtcdProcessState state;
@@ -78,6 +80,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     this.preparation = preparation;
     this.restart = restart;
     this.settings = settings;
+    this.readOnly = new ReadOnlyPort(settings);
     this.launcher = new Launcher(searchPath);
     this.clock = clock;
     this.logs = new LogFiles(settings.files().logs(), LOG_LIMIT);
@@ -137,10 +140,9 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
       LOGGER.atInfo().addKeyValue("pid", current.process().pid()).log("stopping etcd");
       current.process().terminate();
       if (!current.awaitEnd(timeout)) {
-        LOGGER
-            .atWarn()
-            .addKeyValue("pid", current.process().pid())
-            .log("etcd does not stop: killing it");
+        if (!timeout.isZero()) {
+          LOGGER.atWarn().addKeyValue("pid", state.pid()).log("etcd does not stop: killing it");
+        }
         current.process().kill();
         if (!current.awaitEnd(KILL_TIMEOUT)) {
           throw failed(current, "etcd, process " + current.process().pid() + ", cannot be stopped");
@@ -175,6 +177,11 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   @Override
   public EtcdProcessState state() {
     return state;
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return readOnly.isNeeded();
   }
 
   @Override
@@ -221,6 +228,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    readOnly.close();
     ProcessMonitor current = monitor;
     if (current != null) {
       abandon(current);
@@ -263,9 +271,8 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
       throws E2dException {
     try {
       logs.begin();
-      Process process =
-          launcher.execute(
-              program.arguments(binary, with, launch), settings.files().home(), logs.current());
+      List<String> line = readOnly.arguments(program.arguments(binary, with, launch), launch);
+      Process process = launcher.execute(line, settings.files().home(), logs.current());
       ChildProcess child = ChildProcess.started(process, launch.name());
       recordOrEnd(child);
       program.started(child.pid(), binary, with);
@@ -276,7 +283,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
           .addKeyValue("mode", launch.mode())
           .addKeyValue("version", binary.version())
           .log("etcd is started");
-      follow(child);
+      follow(child, line);
     } catch (IOException e) {
       throw unusable("etcd cannot be started in " + settings.files().home(), e);
     }
@@ -307,8 +314,9 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     try {
       renew(handle.pid());
       LOGGER.atInfo().addKeyValue("pid", handle.pid()).log("adopted a running etcd");
-      program.adopted(handle.pid(), ProcessInfo.of(handle).commandLine());
-      follow(ChildProcess.found(handle));
+      List<String> line = ProcessInfo.of(handle).commandLine();
+      program.adopted(handle.pid(), line);
+      follow(ChildProcess.found(handle), line);
     } catch (IOException e) {
       throw unusable("the log of the running etcd cannot be read", e);
     }
@@ -330,21 +338,24 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     }
   }
 
-  private void follow(ChildProcess process) throws IOException {
+  private void follow(ChildProcess process, List<String> commandLine) throws IOException {
     ProcessMonitor next =
         new ProcessMonitor(process, logs, room::exhausted, this::notifyListeners, this::ended);
+    readOnly.follow(commandLine);
     state =
         new EtcdProcessState(
             true, process.pid(), process.adopted(), clock.getAsLong(), state.lastExit());
     monitor = next;
     next.start();
     if (closed) {
+      readOnly.close();
       abandon(next);
     }
   }
 
   private void ended(EtcdExit exit) {
     long pid = state.pid();
+    readOnly.close();
     state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.of(exit));
     LOGGER
         .atInfo()

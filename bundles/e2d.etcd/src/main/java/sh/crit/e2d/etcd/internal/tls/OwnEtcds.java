@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class OwnEtcds {
   private static final Map<String, PemFiles> BY_URL = new ConcurrentHashMap<>();
+  private static final Map<String, String> PRIVATE_URLS = new ConcurrentHashMap<>();
   private static OwnPair pair;
 
   private OwnEtcds() {}
@@ -48,9 +49,21 @@ public final class OwnEtcds {
     BY_URL.put(url, files);
   }
 
+  /** Makes clients call the node's member at its private URL instead of the advertised one. */
+  public static void redirect(String url, String privateUrl, PemFiles files) {
+    PRIVATE_URLS.put(url, privateUrl);
+    add(url, files);
+  }
+
+  /** Where to connect for a URL. */
+  public static String target(String url) {
+    return PRIVATE_URLS.getOrDefault(url, url);
+  }
+
   /** Ends that use; called when nobody serves at the URL any more. */
   public static void remove(String url) {
     BY_URL.remove(url);
+    PRIVATE_URLS.remove(url);
   }
 
   /** Whether one of these etcds is at a URL. */

@@ -15,13 +15,22 @@ import sh.crit.e2d.files.Permissions;
 
 /**
  * A certificate with its key for connections from this process to etcds that it runs for itself on
- * 127.0.0.1. Both ends present it and trust nothing else, so no CA is needed. It names the user
- * {@code root}, who may do everything in an etcd with authentication.
+ * 127.0.0.1. Both ends present it and trust nothing else. It names the user {@code root}, who may
+ * do everything in an etcd with authentication.
  *
  * @param certificate in PEM
  * @param key in PEM
  */
 record OwnPair(String certificate, String key) {
+  static final String ROOT = "root";
+  static final String CERTIFICATE_FILE = "own.crt";
+  static final String KEY_FILE = "own.key";
+
+  /** The extension basicConstraints with the flag CA. */
+  private static final byte[] IS_AUTHORITY = {
+    Der.OBJECT_ID, 3, 0x55, 0x1d, 0x13, Der.OCTET_STRING, 5, Der.SEQUENCE, 3, 1, 1, (byte) 0xff
+  };
+
   private static final byte[] VERSION_3 = {Der.INTEGER, 1, 2};
   private static final byte[] SERIAL = {Der.INTEGER, 1, 1};
   private static final byte[] ECDSA_WITH_SHA256 = {
@@ -38,8 +47,14 @@ record OwnPair(String certificate, String key) {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"));
     KeyPair pair = generator.generateKeyPair();
+    return new OwnPair(
+        certify(ROOT, pair), PemFile.block("PRIVATE KEY", pair.getPrivate().getEncoded()));
+  }
+
+  /** A certificate for the same key that names another user, issued by that of {@code root}. */
+  static String certify(String user, KeyPair pair) throws GeneralSecurityException {
     byte[] algorithm = Der.element(Der.SEQUENCE, ECDSA_WITH_SHA256);
-    byte[] content = content(algorithm, pair.getPublic().getEncoded());
+    byte[] content = content(user, algorithm, pair.getPublic().getEncoded());
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(pair.getPrivate());
     signature.update(content);
@@ -49,38 +64,38 @@ record OwnPair(String certificate, String key) {
             content,
             algorithm,
             Der.element(Der.BIT_STRING, new byte[1], signature.sign()));
-    return new OwnPair(
-        PemFile.block("CERTIFICATE", signed),
-        PemFile.block("PRIVATE KEY", pair.getPrivate().getEncoded()));
+    return PemFile.block("CERTIFICATE", signed);
   }
 
-  private static byte[] content(byte[] algorithm, byte[] publicKey) {
-    byte[] root = text(Der.UTF8_STRING, "root");
-    byte[] name =
-        Der.element(
-            Der.SEQUENCE, Der.element(Der.SET, Der.element(Der.SEQUENCE, COMMON_NAME, root)));
+  private static byte[] name(String user) {
+    byte[] name = Der.element(Der.SEQUENCE, COMMON_NAME, text(Der.UTF8_STRING, user));
+    return Der.element(Der.SEQUENCE, Der.element(Der.SET, name));
+  }
+
+  private static byte[] content(String user, byte[] algorithm, byte[] publicKey) {
     byte[] address = Der.element(Der.OCTET_STRING, Der.element(Der.SEQUENCE, LOOPBACK));
     byte[] extension = Der.element(Der.SEQUENCE, ALTERNATIVE_NAMES, address);
+    byte[] authority = user.equals(ROOT) ? Der.element(Der.SEQUENCE, IS_AUTHORITY) : new byte[0];
     return Der.element(
         Der.SEQUENCE,
         Der.element(Der.CONTEXT, VERSION_3),
         SERIAL,
         algorithm,
-        name,
+        name(ROOT),
         Der.element(Der.SEQUENCE, text(Der.UTC_TIME, ALWAYS[0]), text(Der.UTC_TIME, ALWAYS[1])),
-        name,
+        name(user),
         publicKey,
-        Der.element(Der.CONTEXT + 3, Der.element(Der.SEQUENCE, extension)));
+        Der.element(Der.CONTEXT + 3, Der.element(Der.SEQUENCE, extension, authority)));
   }
 
   private static byte[] text(int tag, String text) {
-    return Der.element(tag, text.getBytes(StandardCharsets.US_ASCII));
+    return Der.element(tag, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Writes the files for etcd to a directory, readable for the owner alone. */
   PemFiles write(Path directory) throws IOException {
-    Path certificateFile = write(directory.resolve("own.crt"), certificate);
-    Path keyFile = write(directory.resolve("own.key"), key);
+    Path certificateFile = write(directory.resolve(CERTIFICATE_FILE), certificate);
+    Path keyFile = write(directory.resolve(KEY_FILE), key);
     return new PemFiles(certificateFile.toString(), certificateFile.toString(), keyFile.toString());
   }
 

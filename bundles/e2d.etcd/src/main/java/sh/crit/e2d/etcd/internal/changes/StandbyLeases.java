@@ -1,0 +1,192 @@
+package sh.crit.e2d.etcd.internal.changes;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+
+/**
+ * The leases of a standby. The changes of a primary tell of a lease only by its keys: it is granted
+ * with the first, kept alive, and revoked when it has none. One thread at a time.
+ */
+public final class StandbyLeases implements EtcdStandby.Leases {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(StandbyLeases.class);
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  /** A shorter lease might run out before a busy node has noticed it. */
+  private static final long SHORTEST_SECONDS = 10;
+
+  /** For a lease that had expired before its time to live could be read. */
+  private static final long UNKNOWN_SECONDS = 60;
+
+  private static final long REVIEW_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final long DROP_NANOS = Duration.ofMillis(50).toNanos();
+  private static final int MOST_GRANTED = 20_000;
+
+  private final String url;
+  private final ChannelPool channels;
+  private final Set<Long> granted = new HashSet<>();
+  private final Set<Long> doubtful = new LinkedHashSet<>();
+  private Set<Long> kept = Set.of();
+  private Optional<LeaseKeeper> keeper = Optional.empty();
+  private long reviewed = System.nanoTime();
+
+  public StandbyLeases(String url, ChannelPool channels) {
+    this.url = url;
+    this.channels = channels;
+  }
+
+  private UnaryCalls calls() throws E2dException {
+    return new UnaryCalls("etcd.lease", url, channels, DEADLINE);
+  }
+
+  @Override
+  public void keep() throws E2dException {
+    if (keeper.filter(LeaseKeeper::hasFailed).isPresent()) {
+      close();
+    }
+    UnaryCalls calls = calls();
+    Set<Long> now = ofPrimary(calls);
+    if (keeper.isEmpty() && !now.isEmpty()) {
+      keeper = Optional.of(new LeaseKeeper(calls.channel()));
+    }
+    if (keeper.isPresent()) {
+      kept.stream().filter(lease -> !now.contains(lease)).forEach(keeper.get()::remove);
+      now.stream().filter(lease -> !kept.contains(lease)).forEach(keeper.get()::add);
+    }
+    kept = now;
+  }
+
+  /** All leases but that of the standby's own lock, which must run out if its holder fails. */
+  private static Set<Long> ofPrimary(UnaryCalls calls) throws E2dException {
+    Set<Long> leases = new HashSet<>(calls.leases());
+    if (!leases.isEmpty()) {
+      RangeRequest.Builder lock =
+          RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(EtcdLock.KEY));
+      for (KeyValue key : calls.range(lock.setSerializable(true).build()).getKvsList()) {
+        leases.remove(key.getLease());
+      }
+    }
+    return leases;
+  }
+
+  /** Grants the leases that the puts of a revision need. */
+  void grant(UnaryCalls calls, Revision revision, Map<Long, Long> ttls) throws E2dException {
+    for (Change change : revision.changes()) {
+      if (change instanceof Put put && put.lease() != 0 && !granted.contains(put.lease())) {
+        long ttl = ttls.getOrDefault(put.lease(), 0L);
+        grant(calls, put.lease(), ttl == 0 ? UNKNOWN_SECONDS : Math.max(ttl, SHORTEST_SECONDS));
+      }
+    }
+  }
+
+  private void grant(UnaryCalls calls, long lease, long seconds) throws E2dException {
+    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds).build();
+    try {
+      calls.lease(stub -> stub.leaseGrant(request));
+    } catch (E2dException e) {
+      if (!e.getMessage().contains("lease already exists")) {
+        throw e;
+      }
+    }
+    if (granted.size() >= MOST_GRANTED) {
+      granted.clear();
+    }
+    granted.add(lease);
+  }
+
+  /** After a failure: another node may have revoked some. */
+  void forgetGranted() {
+    granted.clear();
+  }
+
+  void mayBeUnused(long lease) {
+    if (lease != 0) {
+      doubtful.add(lease);
+    }
+  }
+
+  /** Revokes leases without keys, for a moment. Must not run while changes are applied. */
+  void dropUnused(State read) throws E2dException {
+    UnaryCalls calls = calls();
+    long begin = System.nanoTime();
+    if (doubtful.isEmpty() && begin - reviewed > REVIEW_NANOS) {
+      doubtful.addAll(whileStandby(calls, read));
+      reviewed = begin;
+    }
+    for (Iterator<Long> next = doubtful.iterator();
+        next.hasNext() && System.nanoTime() - begin < DROP_NANOS; ) {
+      long lease = next.next();
+      next.remove();
+      if (describe(calls, lease, true).getKeysCount() == 0) {
+        revoke(calls, lease);
+      }
+    }
+  }
+
+  /** Revokes the leases that were granted for at most this time. */
+  public void expire(State read, Duration age) throws E2dException {
+    UnaryCalls calls = calls();
+    for (long lease : whileStandby(calls, read)) {
+      if (describe(calls, lease, false).getGrantedTTL() <= age.toSeconds()) {
+        revoke(calls, lease);
+      }
+    }
+  }
+
+  /** None once the role has changed: by then there may be leases of this cluster's own clients. */
+  private static Set<Long> whileStandby(UnaryCalls calls, State read) throws E2dException {
+    Set<Long> leases = ofPrimary(calls);
+    return StandbyKeys.roleRevision(calls.range(StandbyKeys.all())) == read.roleRevision()
+        ? leases
+        : Set.of();
+  }
+
+  private static LeaseTimeToLiveResponse describe(UnaryCalls calls, long lease, boolean keys)
+      throws E2dException {
+    LeaseTimeToLiveRequest request =
+        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(keys).build();
+    return calls.lease(stub -> stub.leaseTimeToLive(request));
+  }
+
+  private void revoke(UnaryCalls calls, long lease) throws E2dException {
+    granted.remove(lease);
+    try {
+      calls.lease(stub -> stub.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()));
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      LOGGER.debug("lease {} was gone already", lease);
+    }
+  }
+
+  @Override
+  public void close() {
+    keeper.ifPresent(LeaseKeeper::close);
+    keeper = Optional.empty();
+    kept = Set.of();
+  }
+}

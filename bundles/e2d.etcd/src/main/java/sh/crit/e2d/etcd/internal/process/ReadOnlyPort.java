@@ -1,0 +1,90 @@
+package sh.crit.e2d.etcd.internal.process;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.etcd.internal.readonly.ClientTls;
+import sh.crit.e2d.etcd.internal.readonly.PrivatePort;
+import sh.crit.e2d.etcd.internal.readonly.ReadOnlyProxy;
+import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
+import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+
+/** Serves the client port while the node's etcd is read-only. Safe for several threads. */
+final class ReadOnlyPort {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(ReadOnlyPort.class);
+
+  private final EtcdSettings settings;
+  private final PrivatePortKeys keys;
+  private Optional<String> privateUrl = Optional.empty();
+  private Optional<ReadOnlyProxy> proxy = Optional.empty();
+  private String problem = "";
+
+  ReadOnlyPort(EtcdSettings settings) {
+    this.settings = settings;
+    this.keys = new PrivatePortKeys(settings.files().readOnly());
+  }
+
+  /** The command line for a start. */
+  List<String> arguments(List<String> usual, EtcdLaunch launch) throws IOException {
+    return launch.readOnly() ? PrivatePort.arguments(usual, keys) : usual;
+  }
+
+  /** Begins to serve if an etcd with this command line needs it. */
+  synchronized void follow(List<String> arguments) {
+    privateUrl = PrivatePort.url(arguments, keys);
+    privateUrl.ifPresent(url -> OwnEtcds.redirect(advertised(), url, keys.own()));
+    boolean unused = isNeeded();
+  }
+
+  /** Whether etcd is read-only. Listens again after a failure. */
+  synchronized boolean isNeeded() {
+    if (privateUrl.isPresent() && proxy.filter(ReadOnlyProxy::isServing).isEmpty()) {
+      proxy.ifPresent(ReadOnlyProxy::close);
+      listen(URI.create(privateUrl.get()).getPort());
+    }
+    return privateUrl.isPresent();
+  }
+
+  private void listen(int privatePort) {
+    ListenUrl url = settings.listenClient();
+    TlsFiles files = settings.server();
+    PemFiles pem = new PemFiles(files.caCert(), files.cert(), files.key());
+    try {
+      proxy =
+          Optional.of(
+              new ReadOnlyProxy(
+                  new InetSocketAddress(url.host(), url.port()),
+                  url.https()
+                      ? Optional.of(new ClientTls(pem, settings.flags()))
+                      : Optional.empty(),
+                  keys,
+                  privatePort));
+      problem = "";
+    } catch (IOException e) {
+      if (!FileErrors.reason(e).equals(problem)) {
+        problem = FileErrors.reason(e);
+        LOGGER.error("listen.client: no reads are served at {}: {}", url, problem);
+      }
+    }
+  }
+
+  /** Frees the port. */
+  synchronized void close() {
+    proxy.ifPresent(ReadOnlyProxy::close);
+    proxy = Optional.empty();
+    privateUrl.ifPresent(url -> OwnEtcds.remove(advertised()));
+    privateUrl = Optional.empty();
+  }
+
+  private String advertised() {
+    return settings.advertiseClient().text();
+  }
+}

@@ -1,0 +1,236 @@
+package sh.crit.e2d.etcd.internal.readonly;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
+import sh.crit.e2d.files.DaemonThreads;
+
+/**
+ * Serves the client port in place of an etcd that listens on a {@link PrivatePort}. It passes on
+ * the {@link AllowedCalls} in the name of each client, and refuses all others.
+ */
+public final class ReadOnlyProxy implements AutoCloseable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(ReadOnlyProxy.class);
+  private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
+  private static final Pattern PAGE_REQUEST = Pattern.compile("GET (\\S+) HTTP/1\\.[01]\r\n");
+  private static final int GREETING_MILLIS = 10_000;
+  private static final int LONGEST_HEAD = 1 << 14;
+
+  /** Each has two threads, and some 60 KiB of the heap with TLS. */
+  private static final int MOST_CONNECTIONS = 400;
+
+  private final ServerSocket listener = new ServerSocket();
+  private final Optional<ClientTls> tls;
+  private final PrivatePortKeys keys;
+  private final int privatePort;
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Semaphore room = new Semaphore(MOST_CONNECTIONS);
+  private final Map<String, SSLContext> toEtcd = new HashMap<>();
+  private final ThreadFactory threads = DaemonThreads.named("e2d-read-only");
+  private final Thread acceptor = threads.newThread(this::acceptAll);
+  private SSLContext toClients;
+
+  /**
+   * Listens, and serves until it is closed.
+   *
+   * @param tls empty for a port without TLS
+   */
+  public ReadOnlyProxy(
+      InetSocketAddress address, Optional<ClientTls> tls, PrivatePortKeys keys, int privatePort)
+      throws IOException {
+    this.tls = tls;
+    this.keys = keys;
+    this.privatePort = privatePort;
+    try {
+      listener.setReuseAddress(true);
+      listener.bind(address);
+    } catch (IOException e) {
+      listener.close();
+      throw e;
+    }
+    acceptor.start();
+  }
+
+  /** False after it was closed, or could not accept a connection. */
+  public boolean isServing() {
+    return !listener.isClosed();
+  }
+
+  private void acceptAll() {
+    try (listener) {
+      while (true) {
+        Socket client = listener.accept();
+        if (room.tryAcquire()) {
+          sockets.add(client);
+          threads.newThread(() -> serve(client)).start();
+        } else {
+          LOGGER.warn("a client is refused: {} are connected to this standby", MOST_CONNECTIONS);
+          client.close();
+        }
+      }
+    } catch (IOException e) {
+      LOGGER.debug("no more clients are accepted", e);
+    }
+  }
+
+  private void serve(Socket plain) {
+    try {
+      plain.setTcpNoDelay(true);
+      plain.setKeepAlive(true);
+      plain.setSoTimeout(GREETING_MILLIS);
+      if (tls.isPresent()) {
+        SSLSocket secured = tls.get().accept(plain, contextForClients());
+        serve(secured, plain, tls.get().user(secured));
+        secured.shutdownOutput();
+      } else {
+        serve(plain, plain, "");
+      }
+    } catch (IOException | E2dException | GeneralSecurityException e) {
+      LOGGER.debug("the connection of a client has ended: {}", e.getMessage());
+    } finally {
+      end(plain);
+      room.release();
+    }
+  }
+
+  private void serve(Socket client, Socket plain, String user)
+      throws IOException, E2dException, GeneralSecurityException {
+    DataInputStream in = buffered(client);
+    in.mark(PREFACE.length);
+    boolean http2 = Arrays.equals(in.readNBytes(3), 0, 3, PREFACE, 0, 3);
+    in.reset();
+    Socket link = new Socket(Proxy.NO_PROXY);
+    sockets.add(link);
+    try {
+      SSLSocket etcd = connect(link, user, http2 ? "h2" : "http/1.1");
+      if (!http2) {
+        page(in, client.getOutputStream(), etcd);
+      } else if (Arrays.equals(in.readNBytes(PREFACE.length), PREFACE)) {
+        client.setSoTimeout(0);
+        etcd.setSoTimeout(0);
+        etcd.getOutputStream().write(PREFACE);
+        Http2Relay relay = new Http2Relay(client.getOutputStream(), etcd.getOutputStream());
+        threads.newThread(() -> answer(relay, etcd, plain)).start();
+        relay.requests(in);
+      }
+    } finally {
+      end(link);
+    }
+  }
+
+  private void answer(Http2Relay relay, Socket etcd, Socket client) {
+    try {
+      relay.answers(buffered(etcd));
+    } catch (IOException e) {
+      LOGGER.debug("a connection to etcd has ended: {}", e.getMessage());
+    } finally {
+      end(client);
+    }
+  }
+
+  private static DataInputStream buffered(Socket socket) throws IOException {
+    return new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1024));
+  }
+
+  /** Answers one request of HTTP/1. Nothing of it but the path reaches etcd. */
+  private static void page(DataInputStream in, OutputStream out, Socket etcd) throws IOException {
+    StringBuilder head = new StringBuilder();
+    while (head.length() < LONGEST_HEAD && head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
+      head.append((char) in.readUnsignedByte());
+    }
+    Matcher request = PAGE_REQUEST.matcher(head);
+    if (request.lookingAt() && AllowedCalls.isPage(request.group(1))) {
+      String line = "GET " + request.group(1) + " HTTP/1.0\r\n\r\n";
+      etcd.getOutputStream().write(line.getBytes(US_ASCII));
+      etcd.getInputStream().transferTo(out);
+    } else {
+      in.skipNBytes(in.available());
+      String answer = "HTTP/1.0 403 Forbidden\r\nContent-Type: text/plain\r\n\r\n";
+      out.write((answer + AllowedCalls.REFUSAL + "\n").getBytes(US_ASCII));
+    }
+  }
+
+  private SSLSocket connect(Socket link, String user, String protocol)
+      throws IOException, E2dException, GeneralSecurityException {
+    link.setTcpNoDelay(true);
+    link.setSoTimeout(GREETING_MILLIS);
+    link.connect(new InetSocketAddress(PrivatePort.loopback(), privatePort), GREETING_MILLIS);
+    SSLSocket etcd =
+        (SSLSocket)
+            contextOf(user).getSocketFactory().createSocket(link, "127.0.0.1", privatePort, true);
+    SSLParameters parameters = etcd.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {protocol});
+    etcd.setSSLParameters(parameters);
+    etcd.startHandshake();
+    return etcd;
+  }
+
+  /** One for each user, because a resumed session keeps the certificate that it began with. */
+  private synchronized SSLContext contextOf(String user)
+      throws IOException, E2dException, GeneralSecurityException {
+    if (!toEtcd.containsKey(user)) {
+      if (toEtcd.size() >= MOST_CONNECTIONS) {
+        toEtcd.clear();
+      }
+      toEtcd.put(user, keys.of(user).context());
+    }
+    return toEtcd.get(user);
+  }
+
+  private synchronized SSLContext contextForClients()
+      throws E2dException, GeneralSecurityException {
+    if (toClients == null) {
+      toClients = tls.orElseThrow().pem().context();
+    }
+    return toClients;
+  }
+
+  private void end(Socket socket) {
+    sockets.remove(socket);
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOGGER.debug("a connection was already closed: {}", e.getMessage());
+    }
+  }
+
+  /** Ends all connections. The port is free when this returns. */
+  @Override
+  public void close() {
+    try {
+      listener.close();
+      acceptor.join(GREETING_MILLIS);
+    } catch (IOException e) {
+      LOGGER.debug("the port was already closed: {}", e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    sockets.forEach(this::end);
+  }
+}
