@@ -310,6 +310,13 @@ public final class Recorder {
     refresh = false;
     long cluster = sources.member().status().clusterId();
     Optional<Entry> newest = catalog.look().verifiedOf(cluster);
+    if (newest
+        .filter(e -> e.sameTimeline(current.base()) && e.origin().revision() > current.reach())
+        .isPresent()) {
+      // A standby needs every revision, so this chain goes on until the next one begins.
+      refresh = true;
+      return;
+    }
     if (newest.isEmpty()
         || !newest.get().id().equals(current.base().id())
         || sources.chains().follow(catalog, newest.get()).chunks().size() < current.chunks()) {

@@ -30,6 +30,7 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.storage.StorageProvider;
 
 /**
@@ -102,6 +103,7 @@ public final class SnapshotComponent {
     services =
         List.of(
             context.registerService(Snapshots.class, node.service(), null),
+            context.registerService(Replication.class, node.replication(), null),
             context.registerService(Backups.class, node.offers(), null),
             context.registerService(WarningSource.class, node::warnings, null));
   }

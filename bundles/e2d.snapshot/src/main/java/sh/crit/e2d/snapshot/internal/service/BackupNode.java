@@ -30,6 +30,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.snapshot.Replication;
 
 /** Creates and connects the parts that make backups on this node, and runs their schedules. */
 public final class BackupNode {
@@ -55,6 +56,7 @@ public final class BackupNode {
   private final BackupStatus status;
   private final SnapshotService service;
   private final BackupOffers offers;
+  private final Replication replication;
   private final RestoreTester tester;
   private final Optional<Recorder> recorder;
   private volatile Runnable backupWanted = () -> {};
@@ -119,6 +121,12 @@ public final class BackupNode {
     offers =
         new BackupOffers(
             settings, parts.stores(), cache, usedStores, pruner, fetcher, points, status);
+    replication =
+        new StandbyStores(
+            settings,
+            parts.stores(),
+            chunks,
+            url -> offers.at(url, new Points(new Chains(chunks), chunks), timing));
     recorder = recorder(parts, cache, chains, chunks);
   }
 
@@ -147,6 +155,10 @@ public final class BackupNode {
 
   public BackupOffers offers() {
     return offers;
+  }
+
+  public Replication replication() {
+    return replication;
   }
 
   public List<String> warnings() {

@@ -73,6 +73,19 @@ public final class BackupOffers implements Backups {
     this.unusable = status.unusable();
   }
 
+  /** The offers of another store, in which nothing is deleted. */
+  BackupOffers at(String url, Points ofThatStore, Timing clock) {
+    return new BackupOffers(
+        settings.at(url),
+        stores,
+        new CatalogCache(),
+        new UsedStores(settings.files().seenBackups(), url),
+        pruner,
+        fetcher,
+        ofThatStore,
+        new BackupStatus(url, settings.interval(), clock));
+  }
+
   private interface Work<T> {
     T on(Catalog catalog, Listing listing) throws E2dException;
   }

@@ -1,0 +1,159 @@
+package sh.crit.e2d.snapshot.internal.delta;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.snapshot.Replication.Changes;
+import sh.crit.e2d.spi.snapshot.Replication.History;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Reads the chunks of a history as they arrive. The name of the next one follows from the last, so
+ * the store is listed only when a chain ends.
+ */
+public final class ChainTail implements Replication.Tail {
+
+  /** The chain of an older backup than these has ended long ago. */
+  private static final int BACKUPS_SEARCHED = 3;
+
+  private final Recorder.Opening opening;
+  private final ChunkStore chunks;
+  private final History history;
+  private final CatalogCache cache = new CatalogCache();
+  private Optional<Chunk> last = Optional.empty();
+
+  public ChainTail(Recorder.Opening opening, ChunkStore chunks, History history) {
+    this.opening = opening;
+    this.chunks = chunks;
+    this.history = history;
+  }
+
+  public static History history(Entry backup) {
+    return new History(backup.origin().clusterId(), backup.origin().timeline().number());
+  }
+
+  @Override
+  public Optional<Changes> after(long revision, boolean search) throws E2dException {
+    last = last.filter(chunk -> chunk.head().to() == revision);
+    try (Store store = opening.open()) {
+      Catalog catalog = new Catalog(store, cache);
+      if (last.isPresent()) {
+        Chunk before = last.get();
+        Place next = new Place(before.head().base(), before.head().number() + 1, revision + 1);
+        if (store.find(catalog.names().chunk(next)).isPresent()) {
+          // After a failure the search finds out whether a backup goes beyond it.
+          last = Optional.empty();
+          return read(catalog, next, before.sealed(), Optional.of(before.sha256()), revision);
+        }
+      }
+      return search ? search(catalog, revision) : Optional.empty();
+    }
+  }
+
+  private Optional<Changes> search(Catalog catalog, long revision) throws E2dException {
+    Listing listing = catalog.look();
+    Entry newest = listing.newest().orElseThrow(() -> catalog.missing(""));
+    String url = catalog.store().url(catalog.names().newest());
+    if (!history(newest).equals(history)) {
+      throw failure(
+          ErrorCode.SNAPSHOT_DAMAGED,
+          url,
+          "its cluster was restored or replaced; if that is right, e2d follow starts over with it");
+    }
+    List<Entry> bases =
+        listing.bestFirst().stream()
+            .filter(e -> history(e).equals(history) && e.origin().revision() <= revision)
+            .limit(BACKUPS_SEARCHED)
+            .toList();
+    String problem = "";
+    for (Entry base : bases) {
+      try {
+        Optional<Changes> found = inChain(catalog, base, revision);
+        if (found.isPresent()) {
+          return found;
+        }
+      } catch (E2dException e) {
+        if (!Failures.isDamage(e) && e.code() != ErrorCode.WRONG_KEY) {
+          throw e;
+        }
+        problem = problem.isEmpty() ? e.getMessage() : problem;
+      }
+    }
+    String what = "the changes after revision " + revision + " are missing or cannot be read";
+    if (newest.origin().revision() > revision) {
+      throw failure(ErrorCode.COMPACTED, url, what);
+    }
+    if (!problem.isEmpty()) {
+      throw failure(ErrorCode.SNAPSHOT_DAMAGED, url, what + ": " + problem);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Changes> inChain(Catalog catalog, Entry base, long revision)
+      throws E2dException {
+    List<Place> places =
+        catalog.store().list(catalog.names().changes(base.id())).stream()
+            .flatMap(object -> catalog.names().place(object.name()).stream())
+            .toList();
+    Optional<Place> begun =
+        places.stream().filter(p -> p.from() <= revision + 1).reduce((a, b) -> b);
+    Optional<Changes> found =
+        begun.isEmpty()
+            ? Optional.empty()
+            : read(catalog, begun.get(), base.seal().isPresent(), Optional.empty(), revision);
+    Optional<Place> later = places.stream().filter(p -> p.from() > revision + 1).findFirst();
+    if (found.isEmpty() && later.isPresent()) {
+      String url = catalog.store().url(catalog.names().chunk(later.get()));
+      throw failure(ErrorCode.SNAPSHOT_DAMAGED, url, "a chunk is missing before it");
+    }
+    return found;
+  }
+
+  /** Reads a whole chunk before any of it is used, because only its end proves it. */
+  private Optional<Changes> read(
+      Catalog catalog, Place place, boolean sealed, Optional<String> previous, long revision)
+      throws E2dException {
+    Changes changes = new Changes(new ArrayList<>(), new HashMap<>());
+    ChunkReader.Sink sink =
+        new ChunkReader.Sink() {
+          @Override
+          public void revision(Revision next) {
+            changes.revisions().add(next);
+          }
+
+          @Override
+          public void lease(long id, long ttlSeconds) {
+            changes.ttls().put(id, ttlSeconds);
+          }
+        };
+    Chunk chunk = chunks.read(catalog.store(), catalog.names().chunk(place), sink);
+    if (!chunk.head().place().equals(place)
+        || chunk.head().clusterId() != history.clusterId()
+        || (!chunk.sealed() && (sealed || chunks.encrypted()))
+        || !previous.map(chunk.head().previous()::equals).orElse(true)) {
+      throw failure(
+          ErrorCode.SNAPSHOT_DAMAGED,
+          catalog.store().url(chunk.object()),
+          "belongs to another chain, or is not encrypted");
+    }
+    if (chunk.head().to() > revision || (chunk.head().to() == revision && last.isEmpty())) {
+      last = Optional.of(chunk);
+    }
+    return chunk.head().to() > revision ? Optional.of(changes) : Optional.empty();
+  }
+
+  private static E2dException failure(ErrorCode code, String url, String what) {
+    return new E2dException(code, "snapshot.follow", url, url + ": " + what);
+  }
+}

@@ -1,0 +1,141 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.delta.ChainTail;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
+import sh.crit.e2d.spi.crypto.SealFormat;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.storage.Upload;
+
+/** Any store, for a standby or its primary. Safe for several threads. */
+final class StandbyStores implements Replication {
+
+  private static final String OPERATION = "snapshot.standby";
+  private static final int LARGEST_NOTE = 64 << 10;
+
+  private final BackupSettings settings;
+  private final Stores stores;
+  private final ChunkStore chunks;
+  private final Function<String, Backups> offers;
+  private final Map<String, Backups> backups = new ConcurrentHashMap<>();
+  private final Map<String, Note> notes = new ConcurrentHashMap<>();
+
+  /** The stores of clusters that encrypt, and therefore ignore a note that is not encrypted. */
+  private final Set<String> encrypted = ConcurrentHashMap.newKeySet();
+
+  StandbyStores(
+      BackupSettings settings, Stores stores, ChunkStore chunks, Function<String, Backups> offers) {
+    this.settings = settings;
+    this.stores = stores;
+    this.chunks = chunks;
+    this.offers = offers;
+  }
+
+  @Override
+  public Backups backups(String url) {
+    return backups.computeIfAbsent(url, offers);
+  }
+
+  @Override
+  public Duration deltaInterval() {
+    return settings.deltaInterval();
+  }
+
+  private static String object(Store store, String name) {
+    return store.newest() + ".standby/" + name;
+  }
+
+  @Override
+  public Optional<Note> read(String url, String name) throws E2dException {
+    try (Store store = stores.open(url)) {
+      String object = object(store, name);
+      String whole = store.url(object);
+      Optional<String> version = store.find(object).map(StoredObject::version);
+      if (version.isEmpty()) {
+        return Optional.empty();
+      }
+      Note note = notes.get(whole);
+      if (note == null || !note.version().equals(version.get())) {
+        String text = Failures.translated(OPERATION, whole, () -> text(url, store, object));
+        note = new Note(text, version.get());
+        notes.put(whole, note);
+      }
+      return Optional.of(note);
+    }
+  }
+
+  private String text(String url, Store store, String object) throws IOException, E2dException {
+    try (InputStream stored = store.read(object, 0)) {
+      byte[] bytes = new CountedInput(stored, store.url(object)).readNBytes(LARGEST_NOTE);
+      if (!SealFormat.of(bytes).equals(Optional.of(SealFormat.SEALED))) {
+        return chunks.encrypted() ? "" : new String(bytes, UTF_8);
+      }
+      encrypted.add(url);
+      Path key = Restore.key(chunks.caKey(), store.url(object));
+      InputStream sealed = new ByteArrayInputStream(bytes);
+      try (InputStream in =
+          chunks.cipher().open(SealFormat.SEALED, key, store.url(object), sealed)) {
+        return new String(in.readAllBytes(), UTF_8);
+      }
+    }
+  }
+
+  @Override
+  public void write(String url, String name, String text, Condition condition) throws E2dException {
+    try (Store store = stores.open(url);
+        Upload upload = store.write(object(store, name))) {
+      OutputStream out = upload.stream();
+      if (chunks.encrypted() || encrypted.contains(url)) {
+        try (var sealed = chunks.cipher().seal(Restore.key(chunks.caKey(), url), out)) {
+          sealed.write(text.getBytes(UTF_8));
+          sealed.finish();
+        }
+      } else {
+        out.write(text.getBytes(UTF_8));
+      }
+      upload.complete(condition);
+    } catch (IOException e) {
+      throw Failures.ofStore(OPERATION, url, "cannot be written", e);
+    }
+  }
+
+  @Override
+  public History history(String url, String backup) throws E2dException {
+    try (Store store = stores.open(url)) {
+      Catalog catalog = new Catalog(store, new CatalogCache());
+      Entry entry = catalog.find(catalog.look(), PointId.parse(backup).id());
+      entry.seal().ifPresent(format -> encrypted.add(url));
+      return ChainTail.history(entry);
+    }
+  }
+
+  @Override
+  public Tail tail(String url, History history) {
+    return new ChainTail(() -> stores.open(url), chunks, history);
+  }
+}
