@@ -161,6 +161,20 @@ public enum Command {
       Flag.FROM,
       Flag.CONFIRM,
       Flag.WITHOUT_BACKUP),
+  TAKEOVER(
+      Group.ORDER,
+      "takeover",
+      "a standby becomes the primary, and the former one takes no more writes",
+      "",
+      Flag.FORCE,
+      Flag.CONFIRM),
+  FOLLOW(
+      Group.ORDER,
+      "follow",
+      "the cluster becomes a standby of its successor, or of the store at URL",
+      "[URL]",
+      Flag.CONFIRM,
+      Flag.WITHOUT_BACKUP),
   /** The command that {@link #STOP} sends. */
   SHUTDOWN(
       Group.SHELL,
@@ -304,7 +318,7 @@ public enum Command {
   public boolean lasting() {
     return switch (this) {
       case SNAPSHOT, SNAPSHOT_VERIFY, SNAPSHOT_DRILL, SNAPSHOT_COPY, BUNDLE -> true;
-      case RESTORE, RESTART, UPGRADE -> true;
+      case RESTORE, RESTART, UPGRADE, TAKEOVER, FOLLOW -> true;
       default -> false;
     };
   }

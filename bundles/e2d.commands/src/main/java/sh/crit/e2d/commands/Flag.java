@@ -12,6 +12,7 @@ public enum Flag {
   NEW("", "--new", "", "founds a new, empty cluster without the old data"),
   FROM("", "--from", "NODE", "the node whose data the cluster continues with"),
   ALL("", "--all", "", "applies to every member of the cluster"),
+  FORCE("", "--force", "", "does not wait for the other cluster or its store"),
   WITHOUT_BACKUP("", "--without-backup", "", "skips the backup that is made first"),
   CONFIRM("", "--confirm", "ID", "carries out the plan with this ID; without it, shows the plan"),
   REPLACE_NEWER("", "--replace-newer", "", "may replace a newer backup, or one of another cluster"),

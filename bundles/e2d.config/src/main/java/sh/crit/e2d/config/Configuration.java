@@ -188,6 +188,7 @@ public record Configuration(
    * @param drillInterval between restore tests, zero for none by schedule
    * @param keep the retention
    * @param s3 how S3 is reached
+   * @param follow URL of the backup of the cluster whose standby this one is; empty for none
    */
   public record Snapshot(
       Duration interval,
@@ -198,7 +199,8 @@ public record Configuration(
       Duration deltaInterval,
       Duration drillInterval,
       Keep keep,
-      S3 s3) {
+      S3 s3,
+      Optional<String> follow) {
     private static final Pattern SPACES =
         Pattern.compile("https://[^/]+\\.digitaloceanspaces\\.com(/|$)", Pattern.CASE_INSENSITIVE);
 

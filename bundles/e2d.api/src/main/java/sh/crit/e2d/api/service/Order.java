@@ -49,7 +49,17 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
     /** The cluster continues with this node's data only; the subject must be this node. */
     RECOVER(true, true),
     /** The whole running cluster is restored from a backup, whose id is the subject. */
-    RESTORE(true, true);
+    RESTORE(true, true),
+    /**
+     * A standby, or a cluster that was fenced for one, becomes the primary. With the subject {@code
+     * force} it does not wait for the other cluster or its store.
+     */
+    TAKEOVER(true, false),
+    /**
+     * The whole cluster moves its data aside and becomes a standby of the store whose URL is the
+     * subject; without one, of its successor or primary.
+     */
+    FOLLOW(true, true);
 
     private final boolean confirmed;
     private final boolean backedUp;

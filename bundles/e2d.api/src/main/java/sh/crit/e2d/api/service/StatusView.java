@@ -28,6 +28,7 @@ import sh.crit.e2d.api.model.NodeStatus;
  * @param waitingFor what must happen before this node can continue; empty if it waits for nothing
  * @param warnings problems that an operator should solve although the node works
  * @param alarms those of them for which etcd accepts no writes
+ * @param standby the cluster's part beside a standby; empty if it has none and is none
  */
 public record StatusView(
     String node,
@@ -50,7 +51,8 @@ public record StatusView(
     List<CertificateView> certificates,
     List<String> waitingFor,
     List<String> warnings,
-    List<String> alarms) {
+    List<String> alarms,
+    Optional<StandbyView> standby) {
 
   /**
    * The newest backup.
@@ -69,6 +71,81 @@ public record StatusView(
     waitingFor = List.copyOf(waitingFor);
     warnings = List.copyOf(warnings);
     alarms = List.copyOf(alarms);
+  }
+
+  /** Without a standby. */
+  public StatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        Optional.empty());
+  }
+
+  /** The same with the cluster's part beside a standby. */
+  public StatusView with(Optional<StandbyView> part) {
+    return new StatusView(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        part);
   }
 
   /** Without alarms. */

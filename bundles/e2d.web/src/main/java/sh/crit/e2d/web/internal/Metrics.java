@@ -16,6 +16,7 @@ import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
@@ -70,10 +71,36 @@ final class Metrics {
     counts(metrics, status);
     members(metrics, status);
     etcd(metrics, status);
+    status.standby().ifPresent(part -> standby(metrics, part));
     core.space().ifPresent(space -> space(metrics, space));
     certificates(metrics, status.certificates());
     health(metrics, core.health());
     decisions(metrics, core.explain(1));
+  }
+
+  private static void standby(MetricsText metrics, StandbyView part) {
+    for (StandbyView.Role role : StandbyView.Role.values()) {
+      metrics.labelled(
+          "e2d_role",
+          "The cluster's role beside a standby, 1 for the current one",
+          "role",
+          role.name(),
+          flag(part.role() == role));
+    }
+    metrics.gauge(
+        "e2d_standby_problem",
+        "Whether the standby or its primary needs an operator",
+        flag(!part.problem().isEmpty()));
+    if (part.role() == StandbyView.Role.STANDBY && part.revision() > 0) {
+      metrics.gauge(
+          "e2d_standby_lag_revisions",
+          "Revisions that the primary has reported and this standby lacks",
+          (double) part.revisionsBehind());
+      metrics.gauge(
+          "e2d_standby_lag_seconds",
+          "Age of the primary's last state that this standby is known to have",
+          part.secondsBehind());
+    }
   }
 
   private static void counts(MetricsText metrics, StatusView status) {

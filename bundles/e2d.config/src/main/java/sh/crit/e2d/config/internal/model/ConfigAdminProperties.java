@@ -72,6 +72,7 @@ public final class ConfigAdminProperties {
     core.put("discoveryMatches", pairs(from.discovery().matches()));
     core.put("recovery", word(from.recovery()));
     core.put("backupUrl", from.snapshot().file().orElse(""));
+    core.put("follow", from.snapshot().follow().orElse(""));
     core.put("defragmenting", from.defragmenting());
     return core;
   }

@@ -113,6 +113,8 @@ public enum Key {
   /** Search criteria of {@link #DISCOVERY_TYPE}. */
   DISCOVERY_MATCHES(
       "discovery.matches", Key.SAME, PAIRS, "", "E2D_DISCOVERY_MATCHES", "discovery.extraArgs"),
+  /** For a standby: the {@link #SNAPSHOT_FILE} of its primary. */
+  FOLLOW("follow", Key.SAME, TEXT, "", "E2D_FOLLOW"),
   /** URL of the newest backup; without one there are no backups. */
   SNAPSHOT_FILE(
       "snapshot.file",

@@ -132,6 +132,7 @@ public final class Interpreter {
     values.resolve(Key.INITIAL_PEERS, to.discovery().initialPeers());
     values.resolve(Key.DISCOVERY_MATCHES, to.discovery().matches());
     values.resolve(Key.SNAPSHOT_FILE, to.snapshot().file());
+    values.resolve(Key.FOLLOW, to.snapshot().follow());
     values.resolve(Key.SNAPSHOT_INTERVAL, to.snapshot().interval());
   }
 
@@ -189,6 +190,10 @@ public final class Interpreter {
   }
 
   private Snapshot snapshot() {
-    return new SnapshotValues(values).snapshot(new BackupUrl(draft, values, provided).url());
+    return new SnapshotValues(values).snapshot(url(Key.SNAPSHOT_FILE), url(Key.FOLLOW));
+  }
+
+  private Optional<String> url(Key key) {
+    return new BackupUrl(key, draft, values, provided).url();
   }
 }

@@ -31,8 +31,14 @@ final class SnapshotValues {
 
   /**
    * @param file the backup's URL
+   * @param follow that of the primary's backup
    */
-  Snapshot snapshot(Optional<String> file) {
+  Snapshot snapshot(Optional<String> file, Optional<String> follow) {
+    if (follow.isPresent() && (file.isEmpty() || file.equals(follow))) {
+      values.refuseSilently(
+          Key.FOLLOW,
+          "needs a snapshot.file with another URL, where this cluster keeps its own backups");
+    }
     Duration changes = values.duration(Key.SNAPSHOT_DELTA_INTERVAL, true);
     return new Snapshot(
         interval(changes),
@@ -43,7 +49,8 @@ final class SnapshotValues {
         changes,
         values.duration(Key.SNAPSHOT_DRILL_INTERVAL, true),
         keep(),
-        s3());
+        s3(),
+        follow);
   }
 
   /** A default gives way to the interval of changes, which must be shorter. */

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ public final class OrderService {
   private final EtcdOrders etcd;
   private final RecoverOrder recovery;
   private final RestoreOrder restore;
+  private volatile Optional<StandbyOrders> standby = Optional.empty();
 
   public OrderService(EngineParts parts, Engine engine) {
     this(parts, engine, OrderWait.REAL);
@@ -45,6 +47,29 @@ public final class OrderService {
     this.etcd = new EtcdOrders(parts, control);
     this.recovery = new RecoverOrder(control);
     this.restore = new RestoreOrder(parts, control);
+  }
+
+  /** Takes the orders for standbys from now on. */
+  public void accept(StandbyOrders orders) {
+    standby = Optional.of(orders);
+  }
+
+  /** Plans to replace the cluster's data by a backup of the store that it follows. */
+  public PreparedOrder restoreFollowed(String backup, PreparedOrder.Action last)
+      throws E2dException {
+    return restore.prepare(backup, last);
+  }
+
+  private StandbyOrders standby() throws E2dException {
+    return standby.orElseThrow(() -> NodeControl.refused("this node knows no standbys"));
+  }
+
+  private PreparedOrder restore(String backup) throws E2dException {
+    if (standby.filter(StandbyOrders::isStandby).isPresent()) {
+      throw NodeControl.refused(
+          "this cluster is a standby, and has what its primary has; e2d follow starts it over");
+    }
+    return restore.prepare(backup);
   }
 
   /** Like {@link sh.crit.e2d.api.service.Appliance#newerBackups}. */
@@ -125,7 +150,9 @@ public final class OrderService {
       case RECOVER -> recovery.prepare(order.subject());
       case REMOVE -> members.remove(order.subject());
       case MOVE_LEADER -> members.moveLeader(order.subject());
-      case RESTORE -> restore.prepare(order.subject());
+      case RESTORE -> restore(order.subject());
+      case TAKEOVER -> standby().takeover(order.subject().equals("force"));
+      case FOLLOW -> standby().follow(order.subject());
       case RESTART -> etcd.restart(order.subject());
       case UPGRADE -> etcd.upgrade(order.subject());
       case DEFRAG -> members.defragment(order.subject());

@@ -11,18 +11,18 @@ import sh.crit.e2d.api.error.E2dException;
  * @param action carries it out
  * @param grave whether it needs the operator's confirmation although orders of its kind do not
  */
-record PreparedOrder(String basis, List<String> effects, Action action, boolean grave) {
-  PreparedOrder {
+public record PreparedOrder(String basis, List<String> effects, Action action, boolean grave) {
+  public PreparedOrder {
     effects = List.copyOf(effects);
   }
 
   /** An order that needs a confirmation only if its kind does. */
-  PreparedOrder(String basis, List<String> effects, Action action) {
+  public PreparedOrder(String basis, List<String> effects, Action action) {
     this(basis, effects, action, false);
   }
 
   /** The action of an order. */
-  interface Action {
+  public interface Action {
     /** Carries out the order and describes what was done. */
     List<String> run() throws E2dException;
   }

@@ -32,6 +32,15 @@ final class RestoreOrder {
   }
 
   PreparedOrder prepare(String subject) throws E2dException {
+    return prepare(subject, List::of);
+  }
+
+  /**
+   * Makes the plan.
+   *
+   * @param last may still refuse, after the backup is verified
+   */
+  PreparedOrder prepare(String subject, PreparedOrder.Action last) throws E2dException {
     if (!preChangeBackup.configured()) {
       throw NodeControl.refused("no backups are configured: snapshot.file is not set");
     }
@@ -42,7 +51,7 @@ final class RestoreOrder {
     requireWhole(cluster);
     Restorer.Known backup = restorer.find(subject);
     return new PreparedOrder(
-        cluster.basis() + " " + backup.id(), effects(cluster, backup), () -> offer(backup));
+        cluster.basis() + " " + backup.id(), effects(cluster, backup), () -> offer(backup, last));
   }
 
   /**
@@ -194,7 +203,7 @@ final class RestoreOrder {
    * Verifies the backup and asks all nodes whether they can restore it, before any etcd is stopped.
    * Otherwise the cluster might stay down.
    */
-  private List<String> offer(Restorer.Known backup) throws E2dException {
+  private List<String> offer(Restorer.Known backup, PreparedOrder.Action last) throws E2dException {
     restorer.prove(backup.id());
     CurrentCluster cluster = control.cluster();
     restorer.requireReady(
@@ -203,12 +212,17 @@ final class RestoreOrder {
             .toList(),
         backup.id());
     return control.change(
-        cluster, "restore " + backup.id(), ClusterChangeLock.A_CHANGE, lease -> offerNow(backup));
+        cluster,
+        "restore " + backup.id(),
+        ClusterChangeLock.A_CHANGE,
+        lease -> offerNow(backup, last));
   }
 
-  private List<String> offerNow(Restorer.Known backup) throws E2dException {
+  private List<String> offerNow(Restorer.Known backup, PreparedOrder.Action last)
+      throws E2dException {
     CurrentCluster cluster = control.cluster();
     requireWhole(cluster);
+    List<String> unused = last.run();
     String mark = control.config().instance() + "-" + control.nanos();
     Rewind rewind =
         new Rewind(

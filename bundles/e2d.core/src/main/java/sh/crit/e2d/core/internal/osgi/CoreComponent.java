@@ -11,8 +11,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
-import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -24,8 +22,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
@@ -43,6 +39,7 @@ import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Observation;
@@ -53,6 +50,7 @@ import sh.crit.e2d.core.internal.engine.ThreadScheduler;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
 import sh.crit.e2d.core.internal.restore.StoreRestorer;
 import sh.crit.e2d.core.internal.service.ApplianceService;
+import sh.crit.e2d.core.internal.standby.StandbyService;
 import sh.crit.e2d.core.internal.state.FileStateStore;
 import sh.crit.e2d.core.internal.state.LostFiles;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
@@ -63,11 +61,13 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Replication;
 
 /**
  * Connects the engine with services and the configuration. A changed configuration is passed to the
@@ -80,8 +80,6 @@ import sh.crit.e2d.spi.snapshot.Backups;
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = CoreConfig.class)
 public final class CoreComponent implements Appliance {
-  private static final Logger LOG = LoggerFactory.getLogger(CoreComponent.class);
-
   private final String instance = UUID.randomUUID().toString();
   private final ProviderRegistry providers =
       new ProviderRegistry(System::nanoTime, () -> ThreadLocalRandom.current().nextDouble());
@@ -90,7 +88,9 @@ public final class CoreComponent implements Appliance {
   private final AtomicReference<Backups> backups = new AtomicReference<>();
   private final AtomicReference<Snapshots> snapshots = new AtomicReference<>();
   private final AtomicReference<NodeCertificates> certificates = new AtomicReference<>();
+  private final AtomicReference<Replication> replication = new AtomicReference<>();
   private volatile boolean backsUp;
+  private final StandbyService standby;
   private final LostFiles lost;
   private final StoreRestorer restorer;
   private final boolean secured;
@@ -110,16 +110,26 @@ public final class CoreComponent implements Appliance {
       @Reference EtcdRestore restore,
       @Reference EtcdContent content,
       @Reference Questions questions,
+      @Reference EtcdStandby mirror,
       CoreConfig config) {
     this.context = context;
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     FileStateStore store = new FileStateStore(files.state());
     StoreRestorer.Peers others = others(config, questions, gossip);
     restorer = new StoreRestorer(files, this::backups, this::snapshots, restore, content, others);
+    standby =
+        new StandbyService(
+            new StandbyService.Services(
+                files,
+                process,
+                mirror,
+                () -> Optional.ofNullable(replication.get()),
+                questions,
+                others.heard()));
     EngineParts parts =
         new EngineParts(
             scheduler,
-            process,
+            standby.process(),
             data,
             cluster,
             lock,
@@ -142,6 +152,13 @@ public final class CoreComponent implements Appliance {
             providers::look,
             this::snapshots,
             this::certificates);
+    start(gossip);
+  }
+
+  private void start(Gossip gossip) {
+    restorer.tell(standby::restoring);
+    appliance.orders().accept(standby);
+    standby.start(engine, appliance.orders());
     providers.serve(engine::providersChanged, () -> addresses(gossip), gossip::sightings);
     engine.start();
     scheduler.repeat("files", Duration.ofSeconds(5), this::lookAtFiles);
@@ -210,6 +227,19 @@ public final class CoreComponent implements Appliance {
       cardinality = ReferenceCardinality.OPTIONAL,
       policy = ReferencePolicy.DYNAMIC,
       policyOption = ReferencePolicyOption.GREEDY,
+      unbind = "removeReplication")
+  void addReplication(Replication service) {
+    replication.set(service);
+  }
+
+  void removeReplication(Replication service) {
+    replication.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY,
       unbind = "removeSnapshots")
   void addSnapshots(Snapshots service) {
     snapshots.set(service);
@@ -233,7 +263,7 @@ public final class CoreComponent implements Appliance {
   }
 
   private Optional<Backups> backups() {
-    return Optional.ofNullable(backups.get());
+    return Optional.ofNullable(backups.get()).map(standby::backups);
   }
 
   private Optional<Snapshots> snapshots() {
@@ -248,6 +278,7 @@ public final class CoreComponent implements Appliance {
     return Stream.of(
             lost.warnings().stream(),
             providers.warnings().stream(),
+            standby.view().map(StandbyView::problem).filter(line -> !line.isEmpty()).stream(),
             warnings.stream().flatMap(source -> source.warnings().stream()))
         .flatMap(each -> each)
         .toList();
@@ -282,6 +313,7 @@ public final class CoreComponent implements Appliance {
 
   @Deactivate
   void deactivate() {
+    standby.close();
     engine.close();
     restorer.close();
     scheduler.close();
@@ -290,6 +322,7 @@ public final class CoreComponent implements Appliance {
 
   private void select(CoreConfig config) {
     backsUp = !config.backupUrl().isEmpty();
+    standby.configure(config.backupUrl(), config.follow());
     providers.select(
         config.discoveryType(),
         ProviderRegistry.matches(config.discoveryMatches()),
@@ -298,7 +331,7 @@ public final class CoreComponent implements Appliance {
 
   @Override
   public StatusView status() {
-    return appliance.status();
+    return appliance.status().with(standby.view());
   }
 
   @Override
@@ -346,20 +379,9 @@ public final class CoreComponent implements Appliance {
     return appliance.newerBackups(backup);
   }
 
-  /** Stops the framework on another thread, so that the caller still gets its answer. */
   @Override
   public void shutdown() throws E2dException {
     appliance.shutdown();
-    new Thread(this::stopFramework, "e2d-shutdown").start();
-  }
-
-  private void stopFramework() {
-    try {
-      context.getBundle(Constants.SYSTEM_BUNDLE_ID).stop();
-    } catch (BundleException e) {
-      LOG.error("etcd is stopped, but the framework does not stop", e);
-    } catch (IllegalStateException e) {
-      LOG.debug("the framework is stopping already");
-    }
+    FrameworkStop.begin(context);
   }
 }

@@ -49,6 +49,9 @@ public @interface CoreConfig {
   @AttributeDefinition(description = "where backups are stored; empty for none")
   String backupUrl() default "";
 
+  @AttributeDefinition(description = "the store of the primary, for a standby; empty for none")
+  String follow() default "";
+
   @AttributeDefinition(description = "whether the node defragments etcd's database by itself")
   boolean defragmenting() default true;
 }

@@ -29,6 +29,7 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.core.internal.standby.FollowedBackups;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.spi.etcd.EtcdContent;
@@ -46,25 +47,6 @@ import sh.crit.e2d.spi.snapshot.Backups;
 public final class StoreRestorer implements Restorer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRestorer.class);
 
-  /** Far more revisions than a cluster can have made since its backup, as etcd's manual advises. */
-  private static final long BUMP = 1_000_000_000L;
-
-  /**
-   * Far more revisions than a cluster makes in a millisecond, so that a second restore of a backup
-   * goes beyond all that the first one made of it.
-   */
-  private static final long BUMP_PER_MILLI = 100;
-
-  private static final long SINCE = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
-
-  /**
-   * The margin for the age of a backup: it is as old as the start of its creation, and clocks
-   * differ.
-   */
-  private static final Duration LEAST_AGE = Duration.ofMinutes(1);
-
-  private static final Duration UNKNOWN_AGE = Duration.ofHours(1);
-
   private static final String VOLATILE = "/_e2d";
   private static final String MARKER = VOLATILE + "/snapshot";
 
@@ -76,6 +58,12 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final SharedDatabase shared;
   private final PeerBackups peers;
   private final RestoreReadiness readiness;
+  private volatile Listener listener = (backup, database, fetched) -> {};
+
+  /** Learns which backup this node is about to start with. */
+  public interface Listener {
+    void restoring(String backup, Path database, Backups.Fetched fetched) throws E2dException;
+  }
 
   /**
    * The connection with the other nodes.
@@ -125,6 +113,11 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             backup -> backups().probe(backup, files.restore()),
             this::newest,
             files.restoreDatabase());
+  }
+
+  /** Tells each prepared backup from now on. */
+  public void tell(Listener next) {
+    listener = next;
   }
 
   @Override
@@ -199,26 +192,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             name,
             ballot.founders(),
             ballot.token(),
-            bump(ballot),
-            age(ballot, fetched)));
-  }
-
-  /** Depends only on the ballot, so that all founders get the same result. */
-  private static long bump(Ballot ballot) {
-    return BUMP + BUMP_PER_MILLI * Math.max(0, ballot.time() - SINCE);
-  }
-
-  /** Depends only on the ballot and the backup, so that all founders get the same result. */
-  private static Duration age(Ballot ballot, Backups.Fetched fetched) {
-    if (ballot.time() == 0) {
-      return Duration.ZERO;
-    }
-    Duration age =
-        fetched
-            .asOf()
-            .map(asOf -> Duration.between(asOf, Instant.ofEpochMilli(ballot.time())))
-            .orElse(UNKNOWN_AGE);
-    return age.compareTo(LEAST_AGE) < 0 ? LEAST_AGE : age;
+            TimeShift.bump(ballot),
+            TimeShift.age(ballot, fetched)));
+    listener.restoring(ballot.backup(), database, fetched);
   }
 
   /** etcd's tool refused a backup that looked good when it was fetched. */
@@ -230,6 +206,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public Known find(String backup) throws E2dException {
+    if (FollowedBackups.isFollowed(backup)) {
+      // Whoever names one has just found it in the other store.
+      return new Known(backup, Instant.now().toString(), 0, 0, true);
+    }
     Snapshots.Target target = snapshots().find(backup, null);
     BackupView base = target.base();
     return new Known(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /**
  * The cluster's alarms. While one is active, etcd accepts no writes although all members are
@@ -49,6 +50,11 @@ final class Alarms {
           "etcd's database is full (alarm NOSPACE) and accepts no writes: delete keys and run"
               + " etcdctl compact, or raise quota-backend-bytes; then e2d defragments it and lifts"
               + " the alarm");
+    }
+    if (!EtcdStandby.fences(List.of(problem)).isEmpty()) {
+      return Optional.of(
+          "this cluster is fenced for another one and accepts no writes: move the clients there;"
+              + " no data is corrupt, although etcd calls the fence an alarm CORRUPT");
     }
     if (problem.contains("alarm:CORRUPT")) {
       return Optional.of(

@@ -93,6 +93,11 @@ public final class ApplianceService implements Appliance {
     this.members = new MemberReport(parts.cluster());
   }
 
+  /** What carries out the operator's orders. */
+  public OrderService orders() {
+    return orders;
+  }
+
   @Override
   public StatusView status() {
     return engine

@@ -60,7 +60,7 @@ final class OrderCompletion {
 
   private static Optional<Ending> ending(Order.Kind kind) {
     return switch (kind) {
-      case RESTORE ->
+      case RESTORE, FOLLOW ->
           Optional.of(
               new Ending(
                   s -> s.seen().state().rewind().isPresent() || isEmpty(s),

@@ -43,10 +43,7 @@ final class OrderHandler {
 
   private static OrderView ask(Kind kind, Services services, Call call, Consumer<String> progress)
       throws E2dException, CommandFailure {
-    String subject =
-        call.has(Flag.ALL)
-            ? EVERY_MEMBER
-            : call.has(Flag.FROM) ? call.value(Flag.FROM) : call.name();
+    String subject = subject(call);
     String typed = typed(call);
     if (kind == Kind.RESTART && !subject.isEmpty()) {
       // A node checks by itself whether its restart is safe.
@@ -65,6 +62,13 @@ final class OrderHandler {
           "nothing was done: the plan has changed; run " + typed + " again to see it");
     }
     return view;
+  }
+
+  private static String subject(Call call) {
+    if (call.has(Flag.ALL) || call.has(Flag.FORCE)) {
+      return call.has(Flag.ALL) ? EVERY_MEMBER : "force";
+    }
+    return call.has(Flag.FROM) ? call.value(Flag.FROM) : call.name();
   }
 
   /**
@@ -90,7 +94,7 @@ final class OrderHandler {
     if (!call.name().isEmpty()) {
       typed.append(' ').append(ShellQuoting.word(call.name()));
     }
-    for (Flag flag : List.of(Flag.NEW, Flag.FROM, Flag.ALL, Flag.WITHOUT_BACKUP)) {
+    for (Flag flag : List.of(Flag.NEW, Flag.FROM, Flag.ALL, Flag.FORCE, Flag.WITHOUT_BACKUP)) {
       if (call.has(flag)) {
         typed.append(' ').append(flag.longName());
         if (!flag.value().isEmpty()) {

@@ -18,6 +18,7 @@ public final class StatusText {
     page.list("waiting for", TextStyle.WARN, view.waitingFor());
     page.list("warnings", TextStyle.WARN, view.warnings());
     page.field("cluster", cluster(view));
+    view.standby().ifPresent(part -> page.field("role", part.summary()));
     page.field("etcd", etcd(view));
     page.field("peer URL", view.peerUrl());
     page.field("client URL", view.clientUrl());

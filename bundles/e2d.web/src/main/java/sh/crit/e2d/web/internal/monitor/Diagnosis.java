@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 
 /** Puts the gravest trouble of a cluster into one sentence. */
@@ -44,6 +45,7 @@ final class Diagnosis {
         .or(this::silentNodes)
         .or(this::refusals)
         .or(this::missingVoters)
+        .or(this::standby)
         .or(this::space)
         .or(this::backupFailure)
         .or(this::certificates)
@@ -52,10 +54,24 @@ final class Diagnosis {
   }
 
   private Headline fine() {
-    return Headline.fine(
+    String serving =
         voters.size() == 1
             ? "the only member, " + leader() + ", serves"
-            : "all " + voters.size() + " voters serve, and " + leader() + " leads");
+            : "all " + voters.size() + " voters serve, and " + leader() + " leads";
+    boolean standby =
+        status.standby().filter(s -> s.role() == StandbyView.Role.STANDBY).isPresent();
+    return Headline.fine(standby ? serving + "; this is a read-only standby" : serving);
+  }
+
+  /** The figures are in the advice, because the sentence must not change each second. */
+  private Optional<Headline> standby() {
+    return status
+        .standby()
+        .filter(part -> !part.problem().isEmpty())
+        .map(
+            part ->
+                Headline.of(DEGRADED, "standby", List.of(), part.problem())
+                    .helpedBy(sentence(part.summary()), "e2d status", List.of()));
   }
 
   private String leader() {

@@ -1,0 +1,64 @@
+package sh.crit.e2d.core.internal.standby;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+
+/** What all parts for standbys work with. */
+record StandbyParts(StandbyNode node, EtcdStandby etcd, StandbyStore store, StandbyMemory memory) {
+
+  /** The state of the cluster, from this node's member. */
+  State state() throws E2dException {
+    return etcd.read(List.of(node.clientUrl()));
+  }
+
+  /** Replaces the role; false if it has changed since it was read. */
+  boolean set(State read, ClusterRole role) throws E2dException {
+    return etcd.setRole(node.clientUrl(), read, role.text(), Optional.empty());
+  }
+
+  /**
+   * Makes sure that no takeover has begun since the role was read, or begins before a restore has
+   * stopped all etcds.
+   */
+  List<String> reserveForRestore(State read) throws E2dException {
+    State now = state();
+    Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
+    if (now.clusterId() != read.clusterId()
+        || now.roleRevision() != read.roleRevision()
+        || (standby.isPresent()
+            && (!set(now, standby.get().restoringAt(node.now()))
+                || isClaiming(now, standby.get())))) {
+      throw refused("the cluster's role has changed meanwhile");
+    }
+    return List.of();
+  }
+
+  private boolean isClaiming(State state, ClusterRole role) {
+    try {
+      return store.read(role.source()).record().isBy(state.clusterId());
+    } catch (E2dException e) {
+      // The former primary's store may be gone when the standby follows another one.
+      return false;
+    }
+  }
+
+  /** Whether this much time has passed since a reading of the monotonic clock. */
+  boolean isOver(long sinceNanos, Duration time) {
+    return node.nanos() - sinceNanos >= time.toNanos();
+  }
+
+  /** A reading of the monotonic clock after which every waiting time is over. */
+  long longAgo() {
+    return node.nanos() - Duration.ofDays(365).toNanos();
+  }
+
+  static E2dException refused(String why) {
+    return new E2dException(
+        ErrorCode.PRECONDITION_FAILED, "standby", "", why + "; nothing was changed");
+  }
+}

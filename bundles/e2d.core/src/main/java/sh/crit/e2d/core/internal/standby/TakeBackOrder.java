@@ -1,0 +1,131 @@
+package sh.crit.e2d.core.internal.standby;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.core.internal.order.PreparedOrder;
+import sh.crit.e2d.core.internal.standby.Succession.Stage;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+
+/** Plans and carries out the operator's decision that a fenced cluster is the one that counts. */
+final class TakeBackOrder {
+
+  private static final Duration STORE = Duration.ofSeconds(5);
+  private static final int ATTEMPTS = 5;
+
+  private final StandbyParts parts;
+  private final StandbyStore store;
+  private final boolean force;
+  private final List<String> doubts = new ArrayList<>();
+
+  TakeBackOrder(StandbyParts parts, boolean force) {
+    this.parts = parts;
+    this.store = parts.store().within(STORE);
+    this.force = force;
+  }
+
+  PreparedOrder prepare(State state) throws E2dException {
+    Optional<StandbyStore.Read> own = read(parts.node().ownStore());
+    own.ifPresent(read -> parts.memory().see(read.record()));
+    StandbyMemory.Content known = parts.memory().get();
+    if (!known.isStopped() && state.fences().isEmpty()) {
+      throw StandbyParts.refused("this cluster is no standby, and takes writes already");
+    }
+    Succession record = known.seen();
+    boolean succeeded = known.isStopped() && record.stage() != Stage.REQUESTED;
+    String source = succeeded ? record.successor() : "";
+    Succession theirs =
+        (succeeded ? read(source) : Optional.<StandbyStore.Read>empty())
+            .map(StandbyStore.Read::record)
+            .orElse(Succession.NONE);
+    if (theirs.stage() == Stage.SUCCEEDED && !theirs.isBy(state.clusterId())) {
+      throw StandbyParts.refused(
+          theirs.other() + " is the primary now; follow that: e2d follow " + theirs.successor());
+    }
+    if (!force && !doubts.isEmpty()) {
+      throw StandbyParts.refused(
+          doubts.get(0) + "; " + TakeoverOrder.FORCE + " goes on without it");
+    }
+    ClusterRole role =
+        new ClusterRole(
+            HexId.format(state.clusterId()),
+            source,
+            null,
+            theirs.serial(),
+            record.id(),
+            null,
+            0,
+            null);
+    return new PreparedOrder(
+        role.cluster() + " " + record.id() + " " + record.stage() + " " + doubts.size(),
+        effects(record, known.isStopped()),
+        () -> run(own, role));
+  }
+
+  private Optional<StandbyStore.Read> read(String url) {
+    try {
+      return Optional.of(store.read(url));
+    } catch (E2dException e) {
+      doubts.add(e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private List<String> effects(Succession record, boolean isKnown) {
+    List<String> effects = new ArrayList<>();
+    if (!isKnown) {
+      effects.add("the store does not say which cluster has taken over: keep that one off");
+    } else if (record.stage() == Stage.REQUESTED) {
+      effects.add("the takeover by " + record.other() + " is withdrawn");
+    } else {
+      effects.add(
+          "all that %s has acknowledged is lost here; e2d follow there lists it. To lose nothing, run e2d follow here first"
+              .formatted(record.other()));
+      effects.add("that cluster takes writes until it reads its store");
+      effects.add("its clients have seen higher revisions than this cluster has: restart them");
+    }
+    doubts.forEach(doubt -> effects.add("despite this: " + doubt));
+    effects.add("this cluster takes writes again, with the data that it has");
+    return effects;
+  }
+
+  /** The record goes first, or the other nodes would raise the fence again. */
+  private List<String> run(Optional<StandbyStore.Read> own, ClusterRole role) throws E2dException {
+    StandbyNode node = parts.node();
+    State state = parts.state();
+    if (own.isPresent()) {
+      Set<Long> ids = new HashSet<>(state.fences());
+      ids.add(role.supersedes());
+      Succession next = own.get().record().asPrimary(role.cluster(), ids).followedAt(node.now());
+      boolean unused = parts.memory().see(store.replace(own.get(), next));
+    }
+    ClusterRole.Takeover takeover =
+        new ClusterRole.Takeover(
+            node.newId(), 0, node.now().toEpochMilli(), 0, state.revision(), false);
+    for (int attempt = 1; !set(role.with(takeover), attempt == ATTEMPTS); attempt++) {
+      node.pause(100);
+    }
+    node.wake();
+    return TakeoverOrder.outcome(parts);
+  }
+
+  private boolean set(ClusterRole role, boolean last) throws E2dException {
+    try {
+      State state = parts.state();
+      for (long fence : state.fences()) {
+        parts.etcd().lift(parts.node().clientUrl(), fence);
+      }
+      return parts.set(state, role) || last;
+    } catch (E2dException e) {
+      if (last) {
+        throw e;
+      }
+      return false;
+    }
+  }
+}

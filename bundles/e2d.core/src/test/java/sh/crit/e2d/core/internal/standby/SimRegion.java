@@ -1,0 +1,111 @@
+package sh.crit.e2d.core.internal.standby;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+
+/** Three nodes with their cluster, their store, and clients that write to any node. */
+final class SimRegion {
+
+  private static final long BUMP = 1_000_000_000;
+
+  final SimRegions world;
+  final String name;
+  final String follow;
+  final SimBucket store;
+  final List<SimMachine> machines = new ArrayList<>();
+
+  /** Null before the first start. */
+  SimEtcd etcd;
+
+  int leader;
+
+  /** Told of each acknowledged write. */
+  Consumer<SimRegion> acknowledges = region -> {};
+
+  SimRegion(SimRegions world, String name, String follow) {
+    this.world = world;
+    this.name = name;
+    this.follow = follow;
+    this.store = new SimBucket(world);
+    for (int i = 0; i < 3; i++) {
+      machines.add(new SimMachine(this));
+    }
+    world.regions.add(this);
+    world.every(this::serveClients);
+    world.every(this::record);
+  }
+
+  String url() {
+    return "sim://" + name;
+  }
+
+  SimMachine any() {
+    return machines.get(world.random.nextInt(machines.size()));
+  }
+
+  boolean hasQuorum() {
+    if (machines.stream().filter(SimMachine::runs).count() < 2) {
+      return false;
+    }
+    while (!machines.get(leader).runs()) {
+      leader = (leader + 1) % machines.size();
+    }
+    return true;
+  }
+
+  boolean takesWrites(SimMachine at) {
+    return at.runs() && !at.isReadOnly() && hasQuorum() && etcd.fences.isEmpty();
+  }
+
+  boolean takesWrites() {
+    return machines.stream().anyMatch(this::takesWrites);
+  }
+
+  private Duration serveClients() {
+    if (takesWrites(any())) {
+      String key = name + "/" + etcd.id + "/" + etcd.revision;
+      assertDoesNotThrow(() -> etcd.write(key, world.now()));
+      etcd.acknowledged.put(key, etcd.revision);
+      acknowledges.accept(this);
+    }
+    return Duration.ofMillis(world.random.nextInt(600));
+  }
+
+  private Duration record() {
+    if (hasQuorum() && !store.cutFrom.contains(this)) {
+      store.record(etcd);
+    }
+    return Duration.ofSeconds(1);
+  }
+
+  void found() throws E2dException {
+    etcd = new SimEtcd(world.random.nextInt(1, 1 << 20), 1);
+    for (SimMachine machine : machines) {
+      machine.start(EtcdLaunch.Mode.FOUND);
+    }
+  }
+
+  /** As the engine does when all nodes have agreed on a backup. */
+  void restore(String backup, SimMachine by) throws E2dException {
+    String source = FollowedBackups.source(by.parts()).orElse(url());
+    SimBucket.Backup restored = world.at(source).store.backup(FollowedBackups.plain(backup));
+    if (!machines.stream().allMatch(SimMachine::isOn)) {
+      throw StandbyParts.refused("all members must take part");
+    }
+    etcd =
+        new SimEtcd(
+            world.random.nextInt(1, 1 << 20), restored.revision() + BUMP * (1 + world.millis()));
+    etcd.keys.putAll(restored.keys());
+    world.log(name + " is restored from " + source + " as " + HexId.format(etcd.id));
+    for (SimMachine machine : machines) {
+      machine.restored(backup, restored.revision());
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package sh.crit.e2d.core.internal.standby;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Two or three regions under faults and orders: never two clusters that take writes once a takeover
+ * was seen, and nothing lost that no plan has named.
+ */
+class StandbySimTest {
+
+  private static final int FIRST = Integer.getInteger("e2d.sim.seed", 1);
+  private static final int SCHEDULES = Integer.getInteger("e2d.sim.schedules", 100);
+
+  @Test
+  void schedulesKeepTheInvariants(@TempDir Path dir) throws Exception {
+    Map<String, Integer> played = new TreeMap<>();
+    List<String> failures = new ArrayList<>();
+    for (int seed = FIRST; seed < FIRST + SCHEDULES && failures.size() < 8; seed++) {
+      try {
+        new SimSchedule(seed, Files.createDirectory(dir.resolve("" + seed)), played).play();
+      } catch (AssertionError e) {
+        failures.add("-De2d.sim.schedules=1 -De2d.sim.seed=" + seed + ": " + e.getMessage());
+      }
+    }
+    Files.writeString(Path.of("target", "standby-campaign.txt"), played + "\n");
+
+    assertEquals("", String.join("\n\n", failures));
+    if (SCHEDULES >= 100) {
+      for (String kind : List.of("planned", "unplanned", "taken back", "way back with a list")) {
+        assertTrue(played.getOrDefault(kind, 0) > 0, kind + " was never played: " + played);
+      }
+    }
+  }
+}
