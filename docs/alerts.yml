@@ -70,6 +70,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a node is paused for a day and repairs nothing; e2d resume"
+      - alert: E2dStandbyBehind
+        expr: min(e2d_standby_lag_seconds{job="e2d"}) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "the standby is {{ $value | humanizeDuration }} behind its primary; see e2d status"
+      - alert: E2dStandbyProblem
+        expr: max(e2d_standby_problem{job="e2d"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a standby is stopped, or a primary is fenced or cut from its store; see e2d status"
       - alert: E2dBackupFails
         expr: e2d_backup_failing{job="e2d"} == 1
         for: 30m

@@ -1,0 +1,221 @@
+package sh.crit.e2d.itests.appliance;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import io.etcd.jetcd.api.WatchResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.testkit.cloud.RealS3;
+
+/**
+ * Two clusters of three with a real S3 server between them: following under load, a planned
+ * takeover, and the way back. {@code itests/benchmark-standby} runs it with more load, and prints
+ * its figures.
+ */
+class StandbyIT {
+
+  private static final int RATE = Integer.getInteger("e2d.standby.rate", 50);
+  private static final int SECONDS = Integer.getInteger("e2d.standby.seconds", 5);
+  private static final int WARMUP_SECONDS = Integer.getInteger("e2d.standby.warmup", 0);
+  private static final boolean PLAIN = Boolean.getBoolean("e2d.standby.plain");
+  private static final String FIGURES = System.getProperty("e2d.standby.figures", "");
+
+  @TempDir Path dir;
+
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final List<String> figures = new ArrayList<>();
+  private Optional<Path> pki = Optional.empty();
+  private ThreeNodes east;
+  private ThreeNodes west;
+  private GrpcClient first;
+  private GrpcClient second;
+
+  private <T extends AutoCloseable> T open(T resource) {
+    opened.push(resource);
+    return resource;
+  }
+
+  @AfterEach
+  void end() throws Exception {
+    for (AutoCloseable each : opened) {
+      each.close();
+    }
+    if (!FIGURES.isEmpty()) {
+      Files.write(Path.of(FIGURES), figures);
+    }
+  }
+
+  @Test
+  void followsUnderLoadTakesOverWithoutLossAndHandsBack() throws Exception {
+    start();
+    long lease = followsKeysAndLeases();
+    long listed = first.list().getHeader().getRevision();
+
+    Map<String, Long> acknowledged = takesOverUnderLoad();
+
+    Set<String> keys =
+        second.list().getKvsList().stream()
+            .map(key -> key.getKey().toStringUtf8())
+            .collect(Collectors.toSet());
+    assertTrue(keys.containsAll(acknowledged.keySet()), "an acknowledged write is lost");
+    second.deleteAll("first write");
+    east.all().forEach(node -> Orders.awaitProblem(node, "fenced", "has taken over"));
+    awaitSame();
+    assertEquals(600, second.granted(lease));
+    clientMustListAgain(listed, Collections.max(acknowledged.values()));
+    handsBack();
+  }
+
+  private void start() throws Exception {
+    Files.createDirectories(dir.resolve("s3/east"));
+    Files.createDirectories(dir.resolve("s3/west"));
+    RealS3 s3 = open(new RealS3(dir.resolve("s3"), dir.resolve("s3.log")));
+    String tls = "";
+    if (!PLAIN) {
+      pki = Optional.of(dir.resolve("pki"));
+      Commands.run(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", "" + pki.get()))
+          .orFail();
+      tls = "caCert: %s/ca.crt%ncaKey: %s/ca.key%n".formatted(pki.get(), pki.get());
+    }
+    String store =
+        "snapshot: {file: 's3://%%s/etcd', deltaInterval: 1s, interval: 1m, encryption: %s,"
+                .formatted(!PLAIN)
+            + " s3: {endpoint: '%s', region: us-east-1, pathStyle: true}}%n"
+                .formatted(s3.endpoint());
+    east = open(new ThreeNodes(dir.resolve("east"), tls + store.formatted("east")));
+    west =
+        open(
+            new ThreeNodes(
+                dir.resolve("west"), tls + store.formatted("west") + "follow: s3://east/etcd"));
+    first = open(new GrpcClient(east.all().get(0), pki));
+    second = open(new GrpcClient(west.all().get(0), pki));
+    for (ThreeNodes cluster : List.of(east, west)) {
+      for (Node node : cluster.all()) {
+        Map<String, String> environment = new HashMap<>(RealS3.ENVIRONMENT);
+        if (!FIGURES.isEmpty()) {
+          environment.put("E2D_JAVA_OPTS", "");
+        }
+        node.environment(environment);
+        node.run();
+      }
+      cluster.all().forEach(node -> node.awaitServing(3));
+      first.put("kept", "from " + cluster.all().get(0).clientUrl(), 0);
+      east.leader().ask("snapshot").orFail();
+    }
+    west.all().forEach(Orders::awaitFollowing);
+  }
+
+  private long followsKeysAndLeases() {
+    long lease = first.grant(600);
+    long revoked = first.grant(600);
+    first.put("leased", "lock", lease);
+    first.put("revoked", "lock", revoked);
+    for (int i = 0; i < 200; i++) {
+      first.send("range/" + i, "deleted in one operation", revision -> {});
+    }
+    await().atMost(Node.PATIENCE).until(() -> second.content().size() == 203);
+    first.deleteAll("range/");
+    first.revoke(revoked);
+    awaitSame();
+    await("a lease without keys to go")
+        .atMost(Node.PATIENCE)
+        .until(() -> second.granted(revoked) == 0);
+    assertTrue(second.refusal("no").orElseThrow().contains("this cluster is read-only"));
+    return lease;
+  }
+
+  private void awaitSame() {
+    await()
+        .atMost(Node.PATIENCE)
+        .ignoreExceptions()
+        .untilAsserted(() -> assertEquals(first.content(), second.content()));
+  }
+
+  private Map<String, Long> takesOverUnderLoad() {
+    Node ordered = west.all().get(1);
+    Orders.awaitPlan(ordered, "no write is lost", "takeover");
+    try (SteadyLoad load = new SteadyLoad(first, second, RATE)) {
+      await()
+          .atMost(Node.PATIENCE.plusSeconds(SECONDS))
+          .until(() -> load.arrived() >= RATE * (WARMUP_SECONDS + SECONDS));
+      int skipped = RATE * WARMUP_SECONDS;
+      note("writes a second", load.rate());
+      note("seconds behind, median", load.delay(0.5, skipped));
+      note("seconds behind, 99th percentile", load.delay(0.99, skipped));
+      takeOver("planned, under load", ordered, second, "no write is lost", "takeover");
+      assertTrue(first.refusal("late").isPresent(), "both clusters take writes");
+      return load.acknowledged();
+    }
+  }
+
+  private void takeOver(
+      String kind, Node node, GrpcClient client, String words, String... command) {
+    JsonObject plan = Orders.awaitPlan(node, words, command);
+    long begun = System.nanoTime();
+    CompletableFuture<String> done =
+        CompletableFuture.supplyAsync(() -> Orders.confirm(node, plan, command));
+    await("the first write")
+        .atMost(Node.PATIENCE)
+        .pollInterval(Duration.ofMillis(50))
+        .until(() -> done.isCompletedExceptionally() || client.refusal("first write").isEmpty());
+    note("seconds from order to first write, " + kind, (System.nanoTime() - begun) / 1e9);
+    assertTrue(done.join().contains("this cluster is the primary"), done.join());
+  }
+
+  private void note(String what, double figure) {
+    figures.add(String.format(Locale.ROOT, "%8.2f  %s", figure, what));
+  }
+
+  /** As Kubernetes does: it watches from the revision of its list, or of its last event. */
+  private void clientMustListAgain(long listed, long lastSeen) {
+    for (long revision : List.of(listed, lastSeen)) {
+      Queue<WatchResponse> answers = new ConcurrentLinkedQueue<>();
+      second.watch(SteadyLoad.PREFIX, revision + 1, answers::add);
+      await()
+          .atMost(Node.PATIENCE)
+          .until(() -> answers.stream().anyMatch(answer -> answer.getCompactRevision() > lastSeen));
+      assertTrue(answers.stream().allMatch(answer -> answer.getEventsCount() == 0));
+    }
+    assertTrue(second.list().getHeader().getRevision() > lastSeen);
+  }
+
+  private void handsBack() {
+    long written = second.put("after", "the takeover", 0);
+    Node former = east.all().get(2);
+    String done =
+        Orders.confirm(former, Orders.awaitPlan(former, "no key was changed", "follow"), "follow");
+    assertTrue(done.contains("this node serves"), done);
+    east.all().forEach(Orders::awaitFollowing);
+    second.put("after", "the way back", 0);
+    awaitSame();
+    List<String> content = second.content();
+
+    west.all().forEach(Node::powerOff);
+    takeOver("primary lost", former, first, "at most this is lost", "takeover", "--force");
+
+    first.deleteAll("first write");
+    assertEquals(content, first.content());
+    assertTrue(first.list().getHeader().getRevision() > written);
+  }
+}

@@ -1,0 +1,212 @@
+package sh.crit.e2d.itests.appliance;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clusters of one with folders as stores: what goes wrong between a primary and its standbys. */
+class StandbyTroubleIT {
+
+  private static final String HOST = "127.0.0.1";
+
+  @TempDir Path dir;
+
+  private final List<Node> nodes = new ArrayList<>();
+
+  @AfterEach
+  void end() {
+    nodes.forEach(Node::close);
+  }
+
+  private String store(String name) {
+    return dir.resolve("stores").resolve(name).resolve("etcd").toUri().toString();
+  }
+
+  private Node run(String name, String more) throws IOException {
+    Files.createDirectories(dir.resolve("stores").resolve(name));
+    String settings =
+        "snapshot: {file: '%s', deltaInterval: 200ms}%n%s".formatted(store(name), more);
+    Node node = new Node(dir.resolve(name), HOST, Ports.free(List.of(HOST)), settings);
+    nodes.add(node);
+    node.run();
+    return node;
+  }
+
+  private static void awaitValue(Node node, String key, String value) {
+    await(key + " to be " + value)
+        .atMost(Node.PATIENCE)
+        .ignoreExceptions()
+        .until(() -> node.get(key).equals(value));
+  }
+
+  private static void assertRefused(Commands.Result result, String words) {
+    String said = result.out() + result.err();
+    assertNotEquals(0, result.exit(), said);
+    assertTrue(said.contains(words), said);
+  }
+
+  @Test
+  void oneOfTwoStandbysTakesOverAndThePrimaryComesBackFenced() throws Exception {
+    Node primary = run("a", "");
+    Node standby = run("b", "follow: " + store("a"));
+    Node other = run("c", "follow: " + store("a"));
+    primary.awaitServing(1);
+    primary.ask("snapshot").orFail();
+    primary.put("gone", "deleted only on the primary");
+    awaitValue(standby, "gone", "deleted only on the primary");
+    Orders.awaitRole(primary, "primary", part -> true);
+    String lease = primary.etcdctl("lease", "grant", "30").orFail().split(" ", -1)[1];
+    primary.etcdctl("put", "lock", "of the old region", "--lease", lease).orFail();
+    awaitValue(standby, "lock", "of the old region");
+    Node.kill9(primary.appliance().orElseThrow());
+    primary.put("lost", "never stored");
+    primary.etcdctl("del", "gone").orFail();
+    Node.kill9(primary.etcd().orElseThrow());
+
+    JsonObject rival = Orders.awaitPlan(other, "at most this is lost", "takeover", "--force");
+    Orders.confirm(standby, Orders.plan(standby, "takeover", "--force"), "takeover", "--force");
+
+    standby.put("new", "primary");
+    assertEquals("", standby.get("lock"));
+    String id = rival.get("planId").getAsString();
+    assertRefused(other.ask("takeover", "--force", "--confirm", id), "is the primary now");
+    assertRefused(other.etcdctl("put", "no", "way"), "this cluster is read-only");
+    other.close();
+    comesBackFenced(primary);
+    followsAndListsWhatOnlyItHad(primary, standby);
+  }
+
+  private static void comesBackFenced(Node primary) {
+    primary.run();
+    await("the former primary to refuse")
+        .atMost(Node.PATIENCE)
+        .until(
+            () -> {
+              Commands.Result put =
+                  primary.etcdctl("--command-timeout=1s", "put", "two", "primaries");
+              assertNotEquals(0, put.exit(), "it took a write");
+              return put.err().contains("this cluster is read-only");
+            });
+    Orders.awaitProblem(primary, "fenced", "has taken over");
+  }
+
+  private static void followsAndListsWhatOnlyItHad(Node former, Node successor) throws IOException {
+    Orders.confirm(former, Orders.awaitPlan(former, "lost", "follow"), "follow");
+
+    try (Stream<Path> files = Files.list(former.files().home())) {
+      Path list = files.filter(file -> file.toString().endsWith(".jsonl")).findAny().orElseThrow();
+      assertEquals(
+          List.of(
+              "{\"key\":\"lost\",\"value\":\"never stored\"}",
+              "{\"key\":\"gone\",\"deleted\":true}"),
+          Files.readAllLines(list).stream().filter(line -> !line.contains("lock")).toList());
+    }
+    successor.put("new", "followed");
+    awaitValue(former, "new", "followed");
+    assertEquals("", former.get("lost"));
+  }
+
+  @Test
+  void aHoleOrAWriteStopsTheStandbyUntilItStartsOver() throws Exception {
+    Node primary = run("a", "");
+    Node standby = run("b", "follow: " + store("a"));
+    primary.awaitServing(1);
+    primary.ask("snapshot").orFail();
+    primary.put("key", "1");
+    awaitValue(standby, "key", "1");
+    Orders.awaitFollowing(standby);
+    servesPagesAndReadsOnly(standby);
+    Node.kill9(standby.appliance().orElseThrow());
+    Files.delete(chunkOf(primary, "2"));
+    Path unused = chunkOf(primary, "3");
+    Node.kill9(primary.appliance().orElseThrow());
+
+    standby.run();
+    Orders.awaitFollowing(standby);
+    assertRefused(standby.ask("takeover"), "are missing or cannot be read");
+    assertEquals("1", standby.get("key"));
+    primary.run();
+    awaitValue(standby, "key", "3");
+
+    Orders.awaitFollowing(standby);
+    writeAtPrivatePort(standby);
+    Orders.awaitProblem(standby, "standby", "was written to, at key 'smuggled'");
+    assertRefused(standby.ask("takeover"), "was written to");
+    Orders.confirm(standby, Orders.awaitPlan(standby, "moves its data aside", "follow"), "follow");
+    primary.put("key", "4");
+    awaitValue(standby, "key", "4");
+    assertEquals("", standby.get("smuggled"));
+  }
+
+  private static void servesPagesAndReadsOnly(Node standby) throws Exception {
+    HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    HttpRequest health =
+        HttpRequest.newBuilder(URI.create(standby.clientUrl() + "/health")).build();
+    assertTrue(client.send(health, HttpResponse.BodyHandlers.ofString()).body().contains("true"));
+    assertRefused(standby.etcdctl("del", "key"), "this cluster is read-only");
+    String own = Orders.plan(standby, "snapshot").get("id").getAsString();
+    assertRefused(standby.ask("restore", own), "this cluster is a standby");
+  }
+
+  /** Writes a value, and returns the chunk that it is stored in. */
+  private Path chunkOf(Node primary, String value) throws IOException {
+    Set<Path> before = chunks();
+    primary.put("key", value);
+    return await()
+        .atMost(Node.PATIENCE)
+        .ignoreExceptions()
+        .until(
+            () -> chunks().stream().filter(chunk -> !before.contains(chunk)).findAny(),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private Set<Path> chunks() throws IOException {
+    try (Stream<Path> all = Files.walk(dir.resolve("stores/a/etcd.deltas"))) {
+      return all.filter(file -> file.getFileName().toString().matches("\\d+-\\d+\\.delta"))
+          .collect(Collectors.toSet());
+    }
+  }
+
+  /** As only somebody can who reads the node's data directory. */
+  private static void writeAtPrivatePort(Node standby) throws IOException {
+    long pid = standby.etcd().orElseThrow().pid();
+    Matcher url =
+        Pattern.compile("--listen-client-urls=([^\0]+)")
+            .matcher(Files.readString(Path.of("/proc/" + pid + "/cmdline")));
+    assertTrue(url.find());
+    Path keys = standby.files().readOnly();
+    Commands.run(
+            List.of(
+                Distribution.etcd("etcdctl"),
+                "--endpoints=" + url.group(1),
+                "--cacert=" + keys.resolve("own.crt"),
+                "--cert=" + keys.resolve("own.crt"),
+                "--key=" + keys.resolve("own.key"),
+                "put",
+                "smuggled",
+                "in"))
+        .orFail();
+  }
+}
