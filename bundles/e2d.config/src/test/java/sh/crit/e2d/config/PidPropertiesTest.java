@@ -50,6 +50,7 @@ class PidPropertiesTest {
                 "discoveryMatches",
                 "recovery",
                 "defragmenting",
+                "follow",
                 "backupUrl"),
             "sh.crit.e2d.etcd",
             Set.of(

@@ -106,15 +106,6 @@ class RelocationTest {
   }
 
   @Test
-  void aStandbyNeedsAStoreOfItsOwn() throws Exception {
-    Path file = Files.writeString(dir.resolve("same.yaml"), HEADER + "follow: " + STORE);
-
-    LoadResult read = Loading.loader().load(new ConfigurationSource.File(file), Map.of());
-
-    assertTrue(read.problems().toString().contains("needs a snapshot.file with another URL"));
-  }
-
-  @Test
   void clusterWithoutTlsStaysSo() throws Exception {
     Files.createDirectories(dir.resolve("old/member"));
 

@@ -95,8 +95,8 @@ class UnusualYamlTest {
         "dataDir: $HOME/data | 1: dataDir: $HOME/data begins with a shell variable, which is not"
             + " replaced; write the whole path",
         "'': a | 1: \"\": is not a known key; known here: apiVersion, bootstrapTimeout, caCert,"
-            + " caKey, certLife, clientAddr, clusterToken, dataDir, discovery, etcd, gossipAddr,"
-            + " h…",
+            + " caKey, certLife, clientAddr, clusterToken, dataDir, discovery, etcd, follow,"
+            + " gossi…",
       })
   void oneLine(String yaml, String expected) {
     assertEquals(List.of("standard input:" + expected), Loading.problems(yaml, Map.of()));

@@ -23,6 +23,7 @@ import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
@@ -136,32 +137,35 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
         .toList();
   }
 
+  Optional<StandbyView> standby = Optional.empty();
+
   @Override
   public StatusView status() {
     statusAsked.incrementAndGet();
     return new StatusView(
-        "n1",
-        state,
-        "as the test wants",
-        "c1",
-        3,
-        members(),
-        "n1",
-        "3.5.30",
-        ProcessHandle.current().pid(),
-        true,
-        "http://127.0.0.1:2380",
-        "http://127.0.0.1:2379",
-        "127.0.0.1:7980",
-        false,
-        List.of("n1"),
-        List.of(),
-        Optional.empty(),
-        List.of(
-            new CertificateView(
-                "server", "/pki/server.crt", "CN=e2d", "2030-01-01T00:00:00Z", "", "", true)),
-        List.of(words),
-        List.of("not answering: " + words));
+            "n1",
+            state,
+            "as the test wants",
+            "c1",
+            3,
+            members(),
+            "n1",
+            "3.5.30",
+            ProcessHandle.current().pid(),
+            true,
+            "http://127.0.0.1:2380",
+            "http://127.0.0.1:2379",
+            "127.0.0.1:7980",
+            false,
+            List.of("n1"),
+            List.of(),
+            Optional.empty(),
+            List.of(
+                new CertificateView(
+                    "server", "/pki/server.crt", "CN=e2d", "2030-01-01T00:00:00Z", "", "", true)),
+            List.of(words),
+            List.of("not answering: " + words))
+        .with(standby);
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.service.StandbyView;
 
 /** The manual lists all metrics, and the alert rules use existing labels. */
 class MetricsPageTest {
@@ -33,6 +35,8 @@ class MetricsPageTest {
   void ask() throws IOException {
     FakeSources sources = new FakeSources();
     sources.remember("2026-01-03T00:00:00Z");
+    sources.standby =
+        Optional.of(new StandbyView(StandbyView.Role.STANDBY, "s3://east", 7, 2, 1.5, "", ""));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new Metrics(sources, "1.2.3").write(out);
     metrics = out.toString(StandardCharsets.UTF_8);
@@ -54,6 +58,12 @@ class MetricsPageTest {
     String page = Files.readString(DOCS.resolve("monitoring.md"));
     String table = page.substring(page.indexOf("\n| metric |"), page.indexOf("\n## Prometheus"));
     assertEquals(shapes(SAMPLE.matcher(metrics).results()), shapes(TOLD.matcher(table).results()));
+  }
+
+  @Test
+  void aStandbyTellsHowFarItIsBehind() {
+    assertTrue(metrics.contains("\ne2d_standby_lag_revisions 2.0\n"), metrics);
+    assertTrue(metrics.contains("\ne2d_standby_lag_seconds 1.5\n"), metrics);
   }
 
   @Test

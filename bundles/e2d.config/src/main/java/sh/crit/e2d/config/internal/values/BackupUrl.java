@@ -23,10 +23,19 @@ final class BackupUrl {
   /** A name that is valid in every kind of storage. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]*");
 
-  private static final Pattern SIGNED = Pattern.compile("\\?(.*&)?sig=");
+  private static final Pattern SIGNED =
+      Pattern.compile("(?i)\\?(.*&)?(sig|x-(goog|amz)-signature|temp_url_sig)=");
 
   private static final String RIGHT =
       "write file:///path, s3://bucket/path or https://REGION" + SPACES + "/space/path";
+
+  /** The spellings of other programs. */
+  private static final Pattern OF_GOOGLE =
+      Pattern.compile(
+          "gcs://|gs://[^/]*[A-Z]|https://([^/]*\\.)?storage\\.(googleapis|cloud\\.google)\\.com/");
+
+  private static final Pattern OF_AZURE =
+      Pattern.compile("(az|azblob|abfss?|wasbs?)://|https://[^/]*\\.dfs\\.core\\.");
 
   private final Key key;
   private final Draft draft;
@@ -84,13 +93,23 @@ final class BackupUrl {
           "contains credentials; set them in the environment, for example E2D_AWS_SECRET_KEY");
     } else if (SIGNED.matcher(text).find()) {
       values.refuse(
-          Key.SNAPSHOT_FILE,
+          key,
           url.origin(),
           "contains a signature; set it in the environment, for example AZURE_STORAGE_SAS_TOKEN");
     } else if (scheme.isEmpty() || !MessageText.madeOf(scheme, "+-.")) {
       values.refuse(key, url, "is not a URL; " + RIGHT);
     } else if (!text.chars().allMatch(c -> c > ' ' && c != 127)) {
       values.refuse(key, url, "has a space in it; write %20 for a space");
+    } else if (isMisspelt(OF_GOOGLE, text, scheme)) {
+      values.refuse(
+          key,
+          url,
+          "is not how e2d names Cloud Storage; write gs://bucket/path, with the bucket in small letters");
+    } else if (isMisspelt(OF_AZURE, text, scheme)) {
+      values.refuse(
+          key,
+          url,
+          "is not how e2d names Blob Storage; write https://ACCOUNT.blob.core.windows.net/container/path");
     } else if (scheme.equals("file") && !authority.isEmpty()) {
       values.refuse(key, url, "is not an absolute path; write file:/// and the path");
     } else if (!scheme.equals("file") && authority.isEmpty()) {
@@ -106,6 +125,12 @@ final class BackupUrl {
     } else {
       served(url, scheme, authority);
     }
+  }
+
+  /** A plugin of the user may serve such a URL. */
+  private boolean isMisspelt(Pattern spelling, String text, String scheme) {
+    return spelling.matcher(text).lookingAt()
+        && (scheme.equals("gs") || !provided.storageSchemes().test(scheme));
   }
 
   /** Whether the last part of the URL is a valid name for a backup. A folder needs none. */

@@ -71,7 +71,7 @@ class ManualTest {
             .lines()
             .filter(line -> line.startsWith(".B"))
             .flatMap(line -> Stream.of(line.split("[ ,\\\\]+")))
-            .filter(word -> word.matches("[a-z0-9]+\\.[\\w.]+|name|dataDir|host"))
+            .filter(word -> word.matches("[a-z0-9]+\\.[\\w.]+|name|dataDir|host|follow"))
             .collect(toSet());
     assertEquals(Arrays.stream(Key.values()).map(Key::fullName).collect(toSet()), told);
   }

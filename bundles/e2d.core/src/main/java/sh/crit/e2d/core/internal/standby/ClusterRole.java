@@ -49,7 +49,8 @@ record ClusterRole(
    * @param leaseSeconds leases of at most this time have run out; 0 after a planned takeover
    * @param millis when it began, since 1970
    * @param revision the last one of the source that this cluster has; 0 if it is not known
-   * @param ownRevision this cluster's revision when clients were let in; 0 before
+   * @param ownRevision this cluster's revision after which the source lacks its changes; 0 until
+   *     clients are let in
    * @param confirmed whether the former primary has said that it takes no writes
    */
   record Takeover(

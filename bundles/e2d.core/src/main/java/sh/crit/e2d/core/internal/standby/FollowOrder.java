@@ -74,7 +74,7 @@ record FollowOrder(StandbyParts parts) {
   }
 
   /** The revision after which the cluster has changes that its successor lacks. */
-  private static OptionalLong since(Succession own, Optional<ClusterRole> role) {
+  static OptionalLong since(Succession own, Optional<ClusterRole> role) {
     if (own.revision() != 0) {
       return OptionalLong.of(own.revision());
     }

@@ -85,7 +85,7 @@ final class FormerPrimary {
     if (record.withdrawn().contains(takeover.id()) && !mine) {
       yieldTo(role, role.source(), record.owner());
     } else if (!open && !mine && !record.cluster().isEmpty()) {
-      if (news && (recent || !takeover.confirmed())) {
+      if (record.serial() >= role.sourceSerial() && (recent || !takeover.confirmed())) {
         yieldTo(role, record.successor(), record.cluster());
       }
     } else if (takeover.confirmed()) {

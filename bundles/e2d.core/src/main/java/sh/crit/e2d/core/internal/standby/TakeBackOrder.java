@@ -43,14 +43,12 @@ final class TakeBackOrder {
         (succeeded ? read(source) : Optional.<StandbyStore.Read>empty())
             .map(StandbyStore.Read::record)
             .orElse(Succession.NONE);
-    if (theirs.stage() == Stage.SUCCEEDED && !theirs.isBy(state.clusterId())) {
-      throw StandbyParts.refused(
-          theirs.other() + " is the primary now; follow that: e2d follow " + theirs.successor());
-    }
-    if (!force && !doubts.isEmpty()) {
-      throw StandbyParts.refused(
-          doubts.get(0) + "; " + TakeoverOrder.FORCE + " goes on without it");
-    }
+    requireFree(theirs, state);
+    // What the other cluster lacks begins where it began before.
+    Optional<ClusterRole> before = ClusterRole.of(state);
+    long shared =
+        FollowOrder.since(record, before)
+            .orElse(before.map(r -> r.takeover().ownRevision()).orElse(1L));
     ClusterRole role =
         new ClusterRole(
             HexId.format(state.clusterId()),
@@ -64,7 +62,20 @@ final class TakeBackOrder {
     return new PreparedOrder(
         role.cluster() + " " + record.id() + " " + record.stage() + " " + doubts.size(),
         effects(record, known.isStopped()),
-        () -> run(own, role));
+        () -> run(own, role, shared));
+  }
+
+  private void requireFree(Succession theirs, State state) throws E2dException {
+    if (theirs.stage() != Stage.REQUESTED
+        && !theirs.cluster().isEmpty()
+        && !theirs.isBy(state.clusterId())) {
+      throw StandbyParts.refused(
+          theirs.other() + " is the primary now; follow that: e2d follow " + theirs.successor());
+    }
+    if (!force && !doubts.isEmpty()) {
+      throw StandbyParts.refused(
+          doubts.get(0) + "; " + TakeoverOrder.FORCE + " goes on without it");
+    }
   }
 
   private Optional<StandbyStore.Read> read(String url) {
@@ -95,7 +106,8 @@ final class TakeBackOrder {
   }
 
   /** The record goes first, or the other nodes would raise the fence again. */
-  private List<String> run(Optional<StandbyStore.Read> own, ClusterRole role) throws E2dException {
+  private List<String> run(Optional<StandbyStore.Read> own, ClusterRole role, long shared)
+      throws E2dException {
     StandbyNode node = parts.node();
     State state = parts.state();
     if (own.isPresent()) {
@@ -105,8 +117,7 @@ final class TakeBackOrder {
       boolean unused = parts.memory().see(store.replace(own.get(), next));
     }
     ClusterRole.Takeover takeover =
-        new ClusterRole.Takeover(
-            node.newId(), 0, node.now().toEpochMilli(), 0, state.revision(), false);
+        new ClusterRole.Takeover(node.newId(), 0, node.now().toEpochMilli(), 0, shared, false);
     for (int attempt = 1; !set(role.with(takeover), attempt == ATTEMPTS); attempt++) {
       node.pause(100);
     }

@@ -104,7 +104,7 @@ class CallTest {
     assertEquals(
         "no command \"mebmers\"; the commands are status, members, plan, explain, health, discover,"
             + " page, test-alert, plugins, snapshot, bundle, restore, pause, resume, move-leader, restart,"
-            + " upgrade, defrag, leave, remove, bootstrap, recover, shutdown",
+            + " upgrade, defrag, leave, remove, bootstrap, recover, takeover, follow, shutdown",
         failure.getMessage());
     assertEquals(2, failure.exitCode());
   }

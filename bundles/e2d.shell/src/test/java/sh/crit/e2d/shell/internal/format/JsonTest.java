@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.shell.internal.FakeSnapshots;
 import sh.crit.e2d.shell.internal.SampleViews;
 
@@ -20,7 +21,21 @@ class JsonTest {
 
   @Test
   void statusHasAllFieldsInOrder() throws IOException {
-    assertEquals(golden("status.json"), Json.of(SampleViews.running()) + "\n");
+    assertEquals(
+        golden("status.json"),
+        Json.of(
+                SampleViews.running()
+                    .with(
+                        Optional.of(
+                            new StandbyView(
+                                StandbyView.Role.STANDBY,
+                                "s3://east/etcd",
+                                7,
+                                2,
+                                1.5,
+                                "standby of s3://east/etcd",
+                                ""))))
+            + "\n");
   }
 
   @Test

@@ -1,0 +1,40 @@
+package sh.crit.e2d.config;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** URLs of stores that can never work. */
+class StoreUrlsTest {
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "s3://own/etcd | s3://own/etcd | needs a snapshot.file with another URL",
+        "'' | s3://east/etcd | needs a snapshot.file with another URL",
+        "s3://own/etcd | gcs://east/etcd | write gs://bucket/path",
+        "gs://Backups/etcd | '' | in small letters",
+        "https://storage.googleapis.com/own/etcd | '' | write gs://bucket/path",
+        "az://own/etcd | '' | ACCOUNT.blob.core.windows.net",
+        "s3://own/etcd | gs://east/etcd?X-Goog-Signature=secret | contains a signature"
+      })
+  void areRefusedWithWhatIsRight(String own, String follow, String words, @TempDir Path dir)
+      throws IOException {
+    String yaml = "apiVersion: e2d.crit.sh/v1beta1%nsnapshot: {file: '%s'}%nfollow: '%s'%n";
+    Path file = Files.writeString(dir.resolve("e2d.yaml"), yaml.formatted(own, follow));
+
+    String problems =
+        Loading.loader().load(new ConfigurationSource.File(file), Map.of()).problems().toString();
+
+    assertTrue(problems.contains(words), problems);
+    assertFalse(problems.contains("secret"), problems);
+  }
+}
