@@ -103,14 +103,24 @@ final class FormerPrimary {
     }
   }
 
-  /** The fence comes first, because the cluster's own store may not answer. */
+  /** Stops the cluster through its own record, or without it if that store does not answer. */
   private void yieldTo(ClusterRole role, String store, String cluster) throws E2dException {
     long id = role.takeover().id();
-    parts.etcd().fence(parts.node().clientUrl(), id);
-    LOG.error("this cluster takes no more writes: the cluster of {} counts instead", store);
-    StandbyStore.Read own = parts.store().read(parts.node().ownStore());
-    Succession next = own.record().at(Stage.SUCCEEDED, id, store, cluster).upTo(0, false);
-    boolean unused = parts.memory().see(parts.store().replace(own, next));
-    parts.node().wake();
+    try {
+      StandbyStore.Read own = parts.store().within(LIMIT).read(parts.node().ownStore());
+      Succession record = own.record();
+      if (!record.stops(role.supersedes())) {
+        record =
+            parts
+                .store()
+                .replace(own, record.at(Stage.SUCCEEDED, id, store, cluster).upTo(0, false));
+        LOG.error("this cluster takes no more writes: the cluster of {} counts instead", store);
+      }
+      boolean unused = parts.memory().see(record);
+      parts.node().wake();
+    } catch (E2dException e) {
+      parts.etcd().fence(parts.node().clientUrl(), id);
+      throw e;
+    }
   }
 }

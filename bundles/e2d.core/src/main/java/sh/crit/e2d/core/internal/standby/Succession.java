@@ -88,7 +88,7 @@ record Succession(
 
   /** The next stage. A former takeover with another ID is withdrawn by it. */
   Succession at(Stage next, long nextId, String store, String byCluster) {
-    List<Long> gone = nextId == id ? withdrawn : withdrawing(Set.of(id));
+    List<Long> gone = withdrawing(Set.of(id)).stream().filter(each -> each != nextId).toList();
     return new Succession(
         serial, next, nextId, store, byCluster, revision, planned, followed, owner, gone);
   }
