@@ -16,6 +16,7 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -36,12 +37,17 @@ record ServiceSources(BundleContext context) implements BundleSources {
     return find(Snapshots.class).orElseThrow(ServiceSources::notReady);
   }
 
+  private Optional<StandbyView> part() {
+    return find(Appliance.class).map(Appliance::status).flatMap(StatusView::standby);
+  }
+
   @Override
   public Maker node() {
     Optional<StatusView> status = find(Appliance.class).map(Appliance::status);
     boolean leads =
         status
             .filter(now -> now.state() == NodeStatus.RUNNING || now.state() == NodeStatus.DEGRADED)
+            .filter(now -> now.standby().filter(p -> p.role() == StandbyView.Role.FENCED).isEmpty())
             .filter(now -> !now.clusterId().isEmpty() && now.leader().equals(now.node()))
             .isPresent();
     Map<String, String> plugins = new TreeMap<>();
@@ -71,11 +77,26 @@ record ServiceSources(BundleContext context) implements BundleSources {
 
   @Override
   public Snapshots.Target newest() throws E2dException {
+    Optional<StandbyView> fenced = part().filter(part -> part.role() == StandbyView.Role.FENCED);
+    if (fenced.isPresent()) {
+      throw BundleErrors.of(
+          ErrorCode.PRECONDITION_FAILED,
+          "node",
+          "this cluster is " + fenced.get().summary() + "; make the bundle there");
+    }
     return snapshots().find("", null);
   }
 
   @Override
   public BackupView copy(String url, Consumer<String> progress) throws E2dException {
+    part()
+        .filter(part -> part.role() == StandbyView.Role.STANDBY)
+        .ifPresent(
+            part ->
+                progress.accept(
+                    "this cluster is a "
+                        + part.summary()
+                        + "; its bundle restores a cluster that takes writes"));
     return snapshots().copy("", url, progress);
   }
 

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.files.Permissions;
 
 /** Clusters of one with folders as stores: what goes wrong between a primary and its standbys. */
 class StandbyTroubleIT {
@@ -97,7 +98,7 @@ class StandbyTroubleIT {
     followsAndListsWhatOnlyItHad(primary, standby);
   }
 
-  private static void comesBackFenced(Node primary) {
+  private static void comesBackFenced(Node primary) throws IOException {
     primary.run();
     await("the former primary to refuse")
         .atMost(Node.PATIENCE)
@@ -109,6 +110,12 @@ class StandbyTroubleIT {
               return put.err().contains("this cluster is read-only");
             });
     Orders.awaitProblem(primary, "fenced", "has taken over");
+    Path secret = primary.files().home().resolve("secret");
+    Files.writeString(
+        Files.createFile(secret, Permissions.OWNER_FILE), "a passphrase that is long enough");
+    assertRefused(
+        primary.ask("bundle", secret + ".gpg", "--passphrase-file", "" + secret),
+        "make the bundle there");
   }
 
   private static void followsAndListsWhatOnlyItHad(Node former, Node successor) throws IOException {

@@ -47,7 +47,10 @@ record FollowOrder(StandbyParts parts) {
     if (since.isPresent()) {
       effects.add(list.describe(since.getAsLong()));
     } else if (!standby) {
-      effects.add("all that this cluster holds is replaced, and it takes no more writes");
+      effects.add(
+          stopped
+              ? "no list is made of keys that only this cluster has, as it is not known where they begin; they stay in its backup"
+              : "all that this cluster holds is replaced, and it takes no more writes");
     }
     effects.add("all etcds stop, and each member moves its data aside");
     effects.add(

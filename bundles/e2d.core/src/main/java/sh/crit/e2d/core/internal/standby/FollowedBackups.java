@@ -1,11 +1,14 @@
 package sh.crit.e2d.core.internal.standby;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.core.internal.standby.Succession.Stage;
 import sh.crit.e2d.spi.snapshot.Backups;
 
@@ -18,6 +21,9 @@ public final class FollowedBackups implements Backups {
 
   private static final Logger LOG = LoggerFactory.getLogger(FollowedBackups.class);
   private static final String PREFIX = "followed:";
+
+  private static final String MAKE = "e2d snapshot on the primary makes one";
+  private static final Duration JUST = Duration.ofSeconds(10);
 
   private final StandbyParts parts;
   private final Backups own;
@@ -80,7 +86,18 @@ public final class FollowedBackups implements Backups {
             .replication()
             .backups(url)
             .newest()
-            .orElseThrow(() -> missing(url, "has no backup to follow yet"));
+            .orElseThrow(() -> missing(url, "has no backup to follow yet; " + MAKE));
+    // A cluster that was just restored has not replaced the backups of its predecessor yet.
+    Heartbeat heartbeat = parts.store().heartbeat(url);
+    Instant now = parts.node().now();
+    boolean justTookOver = now.toEpochMilli() - record.serial() < JUST.toMillis();
+    String live =
+        heartbeat.isFresh(now) && heartbeat.millis() >= record.serial()
+            ? heartbeat.cluster()
+            : justTookOver ? record.owner() : "";
+    if (!live.isEmpty() && !live.equals(HexId.format(offer.clusterId()))) {
+      throw missing(url, "has no backup of its present cluster yet; " + MAKE);
+    }
     return new Offer(
         PREFIX + offer.id(),
         offer.revision(),

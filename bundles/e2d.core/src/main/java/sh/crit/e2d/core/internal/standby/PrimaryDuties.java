@@ -3,6 +3,7 @@ package sh.crit.e2d.core.internal.standby;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -28,11 +29,18 @@ final class PrimaryDuties {
 
   private static final Duration AT_REST = Duration.ofMinutes(1);
 
+  /**
+   * A restored cluster writes its marker first. Its founders are all read-only if it is to stop.
+   */
+  private static final Duration MARKING = Duration.ofSeconds(10);
+
   private final StandbyParts parts;
   private final StandbyNode node;
   private final FormerPrimary former;
   private long beatNanos;
   private long lookedNanos;
+  private final AtomicBoolean restored = new AtomicBoolean();
+  private long restoredNanos;
   private long reported;
   private volatile Optional<ClusterRole> role = Optional.empty();
   private volatile boolean fenced;
@@ -44,6 +52,12 @@ final class PrimaryDuties {
     this.former = new FormerPrimary(parts);
     this.beatNanos = parts.longAgo();
     this.lookedNanos = beatNanos;
+    this.restoredNanos = beatNanos;
+  }
+
+  /** Notes that the node starts with a backup of its own store. */
+  void restoring() {
+    restored.set(true);
   }
 
   /**
@@ -65,6 +79,12 @@ final class PrimaryDuties {
       return POLL;
     }
     fenced = !state.fences().isEmpty();
+    if (restored.getAndSet(false)) {
+      restoredNanos = node.nanos();
+    }
+    if (node.isReadOnly() && !parts.isOver(restoredNanos, MARKING)) {
+      return POLL;
+    }
     if (read.isPresent() && fence(state, read.get().record())) {
       return Duration.ZERO;
     }
@@ -192,14 +212,20 @@ final class PrimaryDuties {
           : Optional.empty();
     }
     String problem =
-        failure.isEmpty()
-            ? former.problem()
-            : "this cluster would not learn of a takeover: " + failure;
+        failure.isEmpty() ? problem() : "this cluster would not learn of a takeover: " + failure;
     return Optional.of(
         own.map(
                 r ->
                     primary(r.source(), r.takeover().revision(), FormerPrimary.summary(r), problem))
             .orElseGet(() -> primary("", 0, "primary, with a standby", problem)));
+  }
+
+  private String problem() {
+    boolean recorded =
+        parts.store().service().get().filter(s -> s.deltaInterval().isZero()).isEmpty();
+    return recorded || role.isPresent()
+        ? former.problem()
+        : "a standby gets no changes from this cluster: set snapshot.deltaInterval";
   }
 
   private static StandbyView primary(String store, long revision, String summary, String problem) {

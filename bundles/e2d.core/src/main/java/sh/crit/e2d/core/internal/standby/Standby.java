@@ -81,6 +81,7 @@ final class Standby {
   /** Notes the backup that this node is about to start with. */
   void restoring(String backup, Path database, Optional<Instant> asOf) throws E2dException {
     if (!FollowedBackups.isFollowed(backup)) {
+      leading.restoring();
       parts.memory().begin(Optional.empty());
       return;
     }

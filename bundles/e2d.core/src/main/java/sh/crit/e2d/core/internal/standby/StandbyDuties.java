@@ -85,8 +85,7 @@ final class StandbyDuties {
       }
       boolean applies = state.leads() || (isBehind() && parts.isOver(levelNanos, STALLED));
       boolean more = applies && apply(state, role);
-      lag.failing(
-          applies ? gap.filter(e -> isLasting()).map(E2dException::getMessage).orElse("") : "");
+      lag.failing(applies ? gap.map(E2dException::getMessage).orElse("") : "");
       if (state.leads() && !more) {
         lookAfter(state, role);
       }

@@ -19,6 +19,9 @@ final class StandbyLag {
   /** A store or an etcd may fail for a moment. */
   private static final Duration PASSING = Duration.ofSeconds(5);
 
+  /** By then a primary has noticed a new standby, and writes heartbeats. */
+  private static final Duration NOTICED = Duration.ofSeconds(20);
+
   private static final int MOST_AHEAD = 256;
 
   private final StandbyNode node;
@@ -34,6 +37,7 @@ final class StandbyLag {
   private long clusterId;
   private String failure = "";
   private long failingNanos;
+  private long begunNanos;
 
   StandbyLag(StandbyNode node) {
     this.node = node;
@@ -45,6 +49,7 @@ final class StandbyLag {
       clusterId = state.clusterId();
       proven = 0;
       ahead.clear();
+      begunNanos = node.nanos();
       record = Succession.NONE;
     }
     role = Optional.of(now);
@@ -81,7 +86,8 @@ final class StandbyLag {
   }
 
   synchronized boolean isFailing() {
-    return !failure.isEmpty() && node.nanos() - failingNanos >= PASSING.toNanos();
+    return !failure.isEmpty()
+        && node.nanos() - failingNanos >= heartbeat.patience(PASSING).toNanos();
   }
 
   /** The last heartbeat that this node has read. */
@@ -120,13 +126,14 @@ final class StandbyLag {
       return "%s has taken over from this standby's primary; e2d follow follows it"
           .formatted(record.other());
     }
-    if (isFailing()) {
+    boolean far = behind.compareTo(heartbeat.patience(TOO_FAR)) > 0;
+    if (isFailing() || (far && !failure.isEmpty())) {
       return "this standby may miss changes: " + failure;
     }
     if (heartbeat.millis() != 0 && heartbeat.deltaMillis() == 0) {
       return "the primary stores no changes between its backups: set snapshot.deltaInterval there";
     }
-    if (behind.compareTo(heartbeat.patience(TOO_FAR)) > 0) {
+    if (far && node.nanos() - begunNanos > NOTICED.toNanos()) {
       return heartbeat.isFresh(node.now())
           ? "this standby is more than a minute behind, although its primary lives"
           : "the primary has not been heard for more than a minute: it is down or cut from "

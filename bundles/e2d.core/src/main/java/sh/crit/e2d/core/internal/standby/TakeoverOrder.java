@@ -22,6 +22,7 @@ final class TakeoverOrder {
   private static final Duration STORE = Duration.ofSeconds(5);
   private static final Duration FAILING_STORE = Duration.ofMillis(500);
   private static final Duration LONGEST = Duration.ofMinutes(2);
+  private static final Duration PROMOTION = Duration.ofSeconds(30);
   private static final long LOOK_MILLIS = 50;
   private static final int LOOKS_PER_READ = 10;
 
@@ -74,7 +75,7 @@ final class TakeoverOrder {
     boolean planned = lives && !force;
     List<String> effects = new ArrayList<>(planned ? plannedEffects() : unplannedEffects(lives));
     effects.add(
-        "leases without keys are not carried over, nor changes of users and roles since this standby began");
+        "leases without keys are not carried over, nor changes of users and roles since the backup that this standby began with");
     effects.add("all etcds of this cluster restart at once, and take writes");
     effects.add(
         state.revision() - state.position().revision() >= RAISED
@@ -189,8 +190,7 @@ final class TakeoverOrder {
             "standby.takeover",
             role.source(),
             "the takeover is withdrawn, because the primary did not hand over; this cluster is still"
-                + " a standby. If the primary is down: "
-                + FORCE);
+                + " a standby. If the primary is down, ask for a new plan");
       }
     }
     return outcome(parts);
@@ -214,14 +214,28 @@ final class TakeoverOrder {
     State now = parts.state();
     long id =
         record.isPresent() ? claim(Stage.SUCCEEDED, now.position().revision()).id() : node.newId();
-    Promotion promotion = new Promotion(parts);
-    Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
-    while (standby.isPresent()) {
-      promotion.begin(now, standby.get(), id, promotion.age(lag.complete(now, heartbeat).time()));
-      now = parts.state();
-      standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
+    for (long begun = node.nanos(); !promote(id, parts.isOver(begun, PROMOTION)); ) {
+      node.pause(LOOK_MILLIS);
     }
     return outcome(parts);
+  }
+
+  /** Returns whether the cluster is no standby any more. From then on its etcds may restart. */
+  private boolean promote(long id, boolean last) throws E2dException {
+    try {
+      State now = parts.state();
+      Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
+      if (standby.isPresent()) {
+        Promotion promotion = new Promotion(parts);
+        promotion.begin(now, standby.get(), id, promotion.age(lag.complete(now, heartbeat).time()));
+      }
+      return standby.isEmpty();
+    } catch (E2dException e) {
+      if (last || e.code() == ErrorCode.PRECONDITION_FAILED || e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      return hasBegun();
+    }
   }
 
   /** Applies what the store has. The plan has named all of it as lost, so this may fail. */

@@ -1,6 +1,5 @@
 package sh.crit.e2d.etcd.internal.process;
 
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

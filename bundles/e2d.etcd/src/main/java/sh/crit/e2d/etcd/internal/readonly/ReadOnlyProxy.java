@@ -172,7 +172,9 @@ public final class ReadOnlyProxy implements AutoCloseable {
     } else {
       in.skipNBytes(in.available());
       String answer = "HTTP/1.0 403 Forbidden\r\nContent-Type: text/plain\r\n\r\n";
-      out.write((answer + AllowedCalls.REFUSAL + "\n").getBytes(US_ASCII));
+      out.write(
+          (answer + AllowedCalls.REFUSAL + "; the JSON gateway is not served\n")
+              .getBytes(US_ASCII));
     }
   }
 

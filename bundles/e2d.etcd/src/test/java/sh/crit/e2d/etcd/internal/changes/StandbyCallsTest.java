@@ -132,7 +132,7 @@ class StandbyCallsTest {
 
     standby.expireLeases(url, state(), Duration.ofSeconds(599));
     assertEquals(Optional.empty(), standby.mirror(url).localChange(state()));
-    standby.expireLeases(url, state(), Duration.ofSeconds(600));
+    standby.expireLeases(url, state(), Duration.ofMinutes(10));
     assertTrue(standby.mirror(url).localChange(state()).orElseThrow().expired());
 
     standby.mirror(url).apply(state(), List.of(revision(2, put("next", 1, 0))), Map.of());
