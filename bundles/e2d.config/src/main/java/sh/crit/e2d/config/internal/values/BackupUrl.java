@@ -100,16 +100,6 @@ final class BackupUrl {
       values.refuse(key, url, "is not a URL; " + RIGHT);
     } else if (!text.chars().allMatch(c -> c > ' ' && c != 127)) {
       values.refuse(key, url, "has a space in it; write %20 for a space");
-    } else if (isMisspelt(OF_GOOGLE, text, scheme)) {
-      values.refuse(
-          key,
-          url,
-          "is not how e2d names Cloud Storage; write gs://bucket/path, with the bucket in small letters");
-    } else if (isMisspelt(OF_AZURE, text, scheme)) {
-      values.refuse(
-          key,
-          url,
-          "is not how e2d names Blob Storage; write https://ACCOUNT.blob.core.windows.net/container/path");
     } else if (scheme.equals("file") && !authority.isEmpty()) {
       values.refuse(key, url, "is not an absolute path; write file:/// and the path");
     } else if (!scheme.equals("file") && authority.isEmpty()) {
@@ -122,6 +112,23 @@ final class BackupUrl {
           url,
           "ends in a name that backups cannot have; use letters, digits, '.', '_' and '-', and no"
               + " '.' first");
+    } else {
+      spelt(url, scheme, authority);
+    }
+  }
+
+  private void spelt(Scalar url, String scheme, String authority) {
+    String text = url.text();
+    if (isMisspelt(OF_GOOGLE, text, scheme)) {
+      values.refuse(
+          key,
+          url,
+          "is not how e2d names Cloud Storage; write gs://bucket/path, with the bucket in small letters");
+    } else if (isMisspelt(OF_AZURE, text, scheme)) {
+      values.refuse(
+          key,
+          url,
+          "is not how e2d names Blob Storage; write https://ACCOUNT.blob.core.windows.net/container/path");
     } else {
       served(url, scheme, authority);
     }

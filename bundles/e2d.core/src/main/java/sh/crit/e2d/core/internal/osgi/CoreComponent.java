@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -117,15 +118,7 @@ public final class CoreComponent implements Appliance {
     FileStateStore store = new FileStateStore(files.state());
     StoreRestorer.Peers others = others(config, questions, gossip);
     restorer = new StoreRestorer(files, this::backups, this::snapshots, restore, content, others);
-    standby =
-        new StandbyService(
-            new StandbyService.Services(
-                files,
-                process,
-                mirror,
-                () -> Optional.ofNullable(replication.get()),
-                questions,
-                others.heard()));
+    standby = standby(files, process, mirror, others);
     EngineParts parts =
         new EngineParts(
             scheduler,
@@ -153,6 +146,14 @@ public final class CoreComponent implements Appliance {
             this::snapshots,
             this::certificates);
     start(gossip);
+  }
+
+  private StandbyService standby(
+      NodeFiles files, EtcdProcess process, EtcdStandby etcd, StoreRestorer.Peers others) {
+    Supplier<Optional<Replication>> stores = () -> Optional.ofNullable(replication.get());
+    return new StandbyService(
+        new StandbyService.Services(
+            scheduler, files, process, etcd, stores, others.questions(), others.heard()));
   }
 
   private void start(Gossip gossip) {

@@ -208,7 +208,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   public Known find(String backup) throws E2dException {
     if (FollowedBackups.isFollowed(backup)) {
       // Whoever names one has just found it in the other store.
-      return new Known(backup, Instant.now().toString(), 0, 0, true);
+      return new Known(backup, Instant.EPOCH.toString(), 0, 0, true);
     }
     Snapshots.Target target = snapshots().find(backup, null);
     BackupView base = target.base();

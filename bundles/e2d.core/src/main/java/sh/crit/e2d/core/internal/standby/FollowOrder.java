@@ -42,10 +42,24 @@ record FollowOrder(StandbyParts parts) {
     // Says now if not all members can take part.
     PreparedOrder unused = node.restore(backup, List::of);
     OptionalLong since = stopped ? since(own, role) : OptionalLong.empty();
-    OnlyHereList list = new OnlyHereList(parts);
+    return new PreparedOrder(
+        HexId.format(state.clusterId()) + " " + source + " " + stopped,
+        effects(source, since, standby, stopped),
+        () -> {
+          List<String> done = new ArrayList<>();
+          if (since.isPresent()) {
+            done.add(new OnlyHereList(parts).write(since.getAsLong()));
+          }
+          done.addAll(follow(state, source, backup));
+          return done;
+        });
+  }
+
+  private List<String> effects(String source, OptionalLong since, boolean standby, boolean stopped)
+      throws E2dException {
     List<String> effects = new ArrayList<>();
     if (since.isPresent()) {
-      effects.add(list.describe(since.getAsLong()));
+      effects.add(new OnlyHereList(parts).describe(since.getAsLong()));
     } else if (!standby) {
       effects.add(
           stopped
@@ -55,17 +69,7 @@ record FollowOrder(StandbyParts parts) {
     effects.add("all etcds stop, and each member moves its data aside");
     effects.add(
         "the cluster starts with the newest backup of " + source + ", as a read-only standby");
-    return new PreparedOrder(
-        HexId.format(state.clusterId()) + " " + source + " " + stopped,
-        effects,
-        () -> {
-          List<String> done = new ArrayList<>();
-          if (since.isPresent()) {
-            done.add(list.write(since.getAsLong()));
-          }
-          done.addAll(follow(state, source, backup));
-          return done;
-        });
+    return effects;
   }
 
   /** What a standby follows next: the successor of its primary, or what is configured. */

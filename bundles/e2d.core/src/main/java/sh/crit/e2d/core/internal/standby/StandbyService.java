@@ -32,6 +32,7 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.Endpoints;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.order.OrderService;
 import sh.crit.e2d.core.internal.order.OrderWait;
 import sh.crit.e2d.core.internal.order.PreparedOrder;
@@ -73,6 +74,7 @@ public final class StandbyService implements StandbyOrders, AutoCloseable {
    * @param heard the other nodes
    */
   public record Services(
+      Scheduler clock,
       NodeFiles files,
       EtcdProcess process,
       EtcdStandby etcd,
@@ -84,7 +86,7 @@ public final class StandbyService implements StandbyOrders, AutoCloseable {
   public StandbyService(Services services) {
     this.services = services;
     StandbyStore store =
-        new StandbyStore(services.replication(), this::within, Instant::now, STORE);
+        new StandbyStore(services.replication(), this::within, services.clock()::wallClock, STORE);
     StandbyMemory memory =
         new StandbyMemory(new StandbyMemory.FileDisk(services.files().standby()));
     this.parts = new StandbyParts(new ThisNode(), services.etcd(), store, memory);
@@ -336,12 +338,12 @@ public final class StandbyService implements StandbyOrders, AutoCloseable {
 
     @Override
     public long nanos() {
-      return System.nanoTime();
+      return services.clock().nanos();
     }
 
     @Override
     public Instant now() {
-      return Instant.now();
+      return services.clock().wallClock();
     }
 
     @Override

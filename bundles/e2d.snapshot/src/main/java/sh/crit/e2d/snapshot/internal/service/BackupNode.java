@@ -121,12 +121,7 @@ public final class BackupNode {
     offers =
         new BackupOffers(
             settings, parts.stores(), cache, usedStores, pruner, fetcher, points, status);
-    replication =
-        new StandbyStores(
-            settings,
-            parts.stores(),
-            chunks,
-            url -> offers.at(url, new Points(new Chains(chunks), chunks), timing));
+    replication = new StandbyStores(settings, parts.stores(), chunks, offers, timing);
     recorder = recorder(parts, cache, chains, chunks);
   }
 

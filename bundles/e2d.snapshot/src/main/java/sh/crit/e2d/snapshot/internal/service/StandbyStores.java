@@ -19,7 +19,9 @@ import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.delta.ChainTail;
+import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -49,11 +51,11 @@ final class StandbyStores implements Replication {
   private final Set<String> encrypted = ConcurrentHashMap.newKeySet();
 
   StandbyStores(
-      BackupSettings settings, Stores stores, ChunkStore chunks, Function<String, Backups> offers) {
+      BackupSettings settings, Stores stores, ChunkStore chunks, BackupOffers own, Timing clock) {
     this.settings = settings;
     this.stores = stores;
     this.chunks = chunks;
-    this.offers = offers;
+    this.offers = url -> own.at(url, new Points(new Chains(chunks), chunks), clock);
   }
 
   @Override

@@ -37,7 +37,7 @@ final class Raft {
   private final MemberData data;
   private final Outside outside;
   private final SortedSet<Long> votes = new TreeSet<>();
-  private final Replication replication;
+  private final LogReplication replication;
   private RaftMembership membership;
   private Role role = Role.FOLLOWER;
   private long leader;
@@ -50,7 +50,7 @@ final class Raft {
     this.data = data;
     this.outside = outside;
     this.membership = data.membership();
-    this.replication = new Replication(world, data, outside);
+    this.replication = new LogReplication(world, data, outside);
     postpone();
   }
 
@@ -67,7 +67,7 @@ final class Raft {
     return membership;
   }
 
-  Replication replication() {
+  LogReplication replication() {
     return replication;
   }
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import sh.crit.e2d.testkit.sim.World;
 
 /** A leader's view of the progress of the others. */
-final class Replication {
+final class LogReplication {
   private static final class Progress {
     private int match;
     private int next;
@@ -24,7 +24,7 @@ final class Replication {
   private final Raft.Outside outside;
   private final SortedMap<Long, Progress> others = new TreeMap<>();
 
-  Replication(World world, MemberData data, Raft.Outside outside) {
+  LogReplication(World world, MemberData data, Raft.Outside outside) {
     this.world = world;
     this.data = data;
     this.outside = outside;
