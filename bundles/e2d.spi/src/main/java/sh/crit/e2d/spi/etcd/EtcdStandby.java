@@ -134,8 +134,8 @@ public interface EtcdStandby {
   interface Mirror {
 
     /**
-     * Applies revisions, each in one transaction together with the new position. Stops when the
-     * role changes. Keys of e2d are left out.
+     * Applies revisions in transactions that also set the new position; several in one if time is
+     * short. Stops when the role changes. Keys of e2d are left out.
      *
      * @param revisions without a gap; those up to the position are skipped
      * @param ttls the seconds that leases were granted for; 0 if unknown

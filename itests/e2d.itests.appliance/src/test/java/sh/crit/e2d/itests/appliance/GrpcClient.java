@@ -3,7 +3,6 @@ package sh.crit.e2d.itests.appliance;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
@@ -27,7 +26,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -144,11 +142,10 @@ final class GrpcClient implements AutoCloseable {
     return kv().range(RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build());
   }
 
-  /** The users' keys with value, version and lease, in the order of their last changes. */
+  /** The users' keys with value, version and lease. */
   List<String> content() {
     return list().getKvsList().stream()
         .filter(key -> !key.getKey().startsWith(bytes("/_e2d")))
-        .sorted(Comparator.comparingLong(KeyValue::getModRevision))
         .map(
             key ->
                 "%s=%s version %d lease %d"

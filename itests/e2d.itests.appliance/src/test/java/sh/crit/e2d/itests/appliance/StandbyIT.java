@@ -159,6 +159,8 @@ class StandbyIT {
       await()
           .atMost(Node.PATIENCE.plusSeconds(SECONDS))
           .until(() -> load.arrived() >= RATE * (WARMUP_SECONDS + SECONDS));
+      List<Long> revisions = load.arrivedRevisions();
+      assertEquals(revisions.stream().sorted().toList(), revisions);
       int skipped = RATE * WARMUP_SECONDS;
       note("writes a second", load.rate());
       note("seconds behind, median", load.delay(0.5, skipped));

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.etcd.jetcd.api.Event;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -18,6 +19,7 @@ final class SteadyLoad implements AutoCloseable {
 
   private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
   private final Queue<Long> delays = new ConcurrentLinkedQueue<>();
+  private final Queue<String> order = new ConcurrentLinkedQueue<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final long begun = System.nanoTime();
   private final Thread thread;
@@ -42,12 +44,18 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   private void arrived(Event event) {
+    order.add(event.getKv().getKey().toStringUtf8());
     delays.add(System.nanoTime() - Long.parseLong(event.getKv().getValue().toStringUtf8()));
   }
 
   /** The revisions by key. */
   Map<String, Long> acknowledged() {
     return Map.copyOf(acknowledged);
+  }
+
+  /** The revisions that the writes were acknowledged with, in the order of their arrival. */
+  List<Long> arrivedRevisions() {
+    return order.stream().map(acknowledged::get).filter(Objects::nonNull).toList();
   }
 
   int arrived() {

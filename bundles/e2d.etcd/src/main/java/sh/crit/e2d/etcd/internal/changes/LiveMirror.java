@@ -8,13 +8,12 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
@@ -28,33 +27,35 @@ import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 
 /**
- * Applies the revisions of a primary to a standby.
+ * Applies the revisions of a primary to a standby, each in a transaction of its own while that is
+ * quick enough.
  *
- * <p>The primary commits many writes at once; one transaction after the other would not keep up. So
- * several are under way, a little apart. etcd may still take them in another order: then the one
- * that came early fails on the position, and is sent again with fewer beside it.
+ * <p>The primary commits many writes at once, and one transaction after the other would not keep up
+ * with that. Then neighbours share a transaction, and so a revision. Watchers still see them in
+ * order. Two changes of one key never share one, nor do two new keys with leases: locks and
+ * elections queue by the revision of such keys.
  */
 public final class LiveMirror implements EtcdStandby.Mirror {
 
   private static final String OPERATION = "etcd.mirror";
   private static final Duration DEADLINE = Duration.ofSeconds(30);
-  private static final int WIDEST_WINDOW = 16;
 
-  /** So many transactions in order allow one more under way. */
-  private static final int STREAK = 24;
+  /**
+   * Revisions are applied within a quarter of the time that they were made in, and these bounds.
+   */
+  private static final long LEAST_MILLIS = 100;
+
+  private static final long MOST_MILLIS = 500;
+  private static final int MOST_SHARED = 256;
+  private static final int MOST_SHARED_BYTES = 1 << 20;
 
   private final String url;
   private final ChannelPool channels;
   private final StandbyLeases leases;
-  private int window = 1;
-  private int inOrder;
-  private long latencyNanos;
-  private long sentNanos;
+  private long latencyNanos = 1;
 
   /** Up to this revision of the standby there is no local change; 0 before the first check. */
   private long checked;
-
-  private record Sent(CompletableFuture<TxnResponse> answer, long nanos) {}
 
   public LiveMirror(String url, ChannelPool channels) {
     this.url = url;
@@ -69,113 +70,105 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   @Override
   public void apply(State read, List<Revision> revisions, Map<Long, Long> ttls)
       throws E2dException {
-    UnaryCalls calls = calls();
+    Revision first = revisions.get(0);
+    long span = Duration.between(first.observed(), last(revisions).observed()).toMillis();
+    long millis = Math.min(Math.max(span / 4, LEAST_MILLIS), MOST_MILLIS);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     Position at = read.position();
-    long first = revisions.get(0).number();
-    while (at.revision() >= first - 1 && at.revision() - first + 1 < revisions.size()) {
-      List<Revision> rest = revisions.subList((int) (at.revision() - first + 1), revisions.size());
-      try {
-        if (run(calls, read.roleRevision(), at, rest, ttls)) {
-          return;
-        }
-      } catch (E2dException e) {
-        leases.forgetGranted();
-        throw e;
+    while (at.revision() >= first.number() - 1 && at.revision() < last(revisions).number()) {
+      List<Revision> rest =
+          revisions.subList((int) (at.revision() - first.number() + 1), revisions.size());
+      long transactions = Math.max(1, (end - System.nanoTime()) / latencyNanos);
+      List<Revision> batch = shared(rest, (int) ((rest.size() + transactions - 1) / transactions));
+      TxnResponse answer = transact(read.roleRevision(), at, batch, ttls);
+      if (answer.getSucceeded()) {
+        at = position(last(batch));
+        continue;
       }
-      RangeResponse keys = calls.range(StandbyKeys.all());
+      RangeResponse keys = answer.getResponses(0).getResponseRange();
       if (StandbyKeys.roleRevision(keys) != read.roleRevision()) {
         return;
+      }
+      if (StandbyKeys.position(keys).equals(at)) {
+        throw new E2dException(
+            ErrorCode.PRECONDITION_FAILED,
+            OPERATION,
+            url,
+            "the primary's changes after revision " + at.revision() + " do not fit the keys here");
       }
       at = StandbyKeys.position(keys);
     }
   }
 
-  /** Returns false after a transaction that did not find the position before it. */
-  private boolean run(
-      UnaryCalls calls, long role, Position from, List<Revision> revisions, Map<Long, Long> ttls)
-      throws E2dException {
-    Deque<Sent> sent = new ArrayDeque<>();
-    int done = 0;
-    while (done < revisions.size()) {
-      int next = done + sent.size();
-      if (next < revisions.size()
-          && sent.size() < window
-          && (sent.isEmpty() || !sent.peek().answer().isDone())) {
-        leases.grant(calls, revisions.get(next), ttls);
-        Position before = next == 0 ? from : position(revisions.get(next - 1));
-        sent.add(send(calls, request(role, before, revisions.get(next)), sent.size()));
-        continue;
+  private static Revision last(List<Revision> revisions) {
+    return revisions.get(revisions.size() - 1);
+  }
+
+  /** The first revisions that may share a transaction: at least one, and at most those wanted. */
+  static List<Revision> shared(List<Revision> revisions, int wanted) {
+    Set<Bytes> keys = new HashSet<>();
+    long bytes = 0;
+    boolean queued = false;
+    int count = 0;
+    for (; count < Math.min(Math.min(wanted, MOST_SHARED), revisions.size()); count++) {
+      boolean fits = true;
+      boolean queues = false;
+      for (Change change : revisions.get(count).changes()) {
+        fits &= keys.add(change.key());
+        queues |= change instanceof Put put && put.lease() != 0 && put.version() == 1;
+        bytes += (long) change.key().size() + (change instanceof Put put ? put.value().size() : 0);
       }
-      TxnResponse answer = receive(calls, sent.remove());
-      if (!answer.getSucceeded()) {
-        for (Sent later : sent) {
-          TxnResponse unused = receive(calls, later);
-        }
-        requireFit(answer, role, revisions.get(done));
-        window = Math.max(1, window / 2);
-        inOrder = 0;
-        return false;
+      if (count > 0 && (!fits || (queued && queues) || bytes > MOST_SHARED_BYTES)) {
+        break;
       }
-      done++;
-      window = Math.min(WIDEST_WINDOW, ++inOrder % STREAK == 0 ? window + 1 : window);
+      queued |= queues;
     }
-    return true;
+    return revisions.subList(0, count);
   }
 
-  private Sent send(UnaryCalls calls, TxnRequest request, int underWay) throws E2dException {
-    if (underWay > 0) {
-      LockSupport.parkNanos(sentNanos + latencyNanos / (window + 1) - System.nanoTime());
+  private TxnResponse transact(
+      long role, Position before, List<Revision> batch, Map<Long, Long> ttls) throws E2dException {
+    try {
+      UnaryCalls calls = calls();
+      for (Revision revision : batch) {
+        leases.grant(calls, revision, ttls);
+      }
+      long begun = System.nanoTime();
+      TxnResponse answer = calls.transact(request(role, before, batch));
+      latencyNanos += (System.nanoTime() - begun - latencyNanos) / 4;
+      if (answer.getSucceeded()) {
+        checked += answer.getHeader().getRevision() == checked + 1 ? 1 : 0;
+        answer.getResponsesList().stream()
+            .flatMap(each -> each.getResponseDeleteRange().getPrevKvsList().stream())
+            .forEach(key -> leases.mayBeUnused(key.getLease()));
+      }
+      return answer;
+    } catch (E2dException e) {
+      leases.forgetGranted();
+      throw e;
     }
-    sentNanos = System.nanoTime();
-    return new Sent(calls.begin(request), sentNanos);
   }
 
-  private TxnResponse receive(UnaryCalls calls, Sent sent) throws E2dException {
-    TxnResponse answer = calls.await(sent.answer());
-    // A pause of etcd must not slow down what follows it.
-    long took = Math.min(System.nanoTime() - sent.nanos(), 2 * latencyNanos + 1_000_000);
-    latencyNanos += (took - latencyNanos) / 8;
-    if (answer.getSucceeded()) {
-      checked += answer.getHeader().getRevision() == checked + 1 ? 1 : 0;
-      answer.getResponsesList().stream()
-          .flatMap(each -> each.getResponseDeleteRange().getPrevKvsList().stream())
-          .forEach(key -> leases.mayBeUnused(key.getLease()));
-    }
-    return answer;
-  }
-
-  private static TxnRequest request(long role, Position before, Revision revision) {
+  private static TxnRequest request(long role, Position before, List<Revision> batch) {
     TxnRequest.Builder request =
         TxnRequest.newBuilder()
             .addCompare(StandbyKeys.roleIs(role))
             .addCompare(StandbyKeys.positionIs(before))
             .addFailure(RequestOp.newBuilder().setRequestRange(StandbyKeys.all()));
-    for (Change change : revision.changes()) {
-      if (!StandbyKeys.isOwn(change.key())) {
-        LiveReplay.add(request, change);
-      }
-    }
-    if (request.getSuccessCount() == 1 && request.getSuccess(0).hasRequestDeleteRange()) {
-      // Tells the lease of the key. Many values at once might not fit the heap.
-      request.getSuccessBuilder(0).getRequestDeleteRangeBuilder().setPrevKv(true);
-    }
-    return request.addSuccess(StandbyKeys.put(position(revision))).build();
+    batch.stream()
+        .flatMap(revision -> revision.changes().stream())
+        .filter(change -> !StandbyKeys.isOwn(change.key()))
+        .forEach(change -> LiveReplay.add(request, change));
+    // They tell their leases. Many values at once might not fit the heap.
+    request.getSuccessBuilderList().stream()
+        .filter(RequestOp.Builder::hasRequestDeleteRange)
+        .limit(8)
+        .forEach(delete -> delete.getRequestDeleteRangeBuilder().setPrevKv(true));
+    return request.addSuccess(StandbyKeys.put(position(last(batch)))).build();
   }
 
   private static Position position(Revision revision) {
     return new Position(revision.number(), revision.observed().toEpochMilli());
-  }
-
-  private void requireFit(TxnResponse failed, long role, Revision revision) throws E2dException {
-    RangeResponse keys = failed.getResponses(0).getResponseRange();
-    if (StandbyKeys.roleRevision(keys) == role
-        && StandbyKeys.position(keys).revision() == revision.number() - 1) {
-      throw new E2dException(
-          ErrorCode.PRECONDITION_FAILED,
-          OPERATION,
-          url,
-          "revision " + revision.number() + " of the primary does not fit the keys here");
-    }
   }
 
   @Override

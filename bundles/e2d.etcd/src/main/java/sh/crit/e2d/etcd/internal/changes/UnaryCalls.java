@@ -11,17 +11,12 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
@@ -95,43 +90,6 @@ final class UnaryCalls {
         () -> ClientCalls.blockingUnaryCall(channel, KVGrpc.getRangeMethod(), options(), request));
   }
 
-  /** Sends a transaction without waiting for its answer, which {@link #await} returns. */
-  CompletableFuture<TxnResponse> begin(TxnRequest request) throws E2dException {
-    CompletableFuture<TxnResponse> answer = new CompletableFuture<>();
-    StreamObserver<TxnResponse> observer =
-        new StreamObserver<>() {
-          @Override
-          public void onNext(TxnResponse response) {
-            answer.complete(response);
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
-          }
-
-          @Override
-          public void onCompleted() {}
-        };
-    return call(
-        () -> {
-          ClientCalls.asyncUnaryCall(
-              channel.newCall(KVGrpc.getTxnMethod(), options()), request, observer);
-          return answer;
-        });
-  }
-
-  TxnResponse await(CompletableFuture<TxnResponse> answer) throws E2dException {
-    try {
-      return answer.get(2 * deadline.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw failure(Status.fromThrowable(e).asRuntimeException());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new E2dException(ErrorCode.CANCELLED, operation, url, url + ": interrupted", e);
-    }
-  }
-
   private CallOptions options() {
     return CallOptions.DEFAULT
         .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
@@ -142,15 +100,12 @@ final class UnaryCalls {
     try {
       return channels.call(url, channel, rpc);
     } catch (StatusRuntimeException e) {
-      throw failure(e);
-    }
-  }
 
-  private E2dException failure(StatusRuntimeException e) {
-    E2dException failure = EtcdErrors.of(operation, url, e, ErrorCode.UNREACHABLE);
-    if (failure.code() == ErrorCode.UNREACHABLE) {
-      channels.forget(url, channel);
+      E2dException failure = EtcdErrors.of(operation, url, e, ErrorCode.UNREACHABLE);
+      if (failure.code() == ErrorCode.UNREACHABLE) {
+        channels.forget(url, channel);
+      }
+      throw failure;
     }
-    return failure;
   }
 }

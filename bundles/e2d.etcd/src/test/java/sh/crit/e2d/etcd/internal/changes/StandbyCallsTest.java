@@ -108,6 +108,22 @@ class StandbyCallsTest {
   }
 
   @Test
+  void revisionsShareATransactionUnlessThatChangesVersionsOrQueues() throws Exception {
+    List<Revision> all =
+        List.of(
+            revision(1, put("a", 1, 0)),
+            revision(2, put("lock/1", 1, 7)),
+            revision(3, put("b", 1, 0)),
+            revision(4, put("lock/2", 1, 8)),
+            revision(5, put("a", 2, 0)),
+            revision(6, new Delete(Bytes.of("a"))));
+
+    assertEquals(all.subList(0, 2), LiveMirror.shared(all, 2));
+    assertEquals(all.subList(0, 3), LiveMirror.shared(all, 9));
+    assertEquals(all.subList(3, 5), LiveMirror.shared(all.subList(3, 6), 9));
+  }
+
+  @Test
   void appliesNothingThatDoesNotFitOrComesAfterAChangeOfTheRole() throws Exception {
     State before = state();
     EtcdStandby.Mirror mirror = standby.mirror(url);
