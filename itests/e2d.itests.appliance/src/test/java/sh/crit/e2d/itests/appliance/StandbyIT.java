@@ -22,6 +22,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -74,11 +76,7 @@ class StandbyIT {
 
     Map<String, Long> acknowledged = takesOverUnderLoad();
 
-    Set<String> keys =
-        second.list().getKvsList().stream()
-            .map(key -> key.getKey().toStringUtf8())
-            .collect(Collectors.toSet());
-    assertTrue(keys.containsAll(acknowledged.keySet()), "an acknowledged write is lost");
+    assertTrue(keys(second).containsAll(acknowledged.keySet()), "an acknowledged write is lost");
     second.deleteAll("first write");
     east.all().forEach(node -> Orders.awaitProblem(node, "fenced", "has taken over"));
     awaitSame();
@@ -171,7 +169,7 @@ class StandbyIT {
     }
   }
 
-  private void takeOver(
+  private JsonObject takeOver(
       String kind, Node node, GrpcClient client, String words, String... command) {
     JsonObject plan = Orders.awaitPlan(node, words, command);
     long begun = System.nanoTime();
@@ -183,6 +181,7 @@ class StandbyIT {
         .until(() -> done.isCompletedExceptionally() || client.refusal("first write").isEmpty());
     note("seconds from order to first write, " + kind, (System.nanoTime() - begun) / 1e9);
     assertTrue(done.join().contains("this cluster is the primary"), done.join());
+    return plan;
   }
 
   private void note(String what, double figure) {
@@ -210,14 +209,39 @@ class StandbyIT {
     assertTrue(done.contains("this node serves"), done);
     east.all().forEach(Orders::awaitFollowing);
     second.put("after", "the way back", 0);
+    second.deleteAll(SteadyLoad.PREFIX);
     awaitSame();
-    List<String> content = second.content();
-
-    west.all().forEach(Node::powerOff);
-    takeOver("primary lost", former, first, "at most this is lost", "takeover", "--force");
-
-    first.deleteAll("first write");
-    assertEquals(content, first.content());
+    losesOnlyWhatThePlanNames(former);
     assertTrue(first.list().getHeader().getRevision() > written);
+  }
+
+  private void losesOnlyWhatThePlanNames(Node ordered) {
+    try (SteadyLoad load = new SteadyLoad(second, first, RATE)) {
+      await().atMost(Node.PATIENCE).until(() -> load.arrived() >= RATE * (2 + WARMUP_SECONDS));
+      west.all().forEach(Node::powerOff);
+
+      JsonObject plan =
+          takeOver(
+              "primary lost under load",
+              ordered,
+              first,
+              "at most this is lost",
+              "takeover",
+              "--force");
+
+      Matcher named = Pattern.compile("after its revision (\\d+)").matcher(plan.toString());
+      assertTrue(named.find());
+      Set<String> keys = keys(first);
+      load.acknowledged()
+          .forEach(
+              (key, revision) ->
+                  assertTrue(revision > Long.parseLong(named.group(1)) || keys.contains(key), key));
+    }
+  }
+
+  private static Set<String> keys(GrpcClient client) {
+    return client.list().getKvsList().stream()
+        .map(key -> key.getKey().toStringUtf8())
+        .collect(Collectors.toSet());
   }
 }

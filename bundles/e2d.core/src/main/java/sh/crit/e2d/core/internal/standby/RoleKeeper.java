@@ -28,6 +28,9 @@ final class RoleKeeper {
    */
   private static final Duration BEFORE_RESTART = Duration.ofSeconds(5);
 
+  /** The other nodes read the new role meanwhile; afterwards they would wait for an election. */
+  private static final long OTHERS_READ_MILLIS = 200;
+
   private final StandbyParts parts;
   private final StandbyNode node;
   private Optional<EtcdStandby.Leases> leases = Optional.empty();
@@ -81,6 +84,7 @@ final class RoleKeeper {
       close();
     }
     if (readOnly != node.isReadOnly()) {
+      node.pause(OTHERS_READ_MILLIS);
       return node.restart() ? SOON : OFTEN;
     }
     if (known.standby()) {
