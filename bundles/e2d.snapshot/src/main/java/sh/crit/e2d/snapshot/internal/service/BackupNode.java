@@ -91,8 +91,7 @@ public final class BackupNode {
     CatalogCache cache = new CatalogCache();
     UsedStores usedStores = new UsedStores(settings.files().seenBackups(), settings.url());
     BackupReader reader = new BackupReader(parts.cipher(), settings.caKey());
-    ChunkStore chunks =
-        new ChunkStore(parts.cipher(), settings.caKey(), settings.form().encrypted());
+    ChunkStore chunks = chunks(parts.cipher());
     Chains chains = new Chains(chunks);
     Points points = new Points(chains, chunks);
     Pruner pruner = new Pruner(settings.retention(), points, timing);
@@ -123,6 +122,10 @@ public final class BackupNode {
             settings, parts.stores(), cache, usedStores, pruner, fetcher, points, status);
     replication = new StandbyStores(settings, parts.stores(), chunks, offers, timing);
     recorder = recorder(parts, cache, chains, chunks);
+  }
+
+  private ChunkStore chunks(SnapshotCipher cipher) {
+    return new ChunkStore(cipher, settings.caKey(), settings.form().encrypted());
   }
 
   private Optional<Recorder> recorder(
