@@ -119,7 +119,7 @@ class StandbyIT {
       }
       cluster.all().forEach(node -> node.awaitServing(3));
       first.put("kept", "from " + cluster.all().get(0).clientUrl(), 0);
-      east.leader().ask("snapshot").orFail();
+      east.all().get(0).ask("snapshot").orFail();
     }
     west.all().forEach(Orders::awaitFollowing);
   }

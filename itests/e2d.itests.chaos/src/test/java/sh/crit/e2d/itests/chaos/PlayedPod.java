@@ -142,6 +142,8 @@ final class PlayedPod {
     String first = "" + process.children().findFirst().orElseThrow().pid();
     ProcessBuilder builder =
         new ProcessBuilder("nsenter", "-t", first, "-m", "-n", "-p", "/opt/e2d/bin/e2d", command);
+    // Other tests share the installation, which remembers their configurations.
+    builder.command().addAll(List.of("-c", "/etc/e2d.yaml"));
     builder.environment().clear();
     builder.environment().putAll(environment);
     Process started = builder.redirectErrorStream(true).start();
