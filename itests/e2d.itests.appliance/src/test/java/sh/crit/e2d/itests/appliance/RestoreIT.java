@@ -102,7 +102,6 @@ class RestoreIT {
     lease(node, "lasting", 36_000);
     String before = cluster.fillAndBackUp();
     String id = cluster.clusterId();
-    Node former = cluster.nodes().leader();
 
     cluster.loseAll();
     cluster.runAndServe();
@@ -113,9 +112,7 @@ class RestoreIT {
     assertNotEquals(id, cluster.clusterId());
     assertEquals(1, cluster.hashes().size(), "all members hold the same");
     String marker = cluster.first().get("/_e2d/snapshot");
-    // The new leader's node writes the marker, and knows the cluster only from its own disk.
-    boolean isKnown = marker.contains("\"cluster\"") || former.equals(cluster.nodes().leader());
-    assertEquals(isKnown, marker.contains("\"cluster\":\"" + id + "\""), marker);
+    assertTrue(marker.contains("\"cluster\":\"" + id + "\""), marker);
     assertEquals("", cluster.first().get("/_e2d/volatile"), "what was volatile is gone");
     cluster.backUp();
     cluster.passed();

@@ -107,7 +107,8 @@ final class PeerBackups {
    */
   private Holder find(String backup, E2dException own) throws E2dException {
     Map<Boolean, List<NodeInfo>> nodes =
-        heard.get().stream().collect(Collectors.partitioningBy(p -> announcesBackup(p, backup)));
+        heard.get().stream()
+            .collect(Collectors.partitioningBy(p -> announced(p, backup).isPresent()));
     List<String> refusals = new ArrayList<>();
     List<String> silent = new ArrayList<>();
     Optional<Holder> holder = ask(backup, nodes.get(true), refusals, silent);
@@ -154,11 +155,13 @@ final class PeerBackups {
     return Optional.empty();
   }
 
-  private static boolean announcesBackup(NodeInfo node, String backup) {
-    return node.backup()
-        .flatMap(BackupState::newest)
-        .filter(b -> b.id().equals(backup))
-        .isPresent();
+  /** What other nodes say of a backup. They announce it only until their etcd runs. */
+  Optional<BackupState.Offer> announced(String backup) {
+    return heard.get().stream().flatMap(node -> announced(node, backup).stream()).findFirst();
+  }
+
+  private static Optional<BackupState.Offer> announced(NodeInfo node, String backup) {
+    return node.backup().flatMap(BackupState::newest).filter(b -> b.id().equals(backup));
   }
 
   private static E2dException notFound(String backup, E2dException own, List<String> refusals) {

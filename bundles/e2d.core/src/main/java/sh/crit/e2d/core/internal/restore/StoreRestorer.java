@@ -59,6 +59,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final PeerBackups peers;
   private final RestoreReadiness readiness;
   private volatile Listener listener = (backup, database, fetched) -> {};
+  private volatile Optional<BackupState.Offer> announced = Optional.empty();
 
   /** Learns which backup this node is about to start with. */
   public interface Listener {
@@ -155,6 +156,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   @Override
   public void prepare(Ballot ballot, String name) throws E2dException {
     clear();
+    announced = peers.announced(ballot.backup()).or(() -> announced);
     Optional<E2dException> unreadable =
         shared.use(
             ballot.backup(),
@@ -315,8 +317,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
       return Optional.of(snapshots().find(backup, null).base().clusterId())
           .filter(cluster -> !cluster.isEmpty());
     } catch (E2dException e) {
-      LOG.debug("the cluster of backup {} is not known", backup, e);
-      return Optional.empty();
+      LOG.debug("backup {} is not in this node's store", backup, e);
+      return announced
+          .filter(offer -> offer.id().equals(backup) && offer.clusterId() != 0)
+          .map(offer -> HexId.format(offer.clusterId()));
     }
   }
 
