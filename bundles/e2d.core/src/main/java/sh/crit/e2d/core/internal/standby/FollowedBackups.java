@@ -25,11 +25,19 @@ public final class FollowedBackups implements Backups {
   private static final String MAKE = "e2d snapshot on the primary makes one";
   private static final Duration JUST = Duration.ofSeconds(10);
 
+  /**
+   * The first call of a store loads its library, and the store's own client knows best when to give
+   * up. A failure here makes the node advise an empty cluster.
+   */
+  private static final Duration PATIENCE = Duration.ofMinutes(30);
+
   private final StandbyParts parts;
   private final Backups own;
 
   FollowedBackups(StandbyParts parts, Backups own) {
-    this.parts = parts;
+    this.parts =
+        new StandbyParts(
+            parts.node(), parts.etcd(), parts.store().within(PATIENCE), parts.memory());
     this.own = own;
   }
 
