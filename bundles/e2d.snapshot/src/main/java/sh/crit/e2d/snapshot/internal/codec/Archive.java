@@ -28,6 +28,7 @@ abstract class Archive extends UnpackedInputStream {
   /** Returns its name for messages. */
   final String object;
 
+  private final String format;
   private final Predicate<byte[]> isBackup;
   private final List<String> others = new ArrayList<>();
   private String backup;
@@ -36,15 +37,14 @@ abstract class Archive extends UnpackedInputStream {
   /**
    * Reads an archive.
    *
+   * @param format the type of archive, for messages
    * @param isBackup recognises a backup by the beginning of a file
    */
-  Archive(String object, Predicate<byte[]> isBackup) {
+  Archive(String object, String format, Predicate<byte[]> isBackup) {
     this.object = object;
+    this.format = format;
     this.isBackup = isBackup;
   }
-
-  /** Returns the type of archive for messages. */
-  abstract String format();
 
   /**
    * Moves to the next file, after the one before was read to its end.
@@ -112,7 +112,7 @@ abstract class Archive extends UnpackedInputStream {
 
   final UnusableObjectException unsupported(String what) {
     return new UnusableObjectException(
-        ErrorCode.SNAPSHOT_UNSUPPORTED, object, "is a " + format() + " archive" + what);
+        ErrorCode.SNAPSHOT_UNSUPPORTED, object, "is a " + format + " archive" + what);
   }
 
   private final class CurrentFile extends UnpackedInputStream {
@@ -120,8 +120,5 @@ abstract class Archive extends UnpackedInputStream {
     protected int next(byte[] bytes, int offset, int length) throws IOException {
       return readFile(bytes, offset, length);
     }
-
-    @Override
-    protected void end() {}
   }
 }

@@ -6,9 +6,9 @@ import java.util.Arrays;
 
 /** The compression of a backup, which is recognised by its first bytes, never by its name. */
 public enum Compression {
-  NONE(0, 0),
-  GZIP(0, 9),
-  ZSTD(1, 19);
+  NONE,
+  GZIP,
+  ZSTD;
 
   /** How many bytes of an object are needed to recognise its compression. */
   public static final int HEAD_BYTES = 4;
@@ -16,16 +16,12 @@ public enum Compression {
   private static final int GZIP_MAGIC = 0x8b1f;
   private static final int ZSTD_MAGIC = 0xfd2fb528;
 
-  private final int lowest;
-  private final int highest;
-
-  Compression(int lowest, int highest) {
-    this.lowest = lowest;
-    this.highest = highest;
-  }
-
   public boolean hasLevel(int level) {
-    return level >= lowest && level <= highest;
+    return switch (this) {
+      case NONE -> level == 0;
+      case GZIP -> level >= 0 && level <= 9;
+      case ZSTD -> level >= 1 && level <= 19;
+    };
   }
 
   /**

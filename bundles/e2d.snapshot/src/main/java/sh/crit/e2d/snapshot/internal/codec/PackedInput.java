@@ -73,7 +73,11 @@ final class PackedInput {
   }
 
   boolean atEnd() throws IOException {
-    return next == end && !refill();
+    if (next == end) {
+      next = 0;
+      end = from.readNBytes(buffer, 0, BUFFER_BYTES);
+    }
+    return next == end;
   }
 
   long doubleWord() throws IOException {
@@ -101,15 +105,9 @@ final class PackedInput {
   }
 
   private void require() throws IOException {
-    if (next == end && !refill()) {
+    if (atEnd()) {
       throw UnusableObjectException.damaged(
           object, "is truncated: it ends within its " + format + " data");
     }
-  }
-
-  private boolean refill() throws IOException {
-    next = 0;
-    end = from.readNBytes(buffer, 0, BUFFER_BYTES);
-    return end > 0;
   }
 }

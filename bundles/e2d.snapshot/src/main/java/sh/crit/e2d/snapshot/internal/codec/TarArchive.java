@@ -2,7 +2,9 @@ package sh.crit.e2d.snapshot.internal.codec;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -25,7 +27,7 @@ final class TarArchive extends Archive {
   private long padding;
 
   TarArchive(InputStream from, String object, Predicate<byte[]> isBackup) {
-    super(object, isBackup);
+    super(object, "tar", isBackup);
     this.from = from;
   }
 
@@ -39,11 +41,6 @@ final class TarArchive extends Archive {
       sum += at >= SUM_AT && at < SUM_AT + SUM_BYTES ? 0 : block[at] & 0xff;
     }
     return number(block, SUM_AT, SUM_BYTES) == sum;
-  }
-
-  @Override
-  String format() {
-    return "tar";
   }
 
   @Override
@@ -90,9 +87,6 @@ final class TarArchive extends Archive {
     left -= done;
     return done;
   }
-
-  @Override
-  protected void end() {}
 
   /** Reads the next header; empty, or filled with zeros, at the end. */
   private byte[] header() throws IOException {
@@ -145,11 +139,7 @@ final class TarArchive extends Archive {
   /** Parses octal digits, or from 8 GiB on a binary number with the top bit set. */
   private static long number(byte[] header, int at, int length) {
     if ((header[at] & 0x80) != 0) {
-      long value = 0;
-      for (int i = at + length - Long.BYTES; i < at + length; i++) {
-        value = value << Byte.SIZE | (header[i] & 0xff);
-      }
-      return value;
+      return ByteBuffer.wrap(header).getLong(at + length - Long.BYTES);
     }
     long value = 0;
     for (int i = at; i < at + length; i++) {
@@ -164,12 +154,7 @@ final class TarArchive extends Archive {
   }
 
   private static boolean isEmpty(byte[] block) {
-    for (byte one : block) {
-      if (one != 0) {
-        return false;
-      }
-    }
-    return true;
+    return Arrays.equals(block, new byte[block.length]);
   }
 
   private void requireNothingMore() throws IOException {

@@ -13,28 +13,6 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /** A backup without the compression and archives around it. */
 final class UnpackedBackup extends FilterInputStream {
-  /** A compression or archive around a backup, recognised by its first bytes. */
-  private enum Wrapping {
-    NONE,
-    GZIP,
-    ZSTD,
-    ZIP,
-    TAR;
-
-    static final int HEAD_BYTES = TarArchive.BLOCK;
-
-    static Wrapping of(byte[] head) {
-      int signature = Compression.word(head);
-      if (signature == ZipArchive.FILE || signature == ZipArchive.END) {
-        return ZIP;
-      }
-      return switch (Compression.of(head)) {
-        case GZIP -> GZIP;
-        case ZSTD -> ZSTD;
-        case NONE -> TarArchive.begins(head) ? TAR : NONE;
-      };
-    }
-  }
 
   /** Enough for every real file, and a limit for one that unpacks to itself. */
   static final int MOST = 4;
@@ -50,26 +28,17 @@ final class UnpackedBackup extends FilterInputStream {
       throws IOException {
     UnpackedBackup unwrapped = new UnpackedBackup(from);
     try {
-      Wrapping wrapping = unwrapped.look();
-      for (int left = most; wrapping != Wrapping.NONE; left--) {
+      byte[] head = unwrapped.look();
+      for (int left = most; isWrapped(head); left--) {
         if (left == 0) {
           throw new UnusableObjectException(
               ErrorCode.SNAPSHOT_UNSUPPORTED,
               object,
               "is packed more than " + MOST + " times: unpack it, and store the snapshot itself");
         }
-        int within = left - 1;
-        InputStream in = unwrapped.in;
-        unwrapped.in =
-            switch (wrapping) {
-              case NONE -> in;
-              case GZIP -> new GzipSource(in, object, Codecs.inflater(quick));
-              case ZSTD -> Codecs.withLibrary(object, () -> new ZstdSource(in, object));
-              case ZIP -> new ZipArchive(in, object, head -> isBackup(head, within));
-              case TAR -> new TarArchive(in, object, head -> isBackup(head, within));
-            };
+        unwrapped.in = open(object, unwrapped.in, head, quick, left - 1);
         unwrapped.opened.push(unwrapped.in);
-        wrapping = unwrapped.look();
+        head = unwrapped.look();
       }
       return unwrapped;
     } catch (IOException e) {
@@ -80,7 +49,25 @@ final class UnpackedBackup extends FilterInputStream {
 
   /** Whether a file with this beginning is compressed, or an archive. */
   static boolean isWrapped(byte[] head) {
-    return Wrapping.of(head) != Wrapping.NONE;
+    return isZip(head) || Compression.of(head) != Compression.NONE || TarArchive.begins(head);
+  }
+
+  private static boolean isZip(byte[] head) {
+    int signature = Compression.word(head);
+    return signature == ZipArchive.FILE || signature == ZipArchive.END;
+  }
+
+  /** Opens the outermost compression or archive of a file that {@link #isWrapped}. */
+  private static InputStream open(
+      String object, InputStream in, byte[] head, boolean quick, int most) throws IOException {
+    if (isZip(head)) {
+      return new ZipArchive(in, object, file -> isBackup(file, most));
+    }
+    return switch (Compression.of(head)) {
+      case GZIP -> new GzipSource(in, object, Codecs.inflater(quick));
+      case ZSTD -> Codecs.withLibrary(object, () -> new ZstdSource(in, object));
+      case NONE -> new TarArchive(in, object, file -> isBackup(file, most));
+    };
   }
 
   private static boolean isBackup(byte[] head, int most) {
@@ -92,10 +79,10 @@ final class UnpackedBackup extends FilterInputStream {
     }
   }
 
-  private Wrapping look() throws IOException {
-    byte[] head = UnpackedInputStream.beginning(in, Wrapping.HEAD_BYTES);
+  private byte[] look() throws IOException {
+    byte[] head = UnpackedInputStream.beginning(in, TarArchive.BLOCK);
     in = new SequenceInputStream(new ByteArrayInputStream(head), in);
-    return Wrapping.of(head);
+    return head;
   }
 
   /** Frees memory outside of the heap. */

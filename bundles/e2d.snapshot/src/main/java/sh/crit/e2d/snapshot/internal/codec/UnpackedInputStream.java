@@ -38,7 +38,7 @@ abstract class UnpackedInputStream extends InputStream {
   protected abstract int next(byte[] bytes, int offset, int length) throws IOException;
 
   /** Frees memory outside of the heap. */
-  protected abstract void end() throws IOException;
+  protected void end() throws IOException {}
 
   @Override
   public final int read() throws IOException {

@@ -46,13 +46,8 @@ final class ZipArchive extends Archive {
   }
 
   ZipArchive(InputStream from, String object, Predicate<byte[]> isBackup) {
-    super(object, isBackup);
+    super(object, "zip", isBackup);
     this.input = new PackedInput(from, object, "zip");
-  }
-
-  @Override
-  String format() {
-    return "zip";
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 import sh.crit.e2d.spi.etcd.EtcdContent;
@@ -31,10 +32,8 @@ record SnapshotStream(InputStream stream, OptionalLong bytes) implements AutoClo
       throws E2dException {
     try {
       BufferedInputStream stream = new BufferedInputStream(snapshot.stream());
-      stream.mark(1);
-      if (stream.read() >= 0) {
-        stream.reset();
-      }
+      // The size is known once the first byte has arrived.
+      Codecs.peek(stream, 1);
       return sizeNeeded && snapshot.bytes().isEmpty()
           ? spooled(stream, directory)
           : new SnapshotStream(stream, snapshot.bytes());
