@@ -22,6 +22,13 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
     chunks = List.copyOf(chunks);
   }
 
+  /** Throws why it ends before its last chunk, if it does. */
+  public void requireWhole() throws E2dException {
+    if (broken.isPresent()) {
+      throw broken.get();
+    }
+  }
+
   /** Why this node cannot read its end although that is not damaged; empty if it can. */
   Optional<E2dException> newerVersion() {
     return broken.filter(e -> e.code() == ErrorCode.FAILED);

@@ -25,19 +25,13 @@ import sh.crit.e2d.spi.storage.Upload;
  *
  * <p>Any thread, one copy to a store at a time.
  */
-public final class ChainCopy {
+public record ChainCopy(ChunkStore chunks) {
   private static final Logger LOG = LoggerFactory.getLogger(ChainCopy.class);
   private static final String OPERATION = "snapshot.copy";
   private static final int ATTEMPTS = 2;
 
   /** The suffix of a damaged chunk, which no longer belongs to the chain. */
   private static final String ASIDE = ".damaged";
-
-  private final ChunkStore chunks;
-
-  public ChainCopy(ChunkStore chunks) {
-    this.chunks = chunks;
-  }
 
   /**
    * Copies missing chunks.
@@ -85,7 +79,7 @@ public final class ChainCopy {
     for (int attempt = 1; ; attempt++) {
       StoredObject copied = transfer(from.store(), chunk.object(), store, object, condition);
       try {
-        if (read(store, object).sha256().equals(chunk.sha256())) {
+        if (chunks.check(store, object).sha256().equals(chunk.sha256())) {
           return;
         }
         throw UnusableObjectException.damaged(
@@ -115,7 +109,7 @@ public final class ChainCopy {
       return Optional.of(Condition.ABSENT);
     }
     try {
-      if (read(store, object).sha256().equals(chunk.sha256())) {
+      if (chunks.check(store, object).sha256().equals(chunk.sha256())) {
         return Optional.empty();
       }
     } catch (E2dException e) {
@@ -127,10 +121,6 @@ public final class ChainCopy {
       return Optional.of(Condition.unchanged(left.get()));
     }
     throw refused(store, object);
-  }
-
-  private Chunk read(Store store, String object) throws E2dException {
-    return Failures.rereadIfDamaged(() -> chunks.read(store, object, ChunkReader.Sink.NONE));
   }
 
   private static StoredObject transfer(

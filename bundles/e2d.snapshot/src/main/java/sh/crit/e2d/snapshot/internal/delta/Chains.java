@@ -47,7 +47,8 @@ public final class Chains {
         continue;
       }
       try {
-        requireNumber(catalog, object, place.get(), chain.chunks().size() + 1);
+        String url = catalog.store().url(object.name());
+        requireNumber(url, place.get().number(), chain.chunks().size() + 1);
         chain = next(catalog, chain, read(catalog, object));
       } catch (E2dException e) {
         // With the wrong key the backup is useless too, and reading it reports that.
@@ -65,9 +66,7 @@ public final class Chains {
     Key key = new Key(object.name(), object.version());
     Chunk chunk = known.get(key);
     if (chunk == null) {
-      chunk =
-          Failures.rereadIfDamaged(
-              () -> chunks.read(catalog.store(), object.name(), ChunkReader.Sink.NONE));
+      chunk = chunks.check(catalog.store(), object.name());
       if (known.size() >= REMEMBERED) {
         known.clear();
       }
@@ -76,13 +75,10 @@ public final class Chains {
     return chunk;
   }
 
-  private static void requireNumber(
-      Catalog catalog, StoredObject object, BackupObjectNames.Place place, long expected)
-      throws E2dException {
-    if (place.number() != expected) {
+  private static void requireNumber(String url, long number, long expected) throws E2dException {
+    if (number != expected) {
       throw damaged(
-          catalog.store().url(object.name()),
-          "is chunk " + place.number() + ", and chunk " + expected + " is missing before it");
+          url, "is chunk " + number + ", and chunk " + expected + " is missing before it");
     }
   }
 

@@ -31,12 +31,12 @@ final class ChunkReader {
   private static final int BLOCK = 64 * 1024;
 
   private final String url;
-  private final DigestInputStream digested;
+  private final InputStream plain;
+  private final MessageDigest sha256;
   private final DataInputStream in;
 
   /** Receives the content of a chunk, in order. */
   interface Sink {
-    Sink NONE = revision -> {};
 
     void revision(Revision revision) throws E2dException;
 
@@ -44,29 +44,29 @@ final class ChunkReader {
     default void lease(long id, long ttlSeconds) {}
   }
 
-  private ChunkReader(String url, MessageDigest sha256, InputStream plain) {
+  /**
+   * @param url its name in messages
+   * @param sha256 a new digest
+   */
+  ChunkReader(String url, MessageDigest sha256, InputStream plain) {
     this.url = url;
-    this.digested = new DigestInputStream(plain, sha256);
-    this.in = new DataInputStream(digested);
+    this.plain = plain;
+    this.sha256 = sha256;
+    this.in = new DataInputStream(new DigestInputStream(plain, sha256));
   }
 
   /**
    * Reads a chunk to its end.
    *
    * @param object its name in the store
-   * @param url its name in messages
    * @param sealed whether it was encrypted
-   * @param sha256 a new digest
    * @throws UnusableObjectException SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED
    */
-  static Chunk read(
-      String object, String url, boolean sealed, MessageDigest sha256, InputStream plain, Sink sink)
-      throws IOException, E2dException {
-    ChunkReader reader = new ChunkReader(url, sha256, plain);
+  Chunk read(String object, boolean sealed, Sink sink) throws IOException, E2dException {
     try {
-      Chunk.Head head = reader.head(plain);
-      reader.records(head, sink);
-      return new Chunk(object, head, reader.end(plain), sealed);
+      Chunk.Head head = head();
+      records(head, sink);
+      return new Chunk(object, head, end(), sealed);
     } catch (EOFException e) {
       throw UnusableObjectException.damaged(url, "ends too early");
     } catch (UTFDataFormatException e) {
@@ -74,14 +74,14 @@ final class ChunkReader {
     }
   }
 
-  private Chunk.Head head(InputStream plain) throws IOException {
+  private Chunk.Head head() throws IOException {
     byte[] magic = in.readNBytes(ChunkWriter.MAGIC.length());
     if (!ChunkWriter.MAGIC.equals(new String(magic, StandardCharsets.ISO_8859_1))) {
       throw UnusableObjectException.damaged(url, "is not a chunk of changes");
     }
     int version = in.readInt();
     if (version != ChunkWriter.VERSION && version != ChunkWriter.FIRST_VERSION) {
-      throw version > ChunkWriter.VERSION && isWhole(plain)
+      throw version > ChunkWriter.VERSION && isWhole()
           ? newer(url)
           : UnusableObjectException.damaged(url, "is of version " + version + ", which is none");
     }
@@ -105,8 +105,7 @@ final class ChunkReader {
   }
 
   /** Whether the rest ends with the SHA-256 of all before, as in every version. */
-  private boolean isWhole(InputStream plain) throws IOException {
-    MessageDigest sha256 = digested.getMessageDigest();
+  private boolean isWhole() throws IOException {
     byte[] bytes = plain.readNBytes(BLOCK);
     while (bytes.length > ChunkWriter.DIGEST_BYTES) {
       int before = bytes.length - ChunkWriter.DIGEST_BYTES;
@@ -180,8 +179,8 @@ final class ChunkReader {
   }
 
   /** Checks the SHA-256, and that nothing follows. */
-  private String end(InputStream plain) throws IOException {
-    byte[] found = digested.getMessageDigest().digest();
+  private String end() throws IOException {
+    byte[] found = sha256.digest();
     byte[] written = plain.readNBytes(ChunkWriter.DIGEST_BYTES);
     if (!Arrays.equals(found, written)) {
       throw UnusableObjectException.damaged(url, "was altered: its SHA-256 differs");

@@ -77,7 +77,7 @@ public record ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean en
         () -> {
           try (Upload upload = store.write(object);
               FinishingOutputStream sealed =
-                  seal(url, base, new CountedOutput(upload.stream(), url));
+                  seal(url, base.seal().isPresent(), new CountedOutput(upload.stream(), url));
               FinishingOutputStream packed = Codecs.pack(PACKING, url, sealed, 1)) {
             String sha256 = ChunkWriter.write(head, leases, revisions, cipher.sha256(), packed);
             packed.finish();
@@ -88,9 +88,10 @@ public record ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean en
         });
   }
 
-  private FinishingOutputStream seal(String url, Entry base, OutputStream to)
+  /** Encrypts if this node does, or if readers expect it. */
+  public FinishingOutputStream seal(String url, boolean expected, OutputStream to)
       throws IOException, E2dException {
-    return encrypted || base.seal().isPresent()
+    return encrypted || expected
         ? cipher.seal(Restore.key(caKey, url), to)
         : Codecs.pack(CompressionSettings.NONE, url, to, 1);
   }
@@ -107,9 +108,16 @@ public record ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean en
             boolean sealed =
                 SealFormat.of(Codecs.peek(in, SealFormat.HEAD_BYTES))
                     .equals(Optional.of(SealFormat.SEALED));
-            return unpacked(object, url, sealed, sealed ? open(url, in) : in, sink);
+            try (InputStream plain = unpack(url, sealed ? open(url, in) : in)) {
+              return new ChunkReader(url, cipher.sha256(), plain).read(object, sealed, sink);
+            }
           }
         });
+  }
+
+  /** Reads a chunk only to check it; a second time if it seems damaged. */
+  Chunk check(Store store, String object) throws E2dException {
+    return Failures.rereadIfDamaged(() -> read(store, object, revision -> {}));
   }
 
   private InputStream open(String url, BufferedInputStream in) throws IOException, E2dException {
@@ -158,15 +166,11 @@ public record ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean en
     return Optional.ofNullable(last.get());
   }
 
-  private Chunk unpacked(
-      String object, String url, boolean sealed, InputStream opened, ChunkReader.Sink sink)
-      throws IOException, E2dException {
+  private static InputStream unpack(String url, InputStream opened) throws IOException {
     BufferedInputStream packed = new BufferedInputStream(opened);
     if (Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES)) != Compression.GZIP) {
       throw UnusableObjectException.damaged(url, "is not a chunk of changes");
     }
-    try (InputStream plain = Codecs.unpack(url, packed, false)) {
-      return ChunkReader.read(object, url, sealed, cipher.sha256(), plain, sink);
-    }
+    return Codecs.unpack(url, packed, false);
   }
 }

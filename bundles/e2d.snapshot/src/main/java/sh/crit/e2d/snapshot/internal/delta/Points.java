@@ -224,9 +224,7 @@ public final class Points {
     }
     Chain chain = after(catalog, listing, base, c -> c.reach() >= revision);
     if (revision > chain.reach()) {
-      if (chain.broken().isPresent()) {
-        throw chain.broken().get();
-      }
+      chain.requireWhole();
       throw missing(
           base.id() + "@" + revision,
           "the changes after backup " + base.id() + " lead to revision " + chain.reach());
@@ -303,9 +301,7 @@ public final class Points {
               ? within(catalog.store(), chunk, time)
               : chunk.head().to();
     }
-    if (chain.broken().isPresent()) {
-      throw chain.broken().get();
-    }
+    chain.requireWhole();
     return new Point(chain, revision, false);
   }
 

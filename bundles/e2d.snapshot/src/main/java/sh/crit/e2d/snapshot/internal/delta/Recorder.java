@@ -182,9 +182,7 @@ public final class Recorder {
       if (chain.newerVersion().isPresent()) {
         throw ChainRecording.gap(chain.base(), chain.reach(), "a newer version of e2d went on");
       }
-      if (chain.broken().isPresent()) {
-        throw chain.broken().get();
-      }
+      chain.requireWhole();
       ChainRecording begun =
           new ChainRecording(
               chain, sources.chunks().last(store, chain), sources.member().position());

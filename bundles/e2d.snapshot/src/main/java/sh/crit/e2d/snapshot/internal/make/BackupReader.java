@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,24 +27,9 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
 import sh.crit.e2d.spi.storage.Store;
 
 /** Reads stored backups and checks them. Safe for several threads. */
-public final class BackupReader {
+public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   /** More than the magic number of a database needs. */
   private static final int ENOUGH = 512;
-
-  private final Restore restore;
-  private final SnapshotCipher cipher;
-  private final Optional<Path> caKey;
-
-  public BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
-    this.restore = new Restore(cipher);
-    this.cipher = cipher;
-    this.caKey = caKey;
-  }
-
-  /** Returns a new SHA-256. */
-  public MessageDigest sha256() {
-    return cipher.sha256();
-  }
 
   /** Checks every byte of a backup, like {@link #read}. */
   public Report verify(Store store, Entry entry, Consumer<String> progress) throws E2dException {
@@ -238,7 +222,7 @@ public final class BackupReader {
       Store store, String object, Restore.Order order, OutputStream sink, ByteListener watch)
       throws E2dException {
     try (InputStream in = store.read(object, 0)) {
-      return restore.run(order, in, sink, watch);
+      return new Restore(cipher).run(order, in, sink, watch);
     } catch (IOException e) {
       // Only closing a completely read stream throws this here.
       throw Failures.ofStore("snapshot.read", order.object(), "cannot be closed", e);

@@ -14,17 +14,18 @@ import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 
-/** The node's own member, the source of backups and changes. Safe for several threads. */
-public final class OwnMember {
+/**
+ * The node's own member, the source of backups and changes. Safe for several threads.
+ *
+ * @param endpoint its client URL
+ * @param node the name of this node, empty while unknown
+ */
+public record OwnMember(
+    EtcdCluster cluster, EtcdContent content, String endpoint, Supplier<String> node) {
   private static final Logger LOG = LoggerFactory.getLogger(OwnMember.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final Duration PROOF_DEADLINE = Duration.ofMinutes(2);
   private static final Duration SILENCE = Duration.ofMinutes(1);
-
-  private final EtcdCluster cluster;
-  private final EtcdContent content;
-  private final String endpoint;
-  private final Supplier<String> node;
 
   /** Whether a member has the history from which a backup of its cluster was taken. */
   public enum Lineage {
@@ -44,18 +45,6 @@ public final class OwnMember {
     public boolean isAfter(Position other) {
       return term > other.term || (term == other.term && index > other.index);
     }
-  }
-
-  /**
-   * @param endpoint its client URL
-   * @param node the name of this node, empty while unknown
-   */
-  public OwnMember(
-      EtcdCluster cluster, EtcdContent content, String endpoint, Supplier<String> node) {
-    this.cluster = cluster;
-    this.content = content;
-    this.endpoint = endpoint;
-    this.node = node;
   }
 
   public EtcdCluster.MemberStatus status() throws E2dException {
@@ -91,8 +80,11 @@ public final class OwnMember {
     }
   }
 
+  /** Returns the cluster's marker; empty if it was not restored. */
   public Optional<RestoreMarker> marker() throws E2dException {
-    return RestoreMarker.of(content, endpoint);
+    return content
+        .get(List.of(endpoint), RestoreMarker.KEY, DEADLINE)
+        .flatMap(RestoreMarker::parse);
   }
 
   /**

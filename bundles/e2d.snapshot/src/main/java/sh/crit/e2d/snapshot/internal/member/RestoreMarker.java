@@ -2,17 +2,14 @@ package sh.crit.e2d.snapshot.internal.member;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
-import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /**
  * The marker of a restored cluster.
@@ -26,7 +23,6 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 public record RestoreMarker(String backup, String instead, String time, String cluster) {
   static final String KEY = "/_e2d/snapshot";
   private static final Logger LOG = LoggerFactory.getLogger(RestoreMarker.class);
-  private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   /** Returns the ID of the backup, without a revision after it. */
   public String base() {
@@ -35,9 +31,7 @@ public record RestoreMarker(String backup, String instead, String time, String c
 
   /** The cluster of which this one is a copy or the successor; 0 if it is not known. */
   public long former() {
-    return cluster == null || !cluster.matches("[0-9a-f]{1,16}")
-        ? 0
-        : Long.parseUnsignedLong(cluster, 16);
+    return cluster == null || !cluster.matches("[0-9a-f]{1,16}") ? 0 : HexId.parse(cluster);
   }
 
   public Optional<Instant> restored() {
@@ -54,12 +48,9 @@ public record RestoreMarker(String backup, String instead, String time, String c
         && PointId.parse(backup).revision().orElse(0) >= wanted;
   }
 
-  /** Returns the cluster's marker; empty if it was not restored. */
-  static Optional<RestoreMarker> of(EtcdContent content, String endpoint) throws E2dException {
-    Optional<String> value = content.get(List.of(endpoint), KEY, DEADLINE);
+  static Optional<RestoreMarker> parse(String json) {
     try {
-      return value
-          .map(json -> new Gson().fromJson(json, RestoreMarker.class))
+      return Optional.ofNullable(new Gson().fromJson(json, RestoreMarker.class))
           .filter(marker -> marker.backup() != null && !marker.backup().isEmpty());
     } catch (JsonParseException e) {
       LOG.warn("the key {} was not written by e2d: it has no JSON of a restore", KEY);

@@ -21,11 +21,8 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
  *
  * <p>Safe for several threads.
  */
-public final class Backup {
+public record Backup(SnapshotCipher cipher, int cores) {
   private static final String OPERATION = "snapshot.write";
-
-  private final SnapshotCipher cipher;
-  private final int cores;
 
   /**
    * A backup to make.
@@ -45,11 +42,6 @@ public final class Backup {
         throw new IllegalArgumentException("this format needs the size in advance");
       }
     }
-  }
-
-  public Backup(SnapshotCipher cipher, int cores) {
-    this.cipher = cipher;
-    this.cores = cores;
   }
 
   /**

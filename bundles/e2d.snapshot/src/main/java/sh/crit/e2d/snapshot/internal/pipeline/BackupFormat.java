@@ -15,15 +15,9 @@ public record BackupFormat(Family family, boolean encrypted, CompressionSettings
 
   public enum Family {
     /** e2d's own format, with etcd's hash at the end of the database. */
-    OWN(SealFormat.SEALED),
+    OWN,
     /** The format of the Go program, without etcd's hash. */
-    E2D(SealFormat.E2D);
-
-    private final SealFormat seal;
-
-    Family(SealFormat seal) {
-      this.seal = seal;
-    }
+    E2D
   }
 
   public BackupFormat {
@@ -36,7 +30,8 @@ public record BackupFormat(Family family, boolean encrypted, CompressionSettings
   }
 
   public Optional<SealFormat> seal() {
-    return encrypted ? Optional.of(family.seal) : Optional.empty();
+    SealFormat format = family == Family.OWN ? SealFormat.SEALED : SealFormat.E2D;
+    return encrypted ? Optional.of(format) : Optional.empty();
   }
 
   /** Whether the object is exactly etcd's snapshot. */

@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
  *
  * <p>Safe for several threads.
  */
-public final class Restore {
+public record Restore(SnapshotCipher cipher) {
   private static final String OPERATION = "snapshot.read";
 
   /** Ends the message about a backup that is damaged, truncated or empty. */
@@ -31,8 +31,6 @@ public final class Restore {
 
   /** Enough to recognise other types of files too. */
   private static final int HEAD_BYTES = 512;
-
-  private final SnapshotCipher cipher;
 
   /**
    * A backup to read.
@@ -53,10 +51,6 @@ public final class Restore {
     public static Order of(String object, Optional<Path> caKey) {
       return new Order(object, caKey, OptionalLong.empty(), Optional.empty(), false);
     }
-  }
-
-  public Restore(SnapshotCipher cipher) {
-    this.cipher = cipher;
   }
 
   /**
@@ -102,12 +96,11 @@ public final class Restore {
       byte[] head = Codecs.peek(sealed, HEAD_BYTES);
       Optional<SealFormat> seal = SealFormat.of(head);
       Optional<String> keyId = Optional.empty();
-      Optional<Path> key =
-          seal.isEmpty() ? Optional.empty() : Optional.of(key(order.caKey(), order.object()));
+
       DatabaseStream database = new DatabaseStream(rules(order, seal, head), cipher.sha256(), out);
       InputStream plain = sealed;
       if (seal.isPresent()) {
-        OpenedInputStream opened = cipher.open(seal.get(), key.orElseThrow(), name, sealed);
+        OpenedInputStream opened = cipher.open(seal.get(), key(order.caKey(), name), name, sealed);
         keyId = Optional.of(opened.keyId());
         plain = opened;
       }

@@ -224,7 +224,7 @@ record Copier(
     String url = from.url(object);
     Optional<StoredObject> left = to.find(entry.object());
     try (InputStream in = from.read(object, 0);
-        DigestInputStream digested = new DigestInputStream(in, reader.sha256());
+        DigestInputStream digested = new DigestInputStream(in, reader.cipher().sha256());
         Upload upload = to.write(entry.object(), entry.stored().bytes())) {
       long bytes = digested.transferTo(upload.stream());
       String sha256 = Sha256.hex(digested.getMessageDigest().digest());

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -37,7 +38,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * Writes a state to a file. If changes follow the backup, they are replayed in a scratch etcd, and
  * the file is a snapshot of that etcd. Safe for several threads.
  */
-final class Fetcher {
+record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
   private static final String OPERATION = "snapshot.fetch";
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -49,20 +50,6 @@ final class Fetcher {
    * fault of a chunk.
    */
   private static final int ATTEMPTS = 2;
-
-  private final BackupReader reader;
-  private final EtcdRestore restore;
-  private final EtcdContent content;
-  private final Backup copy;
-  private final Replayer replayer;
-
-  Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
-    this.reader = reader;
-    this.restore = parts.restore();
-    this.content = parts.content();
-    this.copy = new Backup(parts.cipher(), 1);
-    this.replayer = replayer;
-  }
 
   /**
    * Creates a file with a state, deleted after a failure. The file is not synced: it only serves to
@@ -137,7 +124,7 @@ final class Fetcher {
     Path workDir = to.resolveSibling("." + to.getFileName() + ".replay");
     Report[] result = new Report[1];
     boolean whole = false;
-    try (EtcdRestore.Scratch etcd = restore.scratch(database, hashed, workDir)) {
+    try (EtcdRestore.Scratch etcd = parts.restore().scratch(database, hashed, workDir)) {
       replayer.replay(
           store,
           point,
@@ -154,9 +141,9 @@ final class Fetcher {
 
   private Report snapshot(EtcdRestore.Scratch etcd, Point point, OutputStream sink)
       throws E2dException {
-    try (EtcdContent.Snapshot snapshot = content.snapshot(etcd.endpoint(), SILENCE)) {
+    try (EtcdContent.Snapshot snapshot = parts.content().snapshot(etcd.endpoint(), SILENCE)) {
       Backup.Order order = new Backup.Order(point.id(), PLAIN, Optional.empty(), snapshot.bytes());
-      return copy.run(order, snapshot.stream(), sink, ByteListener.NONE);
+      return new Backup(parts.cipher(), 1).run(order, snapshot.stream(), sink, ByteListener.NONE);
     }
   }
 
@@ -165,10 +152,9 @@ final class Fetcher {
   }
 
   private static Report write(Path to, Source source) throws E2dException {
-    FileChannel channel = create(to);
+    OutputStream sink = create(to);
     boolean whole = false;
-    try (channel;
-        OutputStream sink = Channels.newOutputStream(channel)) {
+    try (sink) {
       Report report = source.into(sink);
       whole = true;
       return report;
@@ -182,12 +168,10 @@ final class Fetcher {
     }
   }
 
-  private static FileChannel create(Path to) throws E2dException {
+  private static OutputStream create(Path to) throws E2dException {
     try {
-      return FileChannel.open(
-          to,
-          Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-          Permissions.OWNER_FILE);
+      Set<OpenOption> anew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      return Channels.newOutputStream(FileChannel.open(to, anew, Permissions.OWNER_FILE));
     } catch (FileAlreadyExistsException e) {
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,

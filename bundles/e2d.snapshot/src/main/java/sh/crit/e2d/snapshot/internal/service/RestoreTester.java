@@ -95,9 +95,7 @@ record RestoreTester(
           "revision " + found.revision(),
           "revision " + point.revision());
     }
-    if (point.chain().broken().isPresent()) {
-      throw point.chain().broken().get();
-    }
+    point.chain().requireWhole();
     long millis = base.millis() + Duration.between(begin, clock.instant()).toMillis();
     String hash = HexId.format(found.hash());
     return new Snapshots.Drill(base.backup(), found.revision(), found.keys(), hash, false, millis);

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -111,14 +110,9 @@ final class StandbyStores implements Replication {
   public void write(String url, String name, String text, Condition condition) throws E2dException {
     try (Store store = stores.open(url);
         Upload upload = store.write(object(store, name))) {
-      OutputStream out = upload.stream();
-      if (chunks.encrypted() || encrypted.contains(url)) {
-        try (var sealed = chunks.cipher().seal(Restore.key(chunks.caKey(), url), out)) {
-          sealed.write(text.getBytes(UTF_8));
-          sealed.finish();
-        }
-      } else {
-        out.write(text.getBytes(UTF_8));
+      try (var sealed = chunks.seal(url, encrypted.contains(url), upload.stream())) {
+        sealed.write(text.getBytes(UTF_8));
+        sealed.finish();
       }
       upload.complete(condition);
     } catch (IOException e) {
