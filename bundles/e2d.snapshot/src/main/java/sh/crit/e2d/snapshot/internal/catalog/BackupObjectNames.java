@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
+import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
@@ -63,8 +64,8 @@ public record BackupObjectNames(String newest) {
     return object.endsWith(".zst") ? Compression.ZSTD : Compression.NONE;
   }
 
-  static boolean isEncrypted(String object) {
-    return object.contains(".db.enc");
+  static Optional<SealFormat> seal(String object) {
+    return object.contains(".db.enc") ? Optional.of(SealFormat.SEALED) : Optional.empty();
   }
 
   /** The folder of the backups, ending in a slash. */
@@ -98,12 +99,12 @@ public record BackupObjectNames(String newest) {
 
   /** The id of the backup whose sidecar this is. */
   public Optional<String> idOfSidecar(String name) {
-    return match(SIDECAR, name);
+    return match(folder(), SIDECAR, name).map(m -> m.group(1));
   }
 
   /** The id of the backup whose object this is. */
   public Optional<String> idOfObject(String name) {
-    return match(OBJECT, name);
+    return match(folder(), OBJECT, name).map(m -> m.group(1));
   }
 
   /**
@@ -130,18 +131,13 @@ public record BackupObjectNames(String newest) {
 
   /** The place of a chunk with this name; empty for another object. */
   public Optional<Place> place(String name) {
-    return Optional.of(name)
-        .filter(n -> n.startsWith(changes()))
-        .map(n -> CHUNK.matcher(n.substring(changes().length())))
-        .filter(Matcher::matches)
+    return match(changes(), CHUNK, name)
         .map(m -> new Place(m.group(1), Long.parseLong(m.group(2)), Long.parseLong(m.group(3))));
   }
 
-  private Optional<String> match(Pattern pattern, String name) {
-    if (!name.startsWith(folder())) {
-      return Optional.empty();
-    }
-    Matcher found = pattern.matcher(name.substring(folder().length()));
-    return found.matches() ? Optional.of(found.group(1)) : Optional.empty();
+  private static Optional<Matcher> match(String folder, Pattern pattern, String name) {
+    return name.startsWith(folder)
+        ? Optional.of(pattern.matcher(name.substring(folder.length()))).filter(Matcher::matches)
+        : Optional.empty();
   }
 }

@@ -27,7 +27,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  *
  * <p>Safe for several threads while the store is open.
  */
-public final class Catalog {
+public final class Catalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
   private static final int ATTEMPTS = 3;
 
@@ -35,7 +35,12 @@ public final class Catalog {
   private final BackupObjectNames names;
   private final CatalogCache cache;
   private final Published published;
-  private final Sidecar sidecar = new Sidecar();
+  private final Sidecar sidecar;
+
+  /** Opens a store; the caller closes its catalog. */
+  public interface Opening {
+    Catalog open() throws E2dException;
+  }
 
   /**
    * @param cache of this store; may be reused when the store is opened again
@@ -45,6 +50,7 @@ public final class Catalog {
     this.names = new BackupObjectNames(store.newest());
     this.cache = cache;
     this.published = new Published(store, names, cache);
+    this.sidecar = new Sidecar(store, names);
   }
 
   public BackupObjectNames names() {
@@ -53,6 +59,16 @@ public final class Catalog {
 
   public Store store() {
     return store;
+  }
+
+  /** The URL of the published name, for people. */
+  public String url() {
+    return store.url(names.newest());
+  }
+
+  @Override
+  public void close() {
+    store.close();
   }
 
   /**
@@ -121,7 +137,7 @@ public final class Catalog {
   private String kept(StoredObject object) {
     return ("%s: was found at %s and could not be read; backups continue, and it is kept until you"
             + " delete it")
-        .formatted(store.url(object.name()), store.url(names.newest()));
+        .formatted(store.url(object.name()), url());
   }
 
   /**
@@ -183,7 +199,7 @@ public final class Catalog {
     }
     CatalogCache.Read read;
     try {
-      read = new CatalogCache.Read(Optional.of(readSidecar(id)), Optional.empty());
+      read = new CatalogCache.Read(Optional.of(sidecar.read(id)), Optional.empty());
     } catch (E2dException e) {
       read = new CatalogCache.Read(Optional.empty(), Optional.of(e.getMessage()));
       switch (e.code()) {
@@ -197,12 +213,6 @@ public final class Catalog {
     }
     cache.remember(object, read);
     return read;
-  }
-
-  private Entry readSidecar(String id) throws E2dException {
-    String name = names.sidecar(id);
-    return Failures.rereadIfDamaged(
-        () -> sidecar.read(SmallObjects.read(store, name), id, names, store.url(name)));
   }
 
   /**
@@ -230,27 +240,7 @@ public final class Catalog {
 
   /** Adds a backup that is completely stored. */
   public void add(Entry entry) throws E2dException {
-    writeSidecar(entry, Condition.ABSENT);
-  }
-
-  /** Writes a sidecar and reads it back, since a backup is not found without it. */
-  private void writeSidecar(Entry entry, Condition condition) throws E2dException {
-    String name = names.sidecar(entry.id());
-    String text = sidecar.write(entry);
-    Condition still = condition;
-    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-      StoredObject written = SmallObjects.write(store, name, text, still);
-      if (SmallObjects.read(store, name).equals(text)) {
-        return;
-      }
-      still = Condition.unchanged(written);
-    }
-    String url = store.url(name);
-    throw new E2dException(
-        ErrorCode.SNAPSHOT_DAMAGED,
-        "snapshot.catalog",
-        url,
-        url + ": the store returned other data than was written");
+    sidecar.write(entry, Condition.ABSENT);
   }
 
   /**
@@ -281,11 +271,19 @@ public final class Catalog {
     }
   }
 
-  /** Records that a backup is damaged, if the failure means that. */
-  public void recordDamage(Entry entry, E2dException found) {
-    if (entry.isForeign() || found.code() != ErrorCode.SNAPSHOT_DAMAGED) {
-      return;
+  /** Runs a check of a backup. If that finds damage, the backup no longer counts as verified. */
+  public <T> T recordingDamage(Entry entry, Failures.Attempt<T> check) throws E2dException {
+    try {
+      return check.run();
+    } catch (E2dException e) {
+      if (!entry.isForeign() && e.code() == ErrorCode.SNAPSHOT_DAMAGED) {
+        recordDamage(entry, e);
+      }
+      throw e;
     }
+  }
+
+  private void recordDamage(Entry entry, E2dException found) {
     try {
       update(entry.id(), e -> e.failed(found.getMessage()));
     } catch (E2dException e) {
@@ -303,9 +301,9 @@ public final class Catalog {
     String name = names.sidecar(id);
     for (int attempt = 1; ; attempt++) {
       StoredObject there = store.find(name).orElseThrow(() -> missing(id));
-      Entry entry = change.apply(readSidecar(id));
+      Entry entry = change.apply(sidecar.read(id));
       try {
-        writeSidecar(entry, Condition.unchanged(there));
+        sidecar.write(entry, Condition.unchanged(there));
         return entry;
       } catch (E2dException e) {
         if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
@@ -315,10 +313,11 @@ public final class Catalog {
     }
   }
 
-  /** Deletes a backup, but not its published copy. */
+  /** Deletes a backup and the changes after it, but not its published copy. */
   public void remove(Entry entry) throws E2dException {
     store.delete(names.sidecar(entry.id()));
     store.delete(entry.object());
+    deleteChain(entry.id());
   }
 
   /** Deletes the changes after a deleted backup, the last chunk first. */
@@ -341,18 +340,14 @@ public final class Catalog {
       }
       String base = place.get().base();
       if (!gone.containsKey(base)) {
-        gone.put(base, isGone(listing, base));
+        // A sidecar that cannot be read now may still exist.
+        gone.put(base, listing.entry(base).isEmpty() && store.find(names.sidecar(base)).isEmpty());
       }
       if (gone.get(base)) {
         store.delete(object.name());
         LOG.info("{} is deleted: its backup no longer exists", store.url(object.name()));
       }
     }
-  }
-
-  /** A sidecar that cannot be read now may still exist. */
-  private boolean isGone(Listing listing, String base) throws E2dException {
-    return listing.entry(base).isEmpty() && store.find(names.sidecar(base)).isEmpty();
   }
 
   /**
@@ -379,20 +374,17 @@ public final class Catalog {
   /**
    * Copies a backup to the published name.
    *
-   * @param condition on the object that is there now
-   * @throws E2dException PRECONDITION_FAILED when that does not hold
+   * @throws E2dException PRECONDITION_FAILED when the object there has changed since the listing
    */
-  public void publish(Entry entry, Condition condition) throws E2dException {
+  public void publish(Listing listing, Entry entry) throws E2dException {
+    Condition condition = listing.published().map(Condition::unchanged).orElse(Condition.ABSENT);
     published.point(store.copy(entry.object(), names.newest(), condition), entry.id());
   }
 
   /** The error for an id that no backup has. */
   public E2dException missing(String id) {
-    String url = store.url(names.newest());
+    String which = id.isEmpty() ? "" : " '" + id + "'";
     return new E2dException(
-        ErrorCode.NOT_FOUND,
-        "snapshot.catalog",
-        id,
-        id.isEmpty() ? url + ": has no backup" : url + ": has no backup '" + id + "'");
+        ErrorCode.NOT_FOUND, "snapshot.catalog", id, url() + ": has no backup" + which);
   }
 }

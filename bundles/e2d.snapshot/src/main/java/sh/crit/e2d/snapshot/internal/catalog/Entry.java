@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
-import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.crypto.SealFormat;
@@ -68,16 +67,8 @@ public record Entry(
     Origin from = like.map(Entry::origin).orElse(Origin.UNKNOWN);
     Origin origin =
         new Origin(from.clusterId(), BackupObjectNames.revision(id), 0, 0, "", "", from.timeline());
-    Report named =
-        new Report(
-            DbDigest.UNKNOWN,
-            new Stored(object.size(), ""),
-            BackupObjectNames.compression(object.name()),
-            BackupObjectNames.isEncrypted(object.name())
-                ? Optional.of(SealFormat.SEALED)
-                : Optional.empty(),
-            0,
-            Optional.empty());
+    Optional<SealFormat> seal = BackupObjectNames.seal(object.name());
+    Report named = Report.unread(object.size(), BackupObjectNames.compression(object.name()), seal);
     return of(id, object.name(), BackupObjectNames.time(id), origin, named);
   }
 
@@ -87,10 +78,7 @@ public record Entry(
    * @param id {@link BackupObjectNames#FOREIGN_ID} or {@link BackupObjectNames#foreignId}
    */
   public static Entry foreign(String id, StoredObject object) {
-    Stored stored = new Stored(object.size(), "");
-    Report unread =
-        new Report(
-            DbDigest.UNKNOWN, stored, Compression.NONE, Optional.empty(), 0, Optional.empty());
+    Report unread = Report.unread(object.size(), Compression.NONE, Optional.empty());
     return of(id, object.name(), object.modified(), Origin.UNKNOWN, unread);
   }
 
@@ -155,15 +143,9 @@ public record Entry(
   /** Adds what the first chunk of changes after it says about it. */
   public Entry describedBy(long clusterId, String sha256) {
     Origin known = new Origin(clusterId, origin.revision(), 0, 0, "", "", origin.timeline());
-    Stored storedObject = new Stored(stored().bytes(), sha256);
+    Stored hashed = new Stored(stored().bytes(), sha256);
     Report all =
-        new Report(
-            report.database(),
-            storedObject,
-            report.compression(),
-            report.seal(),
-            0,
-            report.keyId());
+        new Report(report.database(), hashed, report.compression(), seal(), 0, report.keyId());
     return new Entry(id, object, time, known, all, proof, verified, problem, drilled);
   }
 

@@ -38,10 +38,8 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
     if (alike.isEmpty()) {
       return Optional.empty();
     }
-    Optional<String> pointed =
-        pointer().filter(p -> object.version().equals(p.version())).map(Pointer::id);
     Optional<Entry> found =
-        pointed.flatMap(id -> alike.stream().filter(e -> e.id().equals(id)).findFirst());
+        pointer(object).flatMap(p -> alike.stream().filter(e -> e.id().equals(p.id())).findFirst());
     if (found.isPresent()) {
       return found;
     }
@@ -54,9 +52,7 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
    * since is ours too.
    */
   boolean isForeign(StoredObject object, List<Entry> entries) throws E2dException {
-    return entry(object, entries).isEmpty()
-        && (entries.isEmpty()
-            || pointer().filter(p -> object.version().equals(p.version())).isEmpty());
+    return entry(object, entries).isEmpty() && (entries.isEmpty() || pointer(object).isEmpty());
   }
 
   boolean isOurPlace() throws E2dException {
@@ -71,6 +67,10 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
     } catch (E2dException e) {
       LOG.warn("{} must be read completely the next time: {}", object.name(), e.getMessage());
     }
+  }
+
+  private Optional<Pointer> pointer(StoredObject to) throws E2dException {
+    return pointer().filter(p -> to.version().equals(p.version()));
   }
 
   private Optional<Pointer> pointer() throws E2dException {

@@ -19,9 +19,6 @@ import java.util.Set;
 public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int atLeast) {
   private static final Duration ORPHAN_AGE = Duration.ofDays(1);
 
-  public static final RetentionPolicy DEFAULT =
-      new RetentionPolicy(Duration.ofHours(1), Duration.ofDays(1), Duration.ofDays(30), 3);
-
   public RetentionPolicy {
     if (all.isNegative() || hourly.isNegative() || daily.isNegative()) {
       throw new IllegalArgumentException("the time to keep backups cannot be negative");

@@ -14,14 +14,19 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Converts an {@link Entry} to the JSON that is stored beside a backup, and back. */
-final class Sidecar {
+/** Stores an {@link Entry} as JSON beside its backup, and reads it. */
+record Sidecar(Store store, BackupObjectNames names) {
   private static final int SCHEMA = 1;
+  private static final int ATTEMPTS = 3;
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern CHECKED =
       Pattern.compile("(.*),\\s*\"check\": \"([0-9a-f]{64})\"\\s*}\\s*", Pattern.DOTALL);
@@ -66,8 +71,30 @@ final class Sidecar {
   /** The version of the schema, which is read first. */
   private record Version(int schema) {}
 
-  String write(Entry entry) {
-    return checked(document(entry));
+  /** Writes a sidecar and reads it back, since a backup is not found without it. */
+  void write(Entry entry, Condition condition) throws E2dException {
+    String name = names.sidecar(entry.id());
+    String text = checked(document(entry));
+    Condition still = condition;
+    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      StoredObject written = SmallObjects.write(store, name, text, still);
+      if (SmallObjects.read(store, name).equals(text)) {
+        return;
+      }
+      still = Condition.unchanged(written);
+    }
+    throw damaged(store.url(name), "the store returned other data than was written", null);
+  }
+
+  Entry read(String id) throws E2dException {
+    String name = names.sidecar(id);
+    return Failures.rereadIfDamaged(
+        () -> parse(SmallObjects.read(store, name), id, store.url(name)));
+  }
+
+  private static E2dException damaged(String url, String what, Throwable cause) {
+    return new E2dException(
+        ErrorCode.SNAPSHOT_DAMAGED, SmallObjects.OPERATION, url, url + ": " + what, cause);
   }
 
   /** Appends the SHA-256 of all fields as the last one. */
@@ -121,13 +148,12 @@ final class Sidecar {
   }
 
   /**
-   * Reads a sidecar. Gson reports wrong content by several unchecked exceptions.
+   * Parses a sidecar. Gson reports wrong content by several unchecked exceptions.
    *
    * @param id of the backup that it should describe
-   * @param names the possible names of the object
    * @param url for messages
    */
-  Entry read(String json, String id, BackupObjectNames names, String url) throws E2dException {
+  private Entry parse(String json, String id, String url) throws E2dException {
     try {
       Version version = GSON.fromJson(json, Version.class);
       if (version == null || version.schema() != SCHEMA) {
@@ -147,12 +173,7 @@ final class Sidecar {
       }
       return entry;
     } catch (RuntimeException e) {
-      throw new E2dException(
-          ErrorCode.SNAPSHOT_DAMAGED,
-          "snapshot.catalog",
-          url,
-          url + ": has invalid content; only the name of its backup is known",
-          e);
+      throw damaged(url, "has invalid content; only the name of its backup is known", e);
     }
   }
 

@@ -25,7 +25,7 @@ import sh.crit.e2d.spi.storage.Upload;
  *
  * <p>Any thread, one copy to a store at a time.
  */
-public record ChainCopy(ChunkStore chunks) {
+public record ChainCopy(Chains chains, ChunkStore chunks) {
   private static final Logger LOG = LoggerFactory.getLogger(ChainCopy.class);
   private static final String OPERATION = "snapshot.copy";
   private static final int ATTEMPTS = 2;
@@ -36,12 +36,14 @@ public record ChainCopy(ChunkStore chunks) {
   /**
    * Copies missing chunks.
    *
-   * @param chain in the source store
+   * @param original the backup in the source store
    * @param base the backup in the target store
    * @throws E2dException PRECONDITION_FAILED if other changes follow the backup there
    */
-  public void run(Catalog from, Chain chain, Catalog there, Entry base, Consumer<String> progress)
+  public void run(
+      Catalog from, Entry original, Catalog there, Entry base, Consumer<String> progress)
       throws E2dException {
+    Chain chain = chains.follow(from, original);
     chain.broken().ifPresent(why -> progress.accept(why.getMessage()));
     Chain present = new Chains(chunks).follow(there, base);
     int common = common(chain.chunks(), present.chunks());

@@ -8,7 +8,6 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -16,7 +15,6 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.snapshot.Replication.Changes;
 import sh.crit.e2d.spi.snapshot.Replication.History;
-import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Reads the chunks of a history as they arrive. The name of the next one follows from the last, so
@@ -27,13 +25,13 @@ public final class ChainTail implements Replication.Tail {
   /** The chain of an older backup than these has ended long ago. */
   private static final int BACKUPS_SEARCHED = 3;
 
-  private final Recorder.Opening opening;
+  private final Catalog.Opening opening;
   private final ChunkStore chunks;
   private final History history;
-  private final CatalogCache cache = new CatalogCache();
+
   private Optional<Chunk> last = Optional.empty();
 
-  public ChainTail(Recorder.Opening opening, ChunkStore chunks, History history) {
+  public ChainTail(Catalog.Opening opening, ChunkStore chunks, History history) {
     this.opening = opening;
     this.chunks = chunks;
     this.history = history;
@@ -46,12 +44,11 @@ public final class ChainTail implements Replication.Tail {
   @Override
   public Optional<Changes> after(long revision, boolean search) throws E2dException {
     last = last.filter(chunk -> chunk.head().to() == revision);
-    try (Store store = opening.open()) {
-      Catalog catalog = new Catalog(store, cache);
+    try (Catalog catalog = opening.open()) {
       if (last.isPresent()) {
         Chunk before = last.get();
         Place next = new Place(before.head().base(), before.head().number() + 1, revision + 1);
-        if (store.find(catalog.names().chunk(next)).isPresent()) {
+        if (catalog.store().find(catalog.names().chunk(next)).isPresent()) {
           // After a failure the search finds out whether a backup goes beyond it.
           last = Optional.empty();
           return read(catalog, next, before.sealed(), Optional.of(before.sha256()), revision);
@@ -64,7 +61,7 @@ public final class ChainTail implements Replication.Tail {
   private Optional<Changes> search(Catalog catalog, long revision) throws E2dException {
     Listing listing = catalog.look();
     Entry newest = listing.newest().orElseThrow(() -> catalog.missing(""));
-    String url = catalog.store().url(catalog.names().newest());
+    String url = catalog.url();
     if (!history(newest).equals(history)) {
       throw failure(
           ErrorCode.SNAPSHOT_DAMAGED,

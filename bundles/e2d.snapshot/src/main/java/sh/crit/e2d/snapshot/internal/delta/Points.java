@@ -23,6 +23,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
@@ -155,9 +156,7 @@ public final class Points {
     try {
       return Optional.of(after(catalog, listing, base));
     } catch (E2dException e) {
-      boolean unreadable =
-          e.code() == ErrorCode.WRONG_KEY || e.code() == ErrorCode.BAD_CONFIGURATION;
-      if (!unreadable && !(now && e.code() == ErrorCode.STORAGE_UNUSABLE)) {
+      if (!Failures.isAboutKey(e) && !(now && e.code() == ErrorCode.STORAGE_UNUSABLE)) {
         throw e;
       }
       LOG.warn("the changes after backup {} cannot be read: {}", base.id(), e.getMessage());
@@ -268,11 +267,8 @@ public final class Points {
     Optional<Entry> other = lastBefore(time, listing.entries().stream());
     Optional<Long> cluster = newest.map(e -> e.origin().clusterId());
     if (cluster.isEmpty() || other.isEmpty()) {
-      return "no backup at "
-          + catalog.store().url(catalog.names().newest())
-          + " was made before "
-          + time
-          + "; if nodes have stores of their own, ask another one";
+      return "no backup at %s was made before %s; if nodes have stores of their own, ask another one"
+          .formatted(catalog.url(), time);
     }
     String id = other.get().id();
     String former = HexId.format(other.get().origin().clusterId());

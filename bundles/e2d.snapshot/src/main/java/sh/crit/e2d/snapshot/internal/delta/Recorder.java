@@ -11,7 +11,6 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -19,7 +18,6 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Stores every change of the cluster soon after it was made. The leader's node does this, in
@@ -93,22 +91,16 @@ public final class Recorder {
     }
   }
 
-  public interface Opening {
-    Store open() throws E2dException;
-  }
-
   /**
    * The services that it uses.
    *
    * @param member the source of the changes
    */
   public record Sources(
-      Opening store,
-      CatalogCache cache,
+      Catalog.Opening store,
       Chains chains,
       ChunkStore chunks,
       EtcdChanges changes,
-      String endpoint,
       OwnMember member) {}
 
   /**
@@ -162,8 +154,7 @@ public final class Recorder {
 
   /** Continues the chain of this cluster's newest backup, if there is one. */
   private boolean begin() throws E2dException {
-    try (Store store = sources.store().open()) {
-      Catalog catalog = new Catalog(store, sources.cache());
+    try (Catalog catalog = sources.store().open()) {
       looked = clock.instant();
       refresh = false;
       long cluster = sources.member().status().clusterId();
@@ -183,11 +174,11 @@ public final class Recorder {
         throw ChainRecording.gap(chain.base(), chain.reach(), "a newer version of e2d went on");
       }
       chain.requireWhole();
-      ChainRecording begun =
-          new ChainRecording(
-              chain, sources.chunks().last(store, chain), sources.member().position());
+      Optional<Revision> last = sources.chunks().last(catalog.store(), chain);
+      ChainRecording begun = new ChainRecording(chain, last, sources.member().position());
       requireSameHistory(chain);
-      feed = Optional.of(sources.changes().watch(sources.endpoint(), begun.from(), DEADLINE));
+      String endpoint = sources.member().endpoint();
+      feed = Optional.of(sources.changes().watch(endpoint, begun.from(), DEADLINE));
       session = Optional.of(begun);
       if (sources.chunks().hasOtherFormThan(base.get())) {
         backupWanted.run();
@@ -259,8 +250,7 @@ public final class Recorder {
       report(current);
       return;
     }
-    try (Store store = sources.store().open()) {
-      Catalog catalog = new Catalog(store, sources.cache());
+    try (Catalog catalog = sources.store().open()) {
       if (!current.idle()) {
         if (catalog.store().find(catalog.names().sidecar(current.base().id())).isEmpty()) {
           LOG.warn("backup {} is gone, so no changes can follow it", current.base().id());
@@ -292,12 +282,9 @@ public final class Recorder {
     }
     for (Change change : revision.changes()) {
       if (change instanceof Put put && put.lease() != 0 && !current.knows(put.lease())) {
-        current.lease(
-            put.lease(),
-            sources
-                .changes()
-                .grantedTtl(sources.endpoint(), put.lease(), DEADLINE)
-                .orElse(UNKNOWN_TTL));
+        String endpoint = sources.member().endpoint();
+        OptionalLong ttl = sources.changes().grantedTtl(endpoint, put.lease(), DEADLINE);
+        current.lease(put.lease(), ttl.orElse(UNKNOWN_TTL));
       }
     }
   }

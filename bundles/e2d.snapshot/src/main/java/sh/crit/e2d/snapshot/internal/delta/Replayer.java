@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
@@ -19,17 +20,13 @@ public record Replayer(ChunkStore chunks, EtcdCluster cluster, EtcdChanges chang
   /** For a lease that had expired before its time to live could be read. */
   private static final long UNKNOWN_TTL_SECONDS = 60;
 
-  /** The work that is done while leases are kept alive. */
-  public interface Work {
-    void run() throws E2dException;
-  }
-
   /**
-   * Replays changes, and then does the work.
+   * Replays changes, and then does the work while leases are kept alive.
    *
    * @throws E2dException SNAPSHOT_DAMAGED, naming the revision with a different result
    */
-  public void replay(Store store, Point point, String endpoint, Work work) throws E2dException {
+  public void replay(Store store, Point point, String endpoint, Failures.Attempt<?> work)
+      throws E2dException {
     try (EtcdChanges.Replay replay = changes.replay(endpoint, DEADLINE)) {
       Run run = new Run(replay, revision(endpoint), point);
       for (Chunk chunk : point.chain().chunks()) {

@@ -218,7 +218,7 @@ public final class BackupMaker {
     if (all || now.revision() >= stored) {
       return now;
     }
-    String url = catalog.store().url(catalog.names().newest());
+    String url = catalog.url();
     throw new E2dException(
         ErrorCode.PRECONDITION_FAILED,
         "snapshot.make",

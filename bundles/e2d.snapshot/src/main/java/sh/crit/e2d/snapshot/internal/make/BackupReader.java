@@ -16,7 +16,6 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
-import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
@@ -90,8 +89,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
    */
   private static void requireVersion(Entry entry, String url) throws E2dException {
     if (entry.newerVersion().isPresent()) {
-      throw new E2dException(
-          ErrorCode.FAILED, "snapshot.read", url, url + " " + entry.newerVersion().get());
+      throw new UnusableObjectException(ErrorCode.FAILED, url, entry.newerVersion().get()).error();
     }
   }
 
@@ -113,13 +111,9 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
     }
     Optional<E2dException> reason = peek(store, entry.object());
     // Other problems with a backup of the catalog show when it is read completely.
-    if (reason.isPresent() && (entry.isForeign() || isAboutKey(reason.get()))) {
+    if (reason.isPresent() && (entry.isForeign() || Failures.isAboutKey(reason.get()))) {
       throw reason.get();
     }
-  }
-
-  private static boolean isAboutKey(E2dException e) {
-    return e.code() == ErrorCode.WRONG_KEY || e.code() == ErrorCode.BAD_CONFIGURATION;
   }
 
   /**
@@ -134,27 +128,20 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
     }
     String wanted = entry.report().keyId().get();
     if (caKey.isEmpty()) {
-      throw new E2dException(
-          ErrorCode.BAD_CONFIGURATION,
-          "snapshot.read",
-          url,
-          ("%s was encrypted with the key %s, but no caKey is configured; set caKey to the CA key"
-                  + " of the cluster that wrote it")
-              .formatted(url, wanted));
+      throw otherKey(ErrorCode.BAD_CONFIGURATION, url, wanted, "no caKey is configured");
     }
     List<String> given = cipher.keyIds(caKey.get());
     // For the Go program's format only the first key is tried.
     boolean any = entry.seal().filter(SealFormat.SEALED::equals).isPresent();
     if (!(any ? given : given.subList(0, 1)).contains(wanted)) {
-      throw new E2dException(
-          ErrorCode.WRONG_KEY,
-          "snapshot.read",
-          url,
-          ("%s was encrypted with the key %s, but caKey is the key %s; set caKey to the CA key of"
-                  + " the cluster that wrote it")
-              .formatted(url, wanted, given.get(0)));
+      throw otherKey(ErrorCode.WRONG_KEY, url, wanted, "caKey is the key " + given.get(0));
     }
     return true;
+  }
+
+  private static E2dException otherKey(ErrorCode code, String url, String wanted, String but) {
+    String what = "was encrypted with the key " + wanted + ", but " + but + Restore.KEY_REMEDY;
+    return new UnusableObjectException(code, url, what).error();
   }
 
   /**
@@ -167,9 +154,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
     String url = store.url(entry.object());
     try (BufferedInputStream in = new BufferedInputStream(store.read(entry.object(), 0))) {
       Compression compression = Compression.of(Codecs.peek(in, Compression.HEAD_BYTES));
-      Optional<SealFormat> seal = seal(url, in);
-      return entry.read(
-          new Report(DbDigest.UNKNOWN, entry.stored(), compression, seal, 0, Optional.empty()));
+      return entry.read(Report.unread(entry.stored().bytes(), compression, seal(url, in)));
     } catch (IOException e) {
       throw Failures.ofStore("snapshot.look", url, "cannot be read", e);
     }
@@ -205,16 +190,13 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
       run(store, object, order, OutputStream.nullOutputStream(), peek);
       return Optional.empty();
     } catch (E2dException e) {
-      return switch (e.code()) {
-        case SNAPSHOT_UNSUPPORTED, SNAPSHOT_DAMAGED, WRONG_KEY, BAD_CONFIGURATION -> Optional.of(e);
-        case CANCELLED -> {
-          if (sawEnough.get()) {
-            yield Optional.empty();
-          }
-          throw e;
-        }
-        default -> throw e;
-      };
+      if (Failures.isDamage(e) || Failures.isAboutKey(e)) {
+        return Optional.of(e);
+      }
+      if (e.code() == ErrorCode.CANCELLED && sawEnough.get()) {
+        return Optional.empty();
+      }
+      throw e;
     }
   }
 

@@ -27,11 +27,6 @@ public record BackupSettings(
     Duration drillInterval,
     RetentionPolicy retention,
     Duration deltaInterval) {
-  /** The same for another store. */
-  public BackupSettings at(String other) {
-    return new BackupSettings(
-        other, interval, form, caKey, files, clientUrl, drillInterval, retention, deltaInterval);
-  }
 
   /** Whether the store is a folder, so that each node may have its own. */
   public boolean isFolder() {

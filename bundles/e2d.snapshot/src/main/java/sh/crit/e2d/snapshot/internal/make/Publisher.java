@@ -80,8 +80,7 @@ final class Publisher {
         }
       }
       try {
-        catalog.publish(
-            newest.get(), listing.published().map(Condition::unchanged).orElse(Condition.ABSENT));
+        catalog.publish(listing, newest.get());
         return Optional.empty();
       } catch (E2dException e) {
         if (e.code() != ErrorCode.PRECONDITION_FAILED) {
@@ -91,7 +90,7 @@ final class Publisher {
       }
     }
     return Optional.of(
-        catalog.store().url(catalog.names().newest())
+        catalog.url()
             + ": another program keeps writing to it, so the newest backup is not copied"
             + " there");
   }
@@ -148,9 +147,8 @@ final class Publisher {
       Catalog catalog, StoredObject foreign, boolean ordered, E2dException reason)
       throws E2dException {
     boolean file = reason.code() == ErrorCode.SNAPSHOT_UNSUPPORTED;
-    switch (reason.code()) {
-      case SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED, WRONG_KEY, BAD_CONFIGURATION -> {}
-      default -> throw reason;
+    if (!Failures.isDamage(reason) && !Failures.isAboutKey(reason)) {
+      throw reason;
     }
     boolean ours = catalog.isOurPlace() && kept(catalog) < MOST_KEPT;
     if (!ours && foreign.size() > 0 && (file || !ordered)) {

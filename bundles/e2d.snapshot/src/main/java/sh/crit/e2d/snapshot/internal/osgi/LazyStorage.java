@@ -2,7 +2,6 @@ package sh.crit.e2d.snapshot.internal.osgi;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -14,7 +13,7 @@ import sh.crit.e2d.spi.storage.Store;
 /**
  * A storage provider that is created when a URL with its schemes is first used, on the calling
  * thread. A plugin's constructor may take long or never return, and others must not wait for it.
- * Equal to another one of the same service. Safe for several threads.
+ * Safe for several threads.
  */
 final class LazyStorage implements StorageProvider {
   private final BundleContext context;
@@ -58,15 +57,5 @@ final class LazyStorage implements StorageProvider {
       made.set(context.getService(reference));
     }
     return made.get() != null;
-  }
-
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof LazyStorage lazy && lazy.reference.equals(reference);
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(reference);
   }
 }

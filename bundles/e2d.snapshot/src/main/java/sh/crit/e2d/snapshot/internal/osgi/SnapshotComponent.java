@@ -2,7 +2,9 @@ package sh.crit.e2d.snapshot.internal.osgi;
 
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -44,6 +46,7 @@ import sh.crit.e2d.spi.storage.StorageProvider;
 @Designate(ocd = SnapshotConfig.class)
 public final class SnapshotComponent {
   private final Stores stores = new Stores();
+  private final Map<ServiceReference<?>, LazyStorage> plugins = new ConcurrentHashMap<>();
   private final AtomicReference<Appliance> appliance = new AtomicReference<>();
   private final ThreadTiming timing = new ThreadTiming();
   private final BundleContext context;
@@ -77,11 +80,11 @@ public final class SnapshotComponent {
       policy = ReferencePolicy.DYNAMIC,
       unbind = "removeStorage")
   void addStorage(ServiceReference<StorageProvider> reference) {
-    stores.add(new LazyStorage(context, reference));
+    stores.add(plugins.computeIfAbsent(reference, any -> new LazyStorage(context, reference)));
   }
 
   void removeStorage(ServiceReference<StorageProvider> reference) {
-    stores.remove(new LazyStorage(context, reference));
+    stores.remove(plugins.remove(reference));
   }
 
   @Reference(

@@ -77,6 +77,11 @@ public final class Failures {
     return e.code() == ErrorCode.SNAPSHOT_DAMAGED || e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED;
   }
 
+  /** Whether the key is wrong or missing. */
+  public static boolean isAboutKey(E2dException e) {
+    return e.code() == ErrorCode.WRONG_KEY || e.code() == ErrorCode.BAD_CONFIGURATION;
+  }
+
   /**
    * Whether the store has no room for more; disks and stores only tell that in words. A full disk
    * of this machine, which a snapshot may need on its way, is reported as UNREACHABLE.
@@ -87,8 +92,8 @@ public final class Failures {
             .anyMatch(t -> FULL.matcher(String.valueOf(t.getMessage())).find());
   }
 
-  /** Reads a stored object. */
-  public interface Reading<T> {
+  /** Work that may fail, such as reading a stored object. */
+  public interface Attempt<T> {
     T run() throws E2dException;
   }
 
@@ -96,7 +101,7 @@ public final class Failures {
    * Reads, and repeats that after finding damage: bytes may have been altered in transit, and an
    * intact backup must not be given up for that.
    */
-  public static <T> T rereadIfDamaged(Reading<T> reading) throws E2dException {
+  public static <T> T rereadIfDamaged(Attempt<T> reading) throws E2dException {
     try {
       return reading.run();
     } catch (E2dException e) {

@@ -18,6 +18,12 @@ public record Report(
     Optional<SealFormat> seal,
     int sealVersion,
     Optional<String> keyId) {
+  /** What is known about an object that was not read. */
+  public static Report unread(long bytes, Compression compression, Optional<SealFormat> seal) {
+    return new Report(
+        DbDigest.UNKNOWN, new Stored(bytes, ""), compression, seal, 0, Optional.empty());
+  }
+
   /** Whether only a newer version of this program can decrypt it. */
   public boolean isOfNewerVersion() {
     return seal.filter(format -> sealVersion > format.version()).isPresent();

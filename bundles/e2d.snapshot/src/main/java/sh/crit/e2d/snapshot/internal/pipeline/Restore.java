@@ -29,6 +29,9 @@ public record Restore(SnapshotCipher cipher) {
   public static final String REMEDY =
       "; store it again, or replace it from a running cluster: e2d snapshot";
 
+  /** Ends the message about a key that is wrong or missing. */
+  public static final String KEY_REMEDY = "; set caKey to the CA key of the cluster that wrote it";
+
   /** Enough to recognise other types of files too. */
   private static final int HEAD_BYTES = 512;
 
@@ -116,15 +119,9 @@ public record Restore(SnapshotCipher cipher) {
   }
 
   public static Path key(Optional<Path> caKey, String object) throws E2dException {
+    String what = "is encrypted, but no caKey is configured" + KEY_REMEDY;
     return caKey.orElseThrow(
-        () ->
-            new E2dException(
-                ErrorCode.BAD_CONFIGURATION,
-                OPERATION,
-                object,
-                object
-                    + " is encrypted, but no caKey is configured; set caKey to the CA key of the"
-                    + " cluster that wrote it"));
+        () -> new UnusableObjectException(ErrorCode.BAD_CONFIGURATION, object, what).error());
   }
 
   private DatabaseStream.Rules rules(Order order, Optional<SealFormat> seal, byte[] head)

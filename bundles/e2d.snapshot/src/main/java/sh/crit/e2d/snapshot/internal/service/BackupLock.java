@@ -7,6 +7,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Allows one backup at a time on this node, and none while old ones are deleted. Others wait while
@@ -20,19 +22,19 @@ final class BackupLock {
   private static final long LOOK_MILLIS = 200;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final String url;
+  private final KnownStore known;
   private final Timing clock;
   private volatile String words = "";
   private volatile Duration heard = Duration.ZERO;
 
-  BackupLock(String url, Timing clock) {
-    this.url = url;
+  BackupLock(KnownStore known, Timing clock) {
+    this.known = known;
     this.clock = clock;
   }
 
-  /** Work under the lock, which reports its progress. */
+  /** Work on the open store under the lock, which reports its progress. */
   interface Work<T> {
-    T run(Consumer<String> progress) throws E2dException;
+    T run(Catalog catalog, Consumer<String> progress) throws E2dException;
   }
 
   /**
@@ -46,12 +48,15 @@ final class BackupLock {
       String since = "since " + clock.instant().truncatedTo(ChronoUnit.SECONDS);
       words = since;
       heard(Duration.ZERO);
-      return work.run(
+      Consumer<String> lines =
           line -> {
             words = since + " (" + line + ")";
             heard(Duration.ZERO);
             progress.accept(line);
-          });
+          };
+      try (Store store = new ProgressStore(known.stores().open(known.url()), this::heard)) {
+        return work.run(new Catalog(store, known.cache()), lines);
+      }
     } finally {
       lock.unlock();
     }
@@ -62,7 +67,7 @@ final class BackupLock {
    *
    * @param silence how long the next progress may take, in addition to {@link #TIMEOUT}
    */
-  void heard(Duration silence) {
+  private void heard(Duration silence) {
     heard = clock.elapsed().plus(silence);
   }
 
@@ -91,7 +96,7 @@ final class BackupLock {
       throw new E2dException(
           ErrorCode.CANCELLED,
           "snapshot",
-          url,
+          known.url(),
           "interrupted while another backup was being made",
           e);
     }
@@ -101,9 +106,9 @@ final class BackupLock {
     return new E2dException(
         ErrorCode.REFUSED_FOR_NOW,
         "snapshot",
-        url,
+        known.url(),
         ("%s: another backup has been running %s, without progress for %s min; check whether"
                 + " the store hangs")
-            .formatted(url, words, TIMEOUT.toMinutes()));
+            .formatted(known.url(), words, TIMEOUT.toMinutes()));
   }
 }

@@ -6,13 +6,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
@@ -25,6 +23,7 @@ import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
+import sh.crit.e2d.snapshot.internal.service.Schedule.Job;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -88,61 +87,39 @@ public final class BackupNode {
     this.timing = timing;
     this.random = random;
     this.leads = parts.leads();
-    CatalogCache cache = new CatalogCache();
-    UsedStores usedStores = new UsedStores(settings.files().seenBackups(), settings.url());
+    KnownStore known = KnownStore.of(settings.url(), parts.stores(), settings, timing);
+    boolean encrypted = settings.form().encrypted();
     BackupReader reader = new BackupReader(parts.cipher(), settings.caKey());
-    ChunkStore chunks = chunks(parts.cipher());
+    ChunkStore chunks = new ChunkStore(parts.cipher(), settings.caKey(), encrypted);
     Chains chains = new Chains(chunks);
     Points points = new Points(chains, chunks);
     Pruner pruner = new Pruner(settings.retention(), points, timing);
     Fetcher fetcher =
         new Fetcher(reader, parts, new Replayer(chunks, parts.cluster(), parts.changes()));
     member = new OwnMember(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
-    status = new BackupStatus(settings.url(), settings.interval(), timing);
+    status = known.status();
     Path scratch = settings.files().home().resolve("drill");
-    tester = new RestoreTester(fetcher, points, parts.restore(), parts.content(), scratch, timing);
-    service =
-        new SnapshotService(
-            settings.url(),
-            parts.stores(),
-            cache,
-            new SnapshotService.Tools(
-                new BackupMaker(
-                    settings, member, points, parts.cipher(), cores, timing, random::nextInt),
-                reader,
-                pruner,
-                tester,
-                new Copier(parts.stores(), reader, points, chains, new ChainCopy(chunks), timing),
-                new Unpacker(fetcher, points, parts.restore(), member, random::nextInt)),
-            usedStores,
-            status,
-            timing);
-    offers =
-        new BackupOffers(
-            settings, parts.stores(), cache, usedStores, pruner, fetcher, points, status);
+    tester = new RestoreTester(fetcher, points, parts, scratch, timing);
+    SnapshotService.Tools tools =
+        new SnapshotService.Tools(
+            new BackupMaker(
+                settings, member, points, parts.cipher(), cores, timing, random::nextInt),
+            reader,
+            pruner,
+            tester,
+            new Copier(parts.stores(), reader, points, new ChainCopy(chains, chunks), timing),
+            new Unpacker(fetcher, points, parts.restore(), member, random::nextInt));
+    service = new SnapshotService(known, tools, timing);
+    offers = new BackupOffers(known, encrypted, pruner, fetcher, points);
     replication = new StandbyStores(settings, parts.stores(), chunks, offers, timing);
-    recorder = recorder(parts, cache, chains, chunks);
+    recorder = recorder(new Recorder.Sources(known::open, chains, chunks, parts.changes(), member));
   }
 
-  private ChunkStore chunks(SnapshotCipher cipher) {
-    return new ChunkStore(cipher, settings.caKey(), settings.form().encrypted());
-  }
-
-  private Optional<Recorder> recorder(
-      Parts parts, CatalogCache cache, Chains chains, ChunkStore chunks) {
+  private Optional<Recorder> recorder(Recorder.Sources sources) {
     Duration interval = settings.deltaInterval();
     if (interval.isZero()) {
       return Optional.empty();
     }
-    Recorder.Sources sources =
-        new Recorder.Sources(
-            () -> parts.stores().open(settings.url()),
-            cache,
-            chains,
-            chunks,
-            parts.changes(),
-            settings.clientUrl(),
-            member);
     return Optional.of(
         new Recorder(interval, sources, timing, () -> backupWanted.run(), status::recorded));
   }
@@ -166,40 +143,26 @@ public final class BackupNode {
   public void start() {
     tester.clean();
     if (!settings.interval().isZero()) {
-      backupWanted = backups()::soon;
+      Job job =
+          new Job("backup", settings.interval(), BEFORE_FIRST, leads, this::backUp, status::next);
+      backupWanted = schedule(job)::soon;
       recorder.ifPresent(present -> timing.after(settings.deltaInterval(), () -> record(present)));
     }
     FollowerBackups followerBackups =
         new FollowerBackups(service, status, member, settings, timing);
+    Schedule.Work look = () -> look(followerBackups);
     schedule(
-        "check of the backups",
-        LOOK,
-        BEFORE_FIRST_LOOK,
-        () -> true,
-        () -> look(followerBackups),
-        time -> {});
+        new Job("check of the backups", LOOK, BEFORE_FIRST_LOOK, () -> true, look, time -> {}));
     if (!settings.drillInterval().isZero()) {
-      schedule(
-          "restore test",
-          settings.drillInterval(),
-          BEFORE_FIRST_DRILL,
-          leads,
-          this::drillUnlessDone,
-          time -> {});
+      Duration interval = settings.drillInterval();
+      Schedule.Work drill = this::drillUnlessDone;
+      schedule(new Job("restore test", interval, BEFORE_FIRST_DRILL, leads, drill, time -> {}));
     }
   }
 
-  private Schedule backups() {
-    return schedule(
-        "backup",
-        settings.interval(),
-        BEFORE_FIRST,
-        leads,
-        () -> {
-          service.makeScheduled(Topic.BACKUP, line -> LOG.debug("backup: {}", line));
-          recorder.ifPresent(Recorder::look);
-        },
-        status::next);
+  private void backUp() throws E2dException {
+    service.makeScheduled(Topic.BACKUP, line -> LOG.debug("backup: {}", line));
+    recorder.ifPresent(Recorder::look);
   }
 
   /** Records changes, one turn after another. */
@@ -261,15 +224,8 @@ public final class BackupNode {
     }
   }
 
-  private Schedule schedule(
-      String name,
-      Duration interval,
-      Duration begin,
-      BooleanSupplier here,
-      Schedule.Work work,
-      Consumer<Optional<Instant>> plan) {
-    Schedule schedule =
-        new Schedule(name, interval, begin, here, work, plan, timing, random::nextDouble);
+  private Schedule schedule(Job job) {
+    Schedule schedule = new Schedule(job, timing, random::nextDouble);
     schedule.start();
     return schedule;
   }

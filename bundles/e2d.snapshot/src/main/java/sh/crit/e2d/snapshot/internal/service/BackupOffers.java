@@ -15,14 +15,12 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.snapshot.Backups;
@@ -40,75 +38,45 @@ public final class BackupOffers implements Backups {
   /** Room for the data directory, and for the scratch etcd that revokes expired leases. */
   private static final int SPARE = 2;
 
-  private final BackupSettings settings;
-  private final Stores stores;
-  private final CatalogCache cache;
-  private final UsedStores usedStores;
+  private final KnownStore known;
+  private final boolean encrypted;
   private final Pruner pruner;
   private final Fetcher fetcher;
   private final Points points;
-  private final BackupStatus status;
 
   private final Map<String, String> unusable;
   private volatile Optional<String> withheld = Optional.empty();
   private volatile String released = "";
 
-  BackupOffers(
-      BackupSettings settings,
-      Stores stores,
-      CatalogCache cache,
-      UsedStores usedStores,
-      Pruner pruner,
-      Fetcher fetcher,
-      Points points,
-      BackupStatus status) {
-    this.settings = settings;
-    this.stores = stores;
-    this.cache = cache;
-    this.usedStores = usedStores;
+  BackupOffers(KnownStore known, boolean encrypted, Pruner pruner, Fetcher fetcher, Points points) {
+    this.known = known;
+    this.encrypted = encrypted;
     this.pruner = pruner;
     this.fetcher = fetcher;
     this.points = points;
-    this.status = status;
-    this.unusable = status.unusable();
+    this.unusable = known.status().unusable();
   }
 
   /** The offers of another store, in which nothing is deleted. */
-  BackupOffers at(String url, Points ofThatStore, Timing clock) {
-    return new BackupOffers(
-        settings.at(url),
-        stores,
-        new CatalogCache(),
-        new UsedStores(settings.files().seenBackups(), url),
-        pruner,
-        fetcher,
-        ofThatStore,
-        new BackupStatus(url, settings.interval(), clock));
-  }
-
-  private interface Work<T> {
-    T on(Catalog catalog, Listing listing) throws E2dException;
-  }
-
-  private <T> T with(Work<T> work) throws E2dException {
-    try (Store store = stores.open(settings.url())) {
-      Catalog catalog = new Catalog(store, cache);
-      return work.on(catalog, catalog.look());
-    }
+  BackupOffers at(KnownStore other, Points ofThatStore) {
+    return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore);
   }
 
   @Override
   public Optional<Offer> newest() throws E2dException {
-    return with(this::newest);
+    try (Catalog catalog = known.open()) {
+      return newest(catalog);
+    }
   }
 
-  private Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {
-    usedStores.demand(catalog.store(), listing);
+  private Optional<Offer> newest(Catalog catalog) throws E2dException {
+    Listing listing = catalog.look();
+    known.used().demand(catalog.store(), listing);
     // One that this node cannot use, as without its key, is missed too when it is gone.
     if (listing.entries().isEmpty()
         && listing.published().isPresent()
         && fetcher.mayBeBackup(catalog.store(), listing.published().get())) {
-      usedStores.remember();
+      known.used().remember();
     }
     List<Entry> entries = inOrder(catalog, listing);
     // An object that was replaced or deleted needs no warning.
@@ -131,8 +99,8 @@ public final class BackupOffers implements Backups {
     throw new E2dException(
         ErrorCode.SNAPSHOT_DAMAGED,
         "snapshot.newest",
-        settings.url(),
-        settings.url()
+        known.url(),
+        known.url()
             + ": has backups, but none of them can be used: "
             + (reasons.isEmpty() ? "one was never completed" : reasons.get(0)));
   }
@@ -148,7 +116,7 @@ public final class BackupOffers implements Backups {
    * choose the cluster's content with one.
    */
   private void requireEncrypted(Catalog catalog, Entry entry) throws E2dException {
-    boolean needed = settings.form().encrypted() && !entry.id().equals(released);
+    boolean needed = encrypted && !entry.id().equals(released);
     boolean lacks = needed && BackupReader.look(catalog.store(), entry).seal().isEmpty();
     withheld = lacks ? Optional.of(entry.id()) : Optional.empty();
     if (lacks) {
@@ -190,22 +158,22 @@ public final class BackupOffers implements Backups {
   public Fetched fetch(String id, Path to) throws E2dException {
     PointId wanted = PointId.parse(id);
     pruner.reserve(wanted.id());
-    try {
-      return with((catalog, listing) -> fetch(catalog, listing, wanted, to));
+    try (Catalog catalog = known.open()) {
+      return fetch(catalog, wanted, to);
     } catch (E2dException e) {
       if (Failures.isDamage(e)) {
         LOG.error("backup {} is not used from now on: {}", id, e.getMessage());
         unusable.put(id, e.getMessage());
       } else if (e.code() == ErrorCode.NOT_FOUND) {
         // Another program's backup is identified by its bytes, which may have been read wrongly.
-        cache.forgetPublished();
+        known.cache().forgetPublished();
       }
       throw e;
     }
   }
 
-  private Fetched fetch(Catalog catalog, Listing listing, PointId wanted, Path to)
-      throws E2dException {
+  private Fetched fetch(Catalog catalog, PointId wanted, Path to) throws E2dException {
+    Listing listing = catalog.look();
     Entry base = catalog.find(listing, wanted.id());
     Point point = points.at(catalog, listing, base, wanted);
     try {
@@ -232,9 +200,8 @@ public final class BackupOffers implements Backups {
     DbDigest database = fetcher.fetch(store, point, to, SPARE, true, progress).database();
     Optional<E2dException> broken = point.chain().broken();
     if (broken.isPresent() && point.revision() >= point.chain().reach()) {
-      status.happened(
-          "changes after revision %d cannot be restored: %s"
-              .formatted(point.revision(), broken.get().getMessage()));
+      String lost = "changes after revision %d cannot be restored: %s";
+      known.status().happened(lost.formatted(point.revision(), broken.get().getMessage()));
     }
     Optional<Instant> asOf = point.chain().time(point.revision());
     return new Fetched(database.proven(), database.restoredBytes(), asOf);
@@ -243,27 +210,26 @@ public final class BackupOffers implements Backups {
   @Override
   public void probe(String id, Path to) throws E2dException {
     PointId wanted = PointId.parse(id);
-    with(
-        (catalog, listing) -> {
-          // Whether the bytes match the ID is only known when all of them have been read.
-          boolean foreign =
-              BackupObjectNames.isForeign(id)
-                  && listing.entries().isEmpty()
-                  && listing.published().isPresent();
-          Entry base = catalog.find(listing, foreign ? BackupObjectNames.FOREIGN_ID : wanted.id());
-          boolean replays = wanted.revision().isPresent();
-          if (replays && base.isForeign()) {
-            throw catalog.missing(id);
-          }
-          fetcher.probe(catalog.store(), base, replays, to, SPARE);
-          return true;
-        });
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.look();
+      // Whether the bytes match the ID is only known when all of them have been read.
+      boolean foreign =
+          BackupObjectNames.isForeign(id)
+              && listing.entries().isEmpty()
+              && listing.published().isPresent();
+      Entry base = catalog.find(listing, foreign ? BackupObjectNames.FOREIGN_ID : wanted.id());
+      boolean replays = wanted.revision().isPresent();
+      if (replays && base.isForeign()) {
+        throw catalog.missing(id);
+      }
+      fetcher.probe(catalog.store(), base, replays, to, SPARE);
+    }
     pruner.reserve(wanted.id());
   }
 
   @Override
   public void reject(String id, String reason) {
     LOG.error("backup {} is not used from now on: {}", id, reason);
-    unusable.put(id, settings.url() + ": backup " + id + " cannot be used: " + reason);
+    unusable.put(id, known.url() + ": backup " + id + " cannot be used: " + reason);
   }
 }

@@ -40,15 +40,12 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int spare, Disk d
   }
 
   static BackupSpace of(Entry backup, Path to, int spare) {
-    return of(backup, to, spare, () -> usable(to));
+    return new BackupSpace(backup.id(), backup.databaseBytes(), to, spare, () -> usable(to));
   }
 
   /** Returns the same check for a target whose existing files are deleted first. */
   static BackupSpace cleared(Entry backup, Path to, int spare) {
-    return of(backup, to, spare, () -> usable(to) + FileTree.size(to));
-  }
-
-  private static BackupSpace of(Entry backup, Path to, int spare, Disk disk) {
+    Disk disk = () -> usable(to) + FileTree.size(to);
     return new BackupSpace(backup.id(), backup.databaseBytes(), to, spare, disk);
   }
 
@@ -124,15 +121,11 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int spare, Disk d
       written += length;
       if (written >= next) {
         next = written + STEP;
-        look();
-      }
-    }
-
-    private void look() throws IOException {
-      try {
-        require(STEP, written);
-      } catch (E2dException e) {
-        throw new UnusableObjectException(e);
+        try {
+          require(STEP, written);
+        } catch (E2dException e) {
+          throw new UnusableObjectException(e);
+        }
       }
     }
   }

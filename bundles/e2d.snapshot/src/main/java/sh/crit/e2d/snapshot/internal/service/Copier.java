@@ -20,7 +20,6 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
-import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -33,12 +32,7 @@ import sh.crit.e2d.spi.storage.Upload;
 
 /** Copies a backup and the changes after it to another store with its own catalog. */
 record Copier(
-    Stores stores,
-    BackupReader reader,
-    Points points,
-    Chains chains,
-    ChainCopy changes,
-    InstantSource clock) {
+    Stores stores, BackupReader reader, Points points, ChainCopy changes, InstantSource clock) {
   private static final String OPERATION = "snapshot.copy";
 
   /** The key that storage plugins name in the error for a wrong URL. */
@@ -56,8 +50,7 @@ record Copier(
     requireWhole(id);
     Listing listing = from.look();
     Entry wanted = from.find(listing, id);
-    try (Store target = target(to)) {
-      Catalog there = new Catalog(target, new CatalogCache());
+    try (Catalog there = new Catalog(target(to), new CatalogCache())) {
       requireOther(from, there, to);
       Listing before = there.look();
       if (id.isEmpty() && !wanted.isForeign()) {
@@ -68,7 +61,7 @@ record Copier(
         }
       }
       Entry entry = placed(listing, before, described(from, wanted, progress));
-      return Views.of(target, copy(from, wanted.object(), entry, there, progress));
+      return Views.of(there.store(), copy(from, wanted.object(), entry, there, progress));
     }
   }
 
@@ -114,7 +107,7 @@ record Copier(
     }
     Entry copied =
         present.isPresent() ? present.get() : stored(from, object, entry, there, progress);
-    changes.run(from, chains.follow(from, entry), there, copied, progress);
+    changes.run(from, entry, there, copied, progress);
     publish(there, copied, progress);
     return copied;
   }
@@ -126,11 +119,10 @@ record Copier(
     boolean newest = now.newest().filter(e -> e.id().equals(copied.id())).isPresent();
     if (newest && there.foreign(now).isEmpty()) {
       if (!there.isPublished(now, copied)) {
-        there.publish(copied, now.published().map(Condition::unchanged).orElse(Condition.ABSENT));
+        there.publish(now, copied);
       }
     } else {
-      String url = there.store().url(there.names().newest());
-      progress.accept(url + " is not replaced; the copy is in the history beside it");
+      progress.accept(there.url() + " is not replaced; the copy is in the history beside it");
     }
   }
 
@@ -145,8 +137,7 @@ record Copier(
   }
 
   private static void requireOther(Catalog from, Catalog there, String to) throws E2dException {
-    String url = there.store().url(there.names().newest());
-    if (url.equals(from.store().url(from.names().newest()))) {
+    if (there.url().equals(from.url())) {
       throw badUsage(to, "--url: '" + to + "' already has the backup; name another store");
     }
   }

@@ -110,7 +110,7 @@ final class Pruner {
 
   private static void remove(Catalog catalog, Entry entry) throws E2dException {
     catalog.remove(entry);
-    catalog.deleteChain(entry.id());
+
     LOG.info("backup {} is deleted: retention does not keep it", entry.id());
   }
 

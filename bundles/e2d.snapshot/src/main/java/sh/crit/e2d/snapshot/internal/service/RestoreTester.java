@@ -29,12 +29,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
  * @param directory for the scratch files of this object alone; created when needed
  */
 record RestoreTester(
-    Fetcher fetcher,
-    Points points,
-    EtcdRestore restore,
-    EtcdContent content,
-    Path directory,
-    InstantSource clock) {
+    Fetcher fetcher, Points points, BackupNode.Parts parts, Path directory, InstantSource clock) {
   private static final Duration DEADLINE = Duration.ofMinutes(5);
 
   /** The scratch etcd copies the database, and needs a log. */
@@ -49,13 +44,9 @@ record RestoreTester(
   synchronized Snapshots.Drill drill(Catalog catalog, String id, Consumer<String> progress)
       throws E2dException {
     Point point = points.find(catalog, id, null, OptionalLong.empty());
-    Snapshots.Drill base;
-    try {
-      base = restored(catalog, point.chain().base(), progress);
-    } catch (E2dException e) {
-      catalog.recordDamage(point.chain().base(), e);
-      throw e;
-    }
+    Entry backup = point.chain().base();
+    Snapshots.Drill base =
+        catalog.recordingDamage(backup, () -> restored(catalog, backup, progress));
     // The backup itself is intact, so any later problem concerns the changes.
     return point.replays() ? replayed(catalog, base, point, progress) : base;
   }
@@ -75,7 +66,7 @@ record RestoreTester(
       progress.accept("backup " + point.id() + " is unpacked; starting a scratch etcd on it");
       boolean hashed = report.database().proven();
       try (EtcdRestore.Scratch etcd =
-          restore.scratch(database, hashed, directory.resolve("etcd"))) {
+          parts.restore().scratch(database, hashed, directory.resolve("etcd"))) {
         return question.ask(etcd.endpoint(), report);
       }
     } finally {
@@ -88,7 +79,7 @@ record RestoreTester(
       throws E2dException {
     Instant begin = clock.instant();
     EtcdContent.Proof found =
-        asked(catalog, point, progress, (etcd, report) -> content.prove(etcd, 0, DEADLINE));
+        asked(catalog, point, progress, (etcd, report) -> parts.content().prove(etcd, 0, DEADLINE));
     if (found.revision() != point.revision()) {
       throw differs(
           catalog.store().url(point.chain().base().object()) + " and the changes after it",
@@ -124,7 +115,7 @@ record RestoreTester(
 
   private Entry.RestoreTest compared(Catalog catalog, Entry backup, String endpoint, Instant begin)
       throws E2dException {
-    EtcdContent.Proof all = content.prove(endpoint, 0, DEADLINE);
+    EtcdContent.Proof all = parts.content().prove(endpoint, 0, DEADLINE);
     String url = catalog.store().url(backup.object());
     long promised = backup.origin().revision();
     if (all.revision() < promised) {
@@ -134,7 +125,7 @@ record RestoreTester(
     boolean comparable = false;
     if (member.isPresent()) {
       EtcdContent.Proof there = member.get();
-      EtcdContent.Proof here = content.prove(endpoint, there.revision(), DEADLINE);
+      EtcdContent.Proof here = parts.content().prove(endpoint, there.revision(), DEADLINE);
       comparable =
           here.revision() == there.revision() && here.compactRevision() == there.compactRevision();
       if (comparable && !here.equals(there)) {

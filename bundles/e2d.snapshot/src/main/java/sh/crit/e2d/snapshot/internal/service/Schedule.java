@@ -26,12 +26,7 @@ final class Schedule {
   private static final int MOST_DOUBLINGS = 20;
   private static final double JITTER = 0.1;
 
-  private final String name;
-  private final Duration interval;
-  private final Duration begin;
-  private final BooleanSupplier leads;
-  private final Work work;
-  private final Consumer<Optional<Instant>> plan;
+  private final Job job;
   private final Timing timing;
   private final DoubleSupplier random;
   private Optional<Instant> due = Optional.empty();
@@ -45,33 +40,32 @@ final class Schedule {
   }
 
   /**
+   * What is done when.
+   *
    * @param name for the log
    * @param begin the delay of the first run after this node has become the leader's
    * @param leads whether this node is the leader's; may block for seconds
    * @param plan receives the time of the next run, empty on other nodes
-   * @param random random numbers from 0 to 1
    */
-  Schedule(
+  record Job(
       String name,
       Duration interval,
       Duration begin,
       BooleanSupplier leads,
       Work work,
-      Consumer<Optional<Instant>> plan,
-      Timing timing,
-      DoubleSupplier random) {
-    this.name = name;
-    this.interval = interval;
-    this.begin = begin;
-    this.leads = leads;
-    this.work = work;
-    this.plan = plan;
+      Consumer<Optional<Instant>> plan) {}
+
+  /**
+   * @param random random numbers from 0 to 1
+   */
+  Schedule(Job job, Timing timing, DoubleSupplier random) {
+    this.job = job;
     this.timing = timing;
     this.random = random;
   }
 
   void start() {
-    timing.after(varied(shorter(LOOK, interval)), this::tick);
+    timing.after(varied(shorter(LOOK, job.interval())), this::tick);
   }
 
   /** Makes it run at the next check, although it is not due. Any thread. */
@@ -80,47 +74,46 @@ final class Schedule {
   }
 
   private void tick() {
-    Duration next = interval;
+    Duration next = job.interval();
     try {
       next = look();
     } catch (RuntimeException e) {
       // A bug in one run must not end all later ones.
-      LOG.error("{}: failed", name, e);
+      LOG.error("{}: failed", job.name(), e);
     } finally {
       timing.after(next, this::tick);
     }
   }
 
   private Duration look() {
-    if (!leads.getAsBoolean()) {
+    if (!job.leads().getAsBoolean()) {
       failures = 0;
       plan(Optional.empty());
-      return varied(shorter(LOOK, interval));
+      return varied(shorter(LOOK, job.interval()));
     }
     Instant now = timing.instant();
     // The clock was set back: a run that was due in an hour must not wait until the clock reaches
     // that time again.
     if (due.isEmpty() || due.get().isAfter(now.plus(wait))) {
-      planIn(due.isEmpty() ? begin : wait);
+      planIn(due.isEmpty() ? job.begin() : wait);
     }
     if (wanted || !due.get().isAfter(now)) {
       wanted = false;
       planIn(attempt());
     }
     Duration left = Duration.between(timing.instant(), due.get());
-    Duration look = left.compareTo(LOOK) < 0 ? left : LOOK;
-    return look.isNegative() ? Duration.ZERO : look;
+    return left.isNegative() ? Duration.ZERO : shorter(left, LOOK);
   }
 
   private Duration attempt() {
     try {
-      work.run();
+      job.work().run();
       if (failures > 0) {
-        LOG.info("{}: succeeded again", name);
+        LOG.info("{}: succeeded again", job.name());
       }
       failures = 0;
       lastFailure = "";
-      return varied(interval);
+      return varied(job.interval());
     } catch (E2dException e) {
       failures++;
       Duration wait = retry();
@@ -131,16 +124,17 @@ final class Schedule {
 
   /** Logs an error once for each reason, and after each interval. */
   private void logOnce(E2dException e, Duration wait) {
-    if (!e.getMessage().equals(lastFailure) || wait.compareTo(interval.dividedBy(2)) > 0) {
-      LOG.error("{}: failed, next attempt in {} s: {}", name, wait.toSeconds(), e.getMessage());
+    if (!e.getMessage().equals(lastFailure) || wait.compareTo(job.interval().dividedBy(2)) > 0) {
+      LOG.error(
+          "{}: failed, next attempt in {} s: {}", job.name(), wait.toSeconds(), e.getMessage());
     }
-    LOG.debug("{}: failed", name, e);
+    LOG.debug("{}: failed", job.name(), e);
     lastFailure = e.getMessage();
   }
 
   private Duration retry() {
     long factor = 1L << Math.min(failures - 1, MOST_DOUBLINGS);
-    return varied(shorter(FIRST_RETRY.multipliedBy(factor), interval));
+    return varied(shorter(FIRST_RETRY.multipliedBy(factor), job.interval()));
   }
 
   private void planIn(Duration time) {
@@ -150,7 +144,7 @@ final class Schedule {
 
   private void plan(Optional<Instant> time) {
     due = time;
-    plan.accept(time);
+    job.plan().accept(time);
   }
 
   private static Duration shorter(Duration one, Duration other) {

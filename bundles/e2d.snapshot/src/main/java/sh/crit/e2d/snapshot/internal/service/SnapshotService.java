@@ -17,7 +17,6 @@ import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.Snapshots.Drill;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
@@ -27,7 +26,6 @@ import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
-import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** The commands for backups. Each opens the store, does its work and closes the store. */
@@ -37,11 +35,9 @@ public final class SnapshotService implements Snapshots {
   private static final String EARLY =
       "the store is full, so backups were deleted before snapshot.keep.all had passed: enlarge it";
 
-  private final String url;
-  private final Stores stores;
-  private final CatalogCache cache;
+  private final KnownStore known;
   private final Tools tools;
-  private final UsedStores usedStores;
+
   private final BackupStatus status;
   private final Timing clock;
   private final BackupLock turn;
@@ -55,47 +51,12 @@ public final class SnapshotService implements Snapshots {
       Copier copier,
       Unpacker unpacker) {}
 
-  SnapshotService(
-      String url,
-      Stores stores,
-      CatalogCache cache,
-      Tools tools,
-      UsedStores usedStores,
-      BackupStatus status,
-      Timing clock) {
-    this.url = url;
-    this.stores = stores;
-    this.cache = cache;
+  SnapshotService(KnownStore known, Tools tools, Timing clock) {
+    this.known = known;
     this.tools = tools;
-    this.usedStores = usedStores;
-    this.status = status;
+    this.status = known.status();
     this.clock = clock;
-    this.turn = new BackupLock(url, clock);
-  }
-
-  private interface Work<T> {
-    T on(Catalog catalog) throws E2dException;
-  }
-
-  private <T> T with(Work<T> work) throws E2dException {
-    try (Store store = stores.open(url)) {
-      return work.on(new Catalog(store, cache));
-    }
-  }
-
-  /** Work on the open store, one at a time. */
-  private interface Alone<T> {
-    T on(Catalog catalog, Consumer<String> progress) throws E2dException;
-  }
-
-  private <T> T alone(Consumer<String> progress, Alone<T> work) throws E2dException {
-    return turn.take(
-        progress,
-        lines -> {
-          try (Store store = new ProgressStore(stores.open(url), turn::heard)) {
-            return work.on(new Catalog(store, cache), lines);
-          }
-        });
+    this.turn = new BackupLock(known, clock);
   }
 
   @Override
@@ -105,31 +66,31 @@ public final class SnapshotService implements Snapshots {
 
   @Override
   public List<BackupView> list() throws E2dException {
-    return with(
-        catalog -> {
-          Listing listing = catalog.look();
-          Optional<BackupView> foreign = foreign(catalog, listing);
-          tell(catalog, listing, foreign);
-          return Stream.concat(
-                  foreign.stream(),
-                  listing.entries().stream().map(entry -> Views.of(catalog.store(), entry)))
-              .toList();
-        });
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.look();
+      Optional<BackupView> foreign = foreign(catalog, listing);
+      tell(catalog, listing, foreign);
+      return Stream.concat(
+              foreign.stream(),
+              listing.entries().stream().map(entry -> Views.of(catalog.store(), entry)))
+          .toList();
+    }
   }
 
   /** Reads the store, for the status. */
   Listing look() throws E2dException {
-    try {
-      return with(
-          catalog -> {
-            Listing listing = catalog.look();
-            tell(catalog, listing, foreign(catalog, listing));
-            return listing;
-          });
+    try (Catalog catalog = known.open()) {
+      return look(catalog);
     } catch (E2dException e) {
       status.tried(Topic.READING, e.getMessage());
       throw e;
     }
+  }
+
+  private Listing look(Catalog catalog) throws E2dException {
+    Listing listing = catalog.look();
+    tell(catalog, listing, foreign(catalog, listing));
+    return listing;
   }
 
   /**
@@ -157,14 +118,14 @@ public final class SnapshotService implements Snapshots {
     Optional<BackupView> file = foreign.filter(view -> view.compression().isEmpty());
     file.map(BackupView::problem).ifPresent(problems::add);
     if (foreign.isPresent() && file.isEmpty()) {
-      usedStores.remember();
+      known.used().remember();
     }
-    usedStores.look(listing).ifPresent(problems::add);
+    known.used().look(listing).ifPresent(problems::add);
     listing
         .newest()
         .flatMap(e -> e.newerVersion().map(why -> catalog.store().url(e.object()) + " " + why))
         .ifPresent(problems::add);
-    listing.shared(clock.instant()).ifPresent(text -> problems.add(url + text));
+    listing.shared(clock.instant()).ifPresent(text -> problems.add(known.url() + text));
     status.looked(
         listing
             .newest()
@@ -198,11 +159,18 @@ public final class SnapshotService implements Snapshots {
   private BackupView make(Topic topic, Occasion occasion, boolean prunes, Consumer<String> progress)
       throws E2dException {
     Instant begin = clock.instant();
+    BackupLock.Work<BackupView> work = (catalog, lines) -> made(catalog, occasion, prunes, lines);
+    BackupView made = reported(topic, () -> turn.take(progress, work));
+    status.confirmed(begin);
+    return made;
+  }
+
+  /** Does the work, and records in the status whether it failed. */
+  private <T> T reported(Topic topic, Failures.Attempt<T> work) throws E2dException {
     try {
-      BackupView made = alone(progress, (catalog, lines) -> made(catalog, occasion, prunes, lines));
+      T result = work.run();
       status.tried(topic, "");
-      status.confirmed(begin);
-      return made;
+      return result;
     } catch (E2dException e) {
       status.tried(topic, e.getMessage());
       throw e;
@@ -213,7 +181,7 @@ public final class SnapshotService implements Snapshots {
       Catalog catalog, Occasion occasion, boolean prunes, Consumer<String> progress)
       throws E2dException {
     Listing before = catalog.look();
-    Optional<String> lost = usedStores.look(before);
+    Optional<String> lost = known.used().look(before);
     BackupMaker.Made result = makeWithRoom(catalog, before, occasion, progress);
     for (String incident : List.of(lost.orElse(""), result.incident())) {
       if (!incident.isEmpty()) {
@@ -227,8 +195,7 @@ public final class SnapshotService implements Snapshots {
       pruneAfterwards(catalog);
     }
     try {
-      Listing now = catalog.look();
-      tell(catalog, now, foreign(catalog, now));
+      look(catalog);
     } catch (E2dException e) {
       LOG.debug("the store could not be read again, but the backup is complete", e);
     }
@@ -263,7 +230,7 @@ public final class SnapshotService implements Snapshots {
       throw new E2dException(
           full.code(),
           "snapshot.make",
-          url,
+          known.url(),
           full.getMessage()
               + "; snapshot.keep asks for all backups that are there: enlarge the store, or keep"
               + " fewer",
@@ -287,15 +254,15 @@ public final class SnapshotService implements Snapshots {
   @Override
   public BackupView verify(String id, Consumer<String> progress) throws E2dException {
     requireBackup(id);
-    return with(
-        catalog -> {
-          Entry entry = catalog.find(catalog.look(), id);
-          Report report = proven(catalog, entry, progress);
-          Instant now = clock.instant();
-          return Views.of(
-              catalog.store(),
-              catalog.recordGood(entry.read(report), e -> e.verifiedAt(now), progress));
-        });
+    try (Catalog catalog = known.open()) {
+      Entry entry = catalog.find(catalog.look(), id);
+      Failures.Attempt<Report> read = () -> tools.reader().verify(catalog.store(), entry, progress);
+      Report report = catalog.recordingDamage(entry, () -> Failures.rereadIfDamaged(read));
+      Instant now = clock.instant();
+      return Views.of(
+          catalog.store(),
+          catalog.recordGood(entry.read(report), e -> e.verifiedAt(now), progress));
+    }
   }
 
   private static void requireBackup(String id) throws E2dException {
@@ -311,21 +278,9 @@ public final class SnapshotService implements Snapshots {
     }
   }
 
-  /** Reads a backup; a damaged one no longer counts as verified. */
-  private Report proven(Catalog catalog, Entry entry, Consumer<String> progress)
-      throws E2dException {
-    try {
-      return Failures.rereadIfDamaged(
-          () -> tools.reader().verify(catalog.store(), entry, progress));
-    } catch (E2dException e) {
-      catalog.recordDamage(entry, e);
-      throw e;
-    }
-  }
-
   @Override
   public List<BackupView> prune(boolean dryRun) throws E2dException {
-    return alone(
+    return turn.take(
         line -> {},
         (catalog, lines) ->
             tools.pruner().run(catalog, dryRun).stream()
@@ -335,32 +290,37 @@ public final class SnapshotService implements Snapshots {
 
   @Override
   public Drill drill(String id, Consumer<String> progress) throws E2dException {
-    try {
-      Drill drill = with(catalog -> tools.tester().drill(catalog, id, progress));
-      status.tried(Topic.DRILL, "");
-      return drill;
-    } catch (E2dException e) {
-      status.tried(Topic.DRILL, e.getMessage());
-      throw e;
-    }
+    return reported(
+        Topic.DRILL,
+        () -> {
+          try (Catalog catalog = known.open()) {
+            return tools.tester().drill(catalog, id, progress);
+          }
+        });
   }
 
   @Override
   public BackupView copy(String id, String to, Consumer<String> progress) throws E2dException {
-    return with(catalog -> tools.copier().copy(catalog, id, to, progress));
+    try (Catalog catalog = known.open()) {
+      return tools.copier().copy(catalog, id, to, progress);
+    }
   }
 
   @Override
   public BackupView unpack(String id, Instant at, Path to, Consumer<String> progress)
       throws E2dException {
     requirePast(at);
-    return with(catalog -> tools.unpacker().unpack(catalog, id, at, to, progress));
+    try (Catalog catalog = known.open()) {
+      return tools.unpacker().unpack(catalog, id, at, to, progress);
+    }
   }
 
   @Override
   public Target find(String id, Instant at) throws E2dException {
     requirePast(at);
-    return with(catalog -> tools.unpacker().find(catalog, id, at));
+    try (Catalog catalog = known.open()) {
+      return tools.unpacker().find(catalog, id, at);
+    }
   }
 
   /**

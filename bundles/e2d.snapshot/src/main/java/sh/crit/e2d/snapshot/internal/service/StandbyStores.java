@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.delta.ChainTail;
@@ -42,7 +41,8 @@ final class StandbyStores implements Replication {
   private final BackupSettings settings;
   private final Stores stores;
   private final ChunkStore chunks;
-  private final Function<String, Backups> offers;
+  private final BackupOffers own;
+  private final Function<String, KnownStore> known;
   private final Map<String, Backups> backups = new ConcurrentHashMap<>();
   private final Map<String, Note> notes = new ConcurrentHashMap<>();
 
@@ -54,12 +54,14 @@ final class StandbyStores implements Replication {
     this.settings = settings;
     this.stores = stores;
     this.chunks = chunks;
-    this.offers = url -> own.at(url, new Points(new Chains(chunks), chunks), clock);
+    this.own = own;
+    this.known = url -> KnownStore.of(url, stores, settings, clock);
   }
 
   @Override
   public Backups backups(String url) {
-    return backups.computeIfAbsent(url, offers);
+    return backups.computeIfAbsent(
+        url, any -> own.at(known.apply(url), new Points(new Chains(chunks), chunks)));
   }
 
   @Override
@@ -122,8 +124,7 @@ final class StandbyStores implements Replication {
 
   @Override
   public History history(String url, String backup) throws E2dException {
-    try (Store store = stores.open(url)) {
-      Catalog catalog = new Catalog(store, new CatalogCache());
+    try (Catalog catalog = known.apply(url).open()) {
       Entry entry = catalog.find(catalog.look(), PointId.parse(backup).id());
       entry.seal().ifPresent(format -> encrypted.add(url));
       return ChainTail.history(entry);
@@ -132,6 +133,6 @@ final class StandbyStores implements Replication {
 
   @Override
   public Tail tail(String url, History history) {
-    return new ChainTail(() -> stores.open(url), chunks, history);
+    return new ChainTail(known.apply(url)::open, chunks, history);
   }
 }

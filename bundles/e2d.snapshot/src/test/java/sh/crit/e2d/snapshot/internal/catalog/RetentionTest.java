@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
+import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 class RetentionTest {
@@ -68,7 +69,7 @@ class RetentionTest {
       entries.add(entry(NOW.minus(Duration.ofMinutes(5L * i)), 1, 100_000 - i, true));
     }
 
-    List<Entry> kept = kept(RetentionPolicy.DEFAULT, entries, NOW);
+    List<Entry> kept = kept(Bench.DEFAULT_RETENTION, entries, NOW);
 
     assertEquals(13, kept.stream().filter(e -> age(e).compareTo(Duration.ofHours(1)) <= 0).count());
     // Every clock hour that begins within the day, and the one that was in progress a day ago.
@@ -93,7 +94,7 @@ class RetentionTest {
       entries.add(entry(NOW.minus(Duration.ofDays(100 + i)), 1, 100 - i, i != 1));
     }
 
-    List<Entry> kept = kept(RetentionPolicy.DEFAULT, entries, NOW);
+    List<Entry> kept = kept(Bench.DEFAULT_RETENTION, entries, NOW);
 
     assertEquals(List.of(100L, 98L, 97L), kept.stream().map(e -> e.origin().revision()).toList());
   }
@@ -104,7 +105,7 @@ class RetentionTest {
     for (int i = 0; i < 50; i++) {
       entries.add(entry(NOW.minus(Duration.ofDays(10L * i)), 1, 100 - i, i != 0));
     }
-    assertEquals(50, kept(RetentionPolicy.DEFAULT, entries, NOW).size());
+    assertEquals(50, kept(Bench.DEFAULT_RETENTION, entries, NOW).size());
   }
 
   /** Checks any policy with any backups, in every order of time. */

@@ -20,7 +20,6 @@ import sh.crit.e2d.etcd.internal.restore.EtcdRestorer;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
-import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
@@ -29,6 +28,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.service.Stores;
 import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FaultyStore;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -76,7 +76,7 @@ final class DeltaBench implements AutoCloseable {
             new NodeFiles(dir.resolve("node")),
             etcd.url,
             Duration.ZERO,
-            RetentionPolicy.DEFAULT,
+            Bench.DEFAULT_RETENTION,
             Duration.ZERO),
         new BackupNode.Parts(
             stores,
@@ -157,15 +157,14 @@ final class DeltaBench implements AutoCloseable {
   /** Creates a recorder in its state after a start, with its own cache. */
   Recorder recorder() {
     ChunkStore chunks = chunks();
+    CatalogCache cache = new CatalogCache();
     return new Recorder(
         TURN,
         new Recorder.Sources(
-            () -> stores.open(url()),
-            new CatalogCache(),
+            () -> new Catalog(stores.open(url()), cache),
             new Chains(chunks),
             chunks,
             client.changes(),
-            etcd.url,
             new OwnMember(client, client.content(), etcd.url, () -> "")),
         Instant::now,
         () -> backupsWanted++,

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
-import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
@@ -24,10 +24,12 @@ import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.service.Stores;
 import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -111,7 +113,7 @@ final class World {
             new NodeFiles(dir.resolve("data")),
             FakeEtcd.ENDPOINT,
             Duration.ZERO,
-            RetentionPolicy.DEFAULT,
+            Bench.DEFAULT_RETENTION,
             Duration.ZERO),
         new BackupNode.Parts(
             through, etcd, etcd, etcd, etcd, SampleSnapshots.CIPHER, leads, () -> "n1"),
@@ -138,18 +140,17 @@ final class World {
     return recorder(() -> stores.open(URL));
   }
 
-  Recorder recorder(Recorder.Opening opening) {
+  Recorder recorder(Failures.Attempt<Store> opening) {
+    CatalogCache cache = new CatalogCache();
     ChunkStore chunks =
         new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, form.encrypted());
     return new Recorder(
         TURN,
         new Recorder.Sources(
-            opening,
-            new CatalogCache(),
+            () -> new Catalog(opening.run(), cache),
             new Chains(chunks),
             chunks,
             etcd,
-            FakeEtcd.ENDPOINT,
             new OwnMember(etcd, etcd, FakeEtcd.ENDPOINT, () -> "")),
         timing,
         () -> backupWanted = true,

@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.testing.Bench;
 
 class ConfigReaderTest {
   private final Map<String, Object> values =
@@ -54,7 +54,7 @@ class ConfigReaderTest {
         settings.form());
     assertEquals(Optional.empty(), settings.caKey());
     assertEquals(Duration.ZERO, settings.drillInterval());
-    assertEquals(RetentionPolicy.DEFAULT, settings.retention());
+    assertEquals(Bench.DEFAULT_RETENTION, settings.retention());
   }
 
   @Test

@@ -94,7 +94,7 @@ class OffersTest {
         new sh.crit.e2d.api.files.NodeFiles(dir),
         FakeEtcd.ENDPOINT,
         Duration.ZERO,
-        sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy.DEFAULT,
+        Bench.DEFAULT_RETENTION,
         Duration.ZERO);
   }
 

@@ -17,12 +17,12 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots.Drill;
-import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.CtlEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 import sh.crit.e2d.snapshot.internal.testing.NoChanges;
@@ -47,7 +47,7 @@ class RealBackupTest {
             new NodeFiles(dir.resolve("data-" + name)),
             "own",
             Duration.ZERO,
-            RetentionPolicy.DEFAULT,
+            Bench.DEFAULT_RETENTION,
             Duration.ZERO),
         new BackupNode.Parts(
             stores,

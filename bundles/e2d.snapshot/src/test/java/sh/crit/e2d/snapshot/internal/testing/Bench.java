@@ -25,6 +25,10 @@ import sh.crit.e2d.storage.file.internal.FileStorage;
 
 /** The backups of one node in a real directory, with an etcd and a time that the test controls. */
 public final class Bench {
+  /** That of a configuration without snapshot.keep. */
+  public static final RetentionPolicy DEFAULT_RETENTION =
+      new RetentionPolicy(Duration.ofHours(1), Duration.ofDays(1), Duration.ofDays(30), 3);
+
   public static final String NEWEST = "etcd.snapshot";
   private static final String BUCKET = "bucket:";
 
@@ -39,7 +43,7 @@ public final class Bench {
   public BackupFormat form =
       new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
   public Optional<Path> caKey = SampleSnapshots.KEY;
-  public RetentionPolicy retention = RetentionPolicy.DEFAULT;
+  public RetentionPolicy retention = DEFAULT_RETENTION;
   public Duration interval = Duration.ofMinutes(5);
   public Duration drillInterval = Duration.ZERO;
   public boolean leads = true;

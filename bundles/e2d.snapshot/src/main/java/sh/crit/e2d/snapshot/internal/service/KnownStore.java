@@ -1,0 +1,21 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import java.time.InstantSource;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+
+/** A store, and what this node knows about it. Safe for several threads. */
+record KnownStore(
+    String url, Stores stores, CatalogCache cache, UsedStores used, BackupStatus status) {
+  static KnownStore of(String url, Stores stores, BackupSettings settings, InstantSource clock) {
+    UsedStores used = new UsedStores(settings.files().seenBackups(), url);
+    BackupStatus status = new BackupStatus(url, settings.interval(), clock);
+    return new KnownStore(url, stores, new CatalogCache(), used, status);
+  }
+
+  Catalog open() throws E2dException {
+    return new Catalog(stores.open(url), cache);
+  }
+}
