@@ -202,13 +202,10 @@ public final class Catalog implements AutoCloseable {
       read = new CatalogCache.Read(Optional.of(sidecar.read(id)), Optional.empty());
     } catch (E2dException e) {
       read = new CatalogCache.Read(Optional.empty(), Optional.of(e.getMessage()));
-      switch (e.code()) {
-        case SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED -> {}
-        case STORAGE_UNUSABLE, NOT_FOUND -> {
-          // Only this sidecar cannot be read now.
-          return read;
-        }
-        default -> throw e;
+      if (!Failures.isDamage(e)) {
+        Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE, ErrorCode.NOT_FOUND);
+        // Only this sidecar cannot be read now.
+        return read;
       }
     }
     cache.remember(object, read);
@@ -259,9 +256,7 @@ public final class Catalog implements AutoCloseable {
     try {
       return update(entry.id(), proof);
     } catch (E2dException e) {
-      if (e.code() != ErrorCode.STORAGE_UNUSABLE && e.code() != ErrorCode.UNREACHABLE) {
-        throw e;
-      }
+      Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE, ErrorCode.UNREACHABLE);
       String note =
           "backup %s is intact, but this could not be recorded: %s"
               .formatted(entry.id(), e.getMessage());

@@ -81,10 +81,8 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
       LOG.debug("{}: is not a pointer", store.url(names.pointer()), e);
       return Optional.empty();
     } catch (E2dException e) {
-      if (e.code() == ErrorCode.NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw e;
+      Failures.rethrowUnless(e, ErrorCode.NOT_FOUND);
+      return Optional.empty();
     }
   }
 

@@ -13,7 +13,6 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /** A backup without the compression and archives around it. */
 final class UnpackedBackup extends FilterInputStream {
-
   /** Enough for every real file, and a limit for one that unpacks to itself. */
   static final int MOST = 4;
 

@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -115,9 +116,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
         return Optional.empty();
       }
     } catch (E2dException e) {
-      if (e.code() != ErrorCode.SNAPSHOT_DAMAGED) {
-        throw e;
-      }
+      Failures.rethrowUnless(e, ErrorCode.SNAPSHOT_DAMAGED);
       LOG.warn("{}; it is kept as {}", e.getMessage(), store.url(object + ASIDE));
       store.copy(object, object + ASIDE, Condition.NONE);
       return Optional.of(Condition.unchanged(left.get()));
@@ -128,16 +127,13 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
   private static StoredObject transfer(
       Store from, String object, Store to, String copy, Condition condition) throws E2dException {
     String url = from.url(object);
-    return Failures.translated(
-        OPERATION,
-        url,
-        () -> {
-          try (InputStream in = new CountedInput(from.read(object, 0), url);
-              Upload upload = to.write(copy)) {
-            in.transferTo(new CountedOutput(upload.stream(), to.url(copy)));
-            return upload.complete(condition);
-          }
-        });
+    try (InputStream in = new CountedInput(from.read(object, 0), url);
+        Upload upload = to.write(copy)) {
+      in.transferTo(new CountedOutput(upload.stream(), to.url(copy)));
+      return upload.complete(condition);
+    } catch (IOException e) {
+      throw Failures.of(OPERATION, url, e);
+    }
   }
 
   private static E2dException refused(Store store, String object) {

@@ -29,12 +29,11 @@ final class ChainRecording {
   private static final int MOST_LEASES = 20_000;
 
   private final Entry base;
-  private final Optional<Revision> overlap;
   private final List<Revision> pending = new ArrayList<>();
   private final Map<Long, Long> leases = new LinkedHashMap<>();
   private OwnMember.Position position;
   private Optional<OwnMember.Position> candidate;
-  private boolean proven;
+  private Optional<Revision> overlap;
   private long number;
   private long reach;
   private String tip;
@@ -78,7 +77,6 @@ final class ChainRecording {
     this.base = chain.base();
     this.overlap = overlap;
     this.position = chain.position();
-    this.proven = overlap.isEmpty();
     this.number = chain.chunks().size();
     this.reach = chain.reach();
     this.tip = chain.tip();
@@ -90,7 +88,7 @@ final class ChainRecording {
   }
 
   long from() {
-    return proven ? reach + 1 : reach;
+    return overlap.isEmpty() ? reach + 1 : reach;
   }
 
   long reach() {
@@ -124,13 +122,13 @@ final class ChainRecording {
    * @throws E2dException SNAPSHOT_DAMAGED when it does not continue the chain
    */
   boolean take(Revision revision, RecentTimes times) throws E2dException {
-    if (!proven) {
+    if (overlap.isPresent()) {
       // The time of the overlap does not matter.
-      Revision stored = overlap.orElseThrow();
+      Revision stored = overlap.get();
       if (revision.number() != stored.number() || !revision.changes().equals(stored.changes())) {
         throw gap("etcd has a different history there");
       }
-      proven = true;
+      overlap = Optional.empty();
       return false;
     }
     if (revision.number() != reach() + 1) {
@@ -191,8 +189,7 @@ final class ChainRecording {
             position.term(),
             position.index(),
             tip);
-    String object = catalog.names().chunk(head.place());
-    tip = chunks.write(catalog.store(), object, base, head, used(), pending);
+    tip = chunks.write(catalog, base, head, used(), pending);
     number++;
     reach = reach();
     pending.clear();

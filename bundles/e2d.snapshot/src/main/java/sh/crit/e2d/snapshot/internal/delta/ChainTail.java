@@ -28,7 +28,6 @@ public final class ChainTail implements Replication.Tail {
   private final Catalog.Opening opening;
   private final ChunkStore chunks;
   private final History history;
-
   private Optional<Chunk> last = Optional.empty();
 
   public ChainTail(Catalog.Opening opening, ChunkStore chunks, History history) {

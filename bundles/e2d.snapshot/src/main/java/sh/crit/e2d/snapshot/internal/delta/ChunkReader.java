@@ -32,12 +32,11 @@ final class ChunkReader {
 
   private final String url;
   private final InputStream plain;
-  private final MessageDigest sha256;
+  private final MessageDigest sha256 = Sha256.begin();
   private final DataInputStream in;
 
   /** Receives the content of a chunk, in order. */
   interface Sink {
-
     void revision(Revision revision) throws E2dException;
 
     /** Receives the time to live of a lease; 0 if unknown. */
@@ -46,12 +45,10 @@ final class ChunkReader {
 
   /**
    * @param url its name in messages
-   * @param sha256 a new digest
    */
-  ChunkReader(String url, MessageDigest sha256, InputStream plain) {
+  ChunkReader(String url, InputStream plain) {
     this.url = url;
     this.plain = plain;
-    this.sha256 = sha256;
     this.in = new DataInputStream(new DigestInputStream(plain, sha256));
   }
 

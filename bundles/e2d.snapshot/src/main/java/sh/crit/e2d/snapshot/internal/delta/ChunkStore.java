@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
@@ -35,7 +36,7 @@ import sh.crit.e2d.spi.storage.Upload;
 /**
  * Stores chunks compressed, and encrypted if backups are. Safe for several threads.
  *
- * @param encrypted whether to encrypt new chunks; existing ones are recognised by their names
+ * @param encrypted whether to encrypt new chunks; existing ones are recognised by their content
  */
 public record ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean encrypted) {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStore.class);
@@ -63,29 +64,26 @@ public record ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean en
    * @throws E2dException PRECONDITION_FAILED when another node has written one with that name
    */
   String write(
-      Store store,
-      String object,
+      Catalog catalog,
       Entry base,
       Chunk.Head head,
       Map<Long, Long> leases,
       List<Revision> revisions)
       throws E2dException {
-    String url = store.url(object);
-    return Failures.translated(
-        "snapshot.delta",
-        url,
-        () -> {
-          try (Upload upload = store.write(object);
-              FinishingOutputStream sealed =
-                  seal(url, base.seal().isPresent(), new CountedOutput(upload.stream(), url));
-              FinishingOutputStream packed = Codecs.pack(PACKING, url, sealed, 1)) {
-            String sha256 = ChunkWriter.write(head, leases, revisions, cipher.sha256(), packed);
-            packed.finish();
-            sealed.finish();
-            upload.complete(Condition.ABSENT);
-            return sha256;
-          }
-        });
+    String object = catalog.names().chunk(head.place());
+    String url = catalog.store().url(object);
+    try (Upload upload = catalog.store().write(object);
+        FinishingOutputStream sealed =
+            seal(url, base.seal().isPresent(), new CountedOutput(upload.stream(), url));
+        FinishingOutputStream packed = Codecs.pack(PACKING, url, sealed, 1)) {
+      String sha256 = ChunkWriter.write(head, leases, revisions, packed);
+      packed.finish();
+      sealed.finish();
+      upload.complete(Condition.ABSENT);
+      return sha256;
+    } catch (IOException e) {
+      throw Failures.of("snapshot.delta", url, e);
+    }
   }
 
   /** Encrypts if this node does, or if readers expect it. */
@@ -99,20 +97,17 @@ public record ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean en
   /** Reads and checks a chunk. */
   Chunk read(Store store, String object, ChunkReader.Sink sink) throws E2dException {
     String url = store.url(object);
-    return Failures.translated(
-        "snapshot.delta",
-        url,
-        () -> {
-          try (InputStream stored = store.read(object, 0)) {
-            BufferedInputStream in = new BufferedInputStream(new CountedInput(stored, url));
-            boolean sealed =
-                SealFormat.of(Codecs.peek(in, SealFormat.HEAD_BYTES))
-                    .equals(Optional.of(SealFormat.SEALED));
-            try (InputStream plain = unpack(url, sealed ? open(url, in) : in)) {
-              return new ChunkReader(url, cipher.sha256(), plain).read(object, sealed, sink);
-            }
-          }
-        });
+    try (InputStream stored = store.read(object, 0)) {
+      BufferedInputStream in = new BufferedInputStream(new CountedInput(stored, url));
+      boolean sealed =
+          SealFormat.of(Codecs.peek(in, SealFormat.HEAD_BYTES))
+              .equals(Optional.of(SealFormat.SEALED));
+      try (InputStream plain = unpack(url, sealed ? open(url, in) : in)) {
+        return new ChunkReader(url, plain).read(object, sealed, sink);
+      }
+    } catch (IOException e) {
+      throw Failures.of("snapshot.delta", url, e);
+    }
   }
 
   /** Reads a chunk only to check it; a second time if it seems damaged. */

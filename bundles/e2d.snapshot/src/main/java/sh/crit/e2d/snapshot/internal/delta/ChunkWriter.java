@@ -36,18 +36,13 @@ final class ChunkWriter {
    * Writes a chunk.
    *
    * @param leases the time to live of each lease that is used, in seconds; 0 if unknown
-   * @param sha256 a new digest
    * @return its SHA-256, hexadecimal
    */
   static String write(
-      Chunk.Head head,
-      Map<Long, Long> leases,
-      List<Revision> revisions,
-      MessageDigest sha256,
-      OutputStream to)
+      Chunk.Head head, Map<Long, Long> leases, List<Revision> revisions, OutputStream to)
       throws IOException {
-    DigestOutputStream digested = new DigestOutputStream(to, sha256);
-    DataOutputStream out = new DataOutputStream(digested);
+    MessageDigest sha256 = Sha256.begin();
+    DataOutputStream out = new DataOutputStream(new DigestOutputStream(to, sha256));
     head(head, out);
     for (Map.Entry<Long, Long> lease : leases.entrySet()) {
       out.writeByte(LEASE);

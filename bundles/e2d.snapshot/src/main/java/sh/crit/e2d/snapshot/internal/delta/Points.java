@@ -58,11 +58,7 @@ public final class Points {
     Listing listing = catalog.look();
     PointId wanted = PointId.parse(id);
     if (at != null && wanted.revision().isPresent()) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          "snapshot.find",
-          id,
-          "both a revision and a time are given; give only one");
+      throw badUsage(id, "both a revision and a time are given; give only one");
     }
     if (at != null && id.isEmpty()) {
       return at(catalog, listing, at, running);
@@ -267,7 +263,8 @@ public final class Points {
     Optional<Entry> other = lastBefore(time, listing.entries().stream());
     Optional<Long> cluster = newest.map(e -> e.origin().clusterId());
     if (cluster.isEmpty() || other.isEmpty()) {
-      return "no backup at %s was made before %s; if nodes have stores of their own, ask another one"
+      return ("no backup at %s was made before %s; if nodes have stores of their own, ask another"
+              + " one")
           .formatted(catalog.url(), time);
     }
     String id = other.get().id();
@@ -308,6 +305,11 @@ public final class Points {
         chunk.object(),
         revision -> found[0] = revision.observed().isAfter(time) ? found[0] : revision.number());
     return found[0];
+  }
+
+  /** The error for an ID or a time that cannot be asked for. */
+  public static E2dException badUsage(String argument, String message) {
+    return new E2dException(ErrorCode.BAD_USAGE, "snapshot.find", argument, message);
   }
 
   private static E2dException missing(String subject, String what) {

@@ -98,10 +98,8 @@ public record Replayer(ChunkStore chunks, EtcdCluster cluster, EtcdChanges chang
       try {
         return replay.apply(revision);
       } catch (E2dException e) {
-        if (e.code() == ErrorCode.PRECONDITION_FAILED) {
-          throw damaged(point, revision.number(), "does not follow the state before it");
-        }
-        throw e;
+        Failures.rethrowUnless(e, ErrorCode.PRECONDITION_FAILED);
+        throw damaged(point, revision.number(), "does not follow the state before it");
       }
     }
 
@@ -114,7 +112,7 @@ public record Replayer(ChunkStore chunks, EtcdCluster cluster, EtcdChanges chang
             ErrorCode.NOT_FOUND,
             "snapshot.replay",
             point.id(),
-            ("backup %s begins at revision %s and cannot return to %s; name an" + " earlier backup")
+            "backup %s begins at revision %s and cannot return to %s; name an earlier backup"
                 .formatted(point.chain().base().id(), reached, point.revision()));
       }
     }

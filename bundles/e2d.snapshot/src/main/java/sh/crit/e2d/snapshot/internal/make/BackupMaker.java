@@ -165,9 +165,7 @@ public final class BackupMaker {
     try (InputStream in = store.read(backup.object(), 0)) {
       return in.read() >= 0;
     } catch (E2dException e) {
-      if (e.code() != ErrorCode.STORAGE_UNUSABLE && e.code() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
+      Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE, ErrorCode.NOT_FOUND);
       LOG.warn("{}; a new backup is made", e.getMessage());
       return false;
     } catch (IOException e) {

@@ -27,7 +27,6 @@ public record BackupSettings(
     Duration drillInterval,
     RetentionPolicy retention,
     Duration deltaInterval) {
-
   /** Whether the store is a folder, so that each node may have its own. */
   public boolean isFolder() {
     return url.startsWith("file:");

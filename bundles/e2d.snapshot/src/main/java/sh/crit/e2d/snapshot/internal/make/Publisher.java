@@ -83,9 +83,7 @@ final class Publisher {
         catalog.publish(listing, newest.get());
         return Optional.empty();
       } catch (E2dException e) {
-        if (e.code() != ErrorCode.PRECONDITION_FAILED) {
-          throw e;
-        }
+        Failures.rethrowUnless(e, ErrorCode.PRECONDITION_FAILED);
         LOG.debug("the published backup was replaced meanwhile", e);
       }
     }

@@ -54,11 +54,6 @@ public record Backup(SnapshotCipher cipher, int cores) {
    */
   public Report run(Order order, InputStream source, OutputStream sink, ByteListener watch)
       throws E2dException {
-    return Failures.translated(OPERATION, order.object(), () -> write(order, source, sink, watch));
-  }
-
-  private Report write(Order order, InputStream source, OutputStream sink, ByteListener watch)
-      throws IOException, E2dException {
     String object = order.object();
     BackupFormat form = order.form();
     CountedInput in = new CountedInput(source, "the snapshot for " + object);
@@ -80,7 +75,9 @@ public record Backup(SnapshotCipher cipher, int cores) {
           form.packing().compression(),
           form.seal(),
           form.seal().map(SealFormat::version).orElse(0),
-          keyId(order.form(), order.caKey()));
+          keyId(form, order.caKey()));
+    } catch (IOException e) {
+      throw Failures.of(OPERATION, object, e);
     }
   }
 

@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.pipeline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,22 +23,8 @@ public final class Failures {
 
   private Failures() {}
 
-  /** Work with streams. */
-  public interface Work<T> {
-    T run() throws IOException, E2dException;
-  }
-
-  /** Runs the work, and converts the exceptions of its streams. */
-  public static <T> T translated(String operation, String object, Work<T> work)
-      throws E2dException {
-    try {
-      return work.run();
-    } catch (IOException e) {
-      throw of(operation, object, e);
-    }
-  }
-
-  private static E2dException of(String operation, String object, IOException e) {
+  /** Converts an exception of the streams that read or write an object. */
+  public static E2dException of(String operation, String object, IOException e) {
     if (e instanceof UnusableObjectException unusable) {
       return unusable.error();
     }
@@ -70,6 +57,13 @@ public final class Failures {
     return new UnusableObjectException(
         new E2dException(
             ErrorCode.STORAGE_UNUSABLE, "snapshot.store", object, what + ": " + firstLine(e), e));
+  }
+
+  /** Throws the failure again, unless it is one of those that the caller handles. */
+  public static void rethrowUnless(E2dException e, ErrorCode... handled) throws E2dException {
+    if (!List.of(handled).contains(e.code())) {
+      throw e;
+    }
   }
 
   /** Whether the content caused the failure, not the store. */

@@ -70,12 +70,18 @@ public record Restore(SnapshotCipher cipher) {
   public Report run(Order order, InputStream stored, OutputStream sink, ByteListener watch)
       throws E2dException {
     try (BackgroundOutput out = new BackgroundOutput(sink)) {
-      return Failures.translated(OPERATION, order.object(), () -> read(order, stored, out, watch));
+      return read(order, stored, out, watch);
+    } catch (IOException e) {
+      throw withRemedy(Failures.of(OPERATION, order.object(), e));
     } catch (E2dException e) {
-      throw e.code() == ErrorCode.SNAPSHOT_DAMAGED
-          ? new E2dException(e.code(), OPERATION, e.subject(), e.getMessage() + REMEDY, e)
-          : e;
+      throw withRemedy(e);
     }
+  }
+
+  private static E2dException withRemedy(E2dException e) {
+    return e.code() == ErrorCode.SNAPSHOT_DAMAGED
+        ? new E2dException(e.code(), OPERATION, e.subject(), e.getMessage() + REMEDY, e)
+        : e;
   }
 
   private Report read(Order order, InputStream object, OutputStream sink, ByteListener watch)
@@ -99,7 +105,6 @@ public record Restore(SnapshotCipher cipher) {
       byte[] head = Codecs.peek(sealed, HEAD_BYTES);
       Optional<SealFormat> seal = SealFormat.of(head);
       Optional<String> keyId = Optional.empty();
-
       DatabaseStream database = new DatabaseStream(rules(order, seal, head), cipher.sha256(), out);
       InputStream plain = sealed;
       if (seal.isPresent()) {

@@ -65,12 +65,11 @@ public final class BackupOffers implements Backups {
   @Override
   public Optional<Offer> newest() throws E2dException {
     try (Catalog catalog = known.open()) {
-      return newest(catalog);
+      return newest(catalog, catalog.look());
     }
   }
 
-  private Optional<Offer> newest(Catalog catalog) throws E2dException {
-    Listing listing = catalog.look();
+  private Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {
     known.used().demand(catalog.store(), listing);
     // One that this node cannot use, as without its key, is missed too when it is gone.
     if (listing.entries().isEmpty()

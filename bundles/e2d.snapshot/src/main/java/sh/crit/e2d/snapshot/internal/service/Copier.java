@@ -154,9 +154,7 @@ record Copier(
     try {
       return stores.open(to);
     } catch (E2dException e) {
-      if (e.code() != ErrorCode.BAD_CONFIGURATION) {
-        throw e;
-      }
+      Failures.rethrowUnless(e, ErrorCode.BAD_CONFIGURATION);
       String message = "--url: " + e.getMessage().replaceFirst("^" + Pattern.quote(CONFIGURED), "");
       throw new E2dException(ErrorCode.BAD_USAGE, OPERATION, to, message, e);
     }

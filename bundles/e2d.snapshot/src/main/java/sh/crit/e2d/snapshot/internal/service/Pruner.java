@@ -110,7 +110,6 @@ final class Pruner {
 
   private static void remove(Catalog catalog, Entry entry) throws E2dException {
     catalog.remove(entry);
-
     LOG.info("backup {} is deleted: retention does not keep it", entry.id());
   }
 

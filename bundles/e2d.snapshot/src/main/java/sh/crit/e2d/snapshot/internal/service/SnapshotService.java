@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker.Occasion;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
@@ -37,7 +38,6 @@ public final class SnapshotService implements Snapshots {
 
   private final KnownStore known;
   private final Tools tools;
-
   private final BackupStatus status;
   private final Timing clock;
   private final BackupLock turn;
@@ -267,14 +267,11 @@ public final class SnapshotService implements Snapshots {
 
   private static void requireBackup(String id) throws E2dException {
     if (PointId.parse(id).revision().isPresent()) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          "snapshot.find",
+      throw Points.badUsage(
           id,
-          id
-              + " is a state after a backup; give the ID alone, or test that state: e2d snapshot"
-              + " drill "
-              + id);
+          ("%s is a state after a backup; give the ID alone, or test that state: e2d snapshot"
+                  + " drill %s")
+              .formatted(id, id));
     }
   }
 
@@ -330,15 +327,10 @@ public final class SnapshotService implements Snapshots {
   private void requirePast(Instant at) throws E2dException {
     Instant now = clock.instant();
     if (at != null && at.isAfter(now)) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          "snapshot.find",
+      throw Points.badUsage(
           at.toString(),
-          "--at: "
-              + at
-              + " is in the future; the time is "
-              + now
-              + "; leave it out for the newest");
+          "--at: %s is in the future; the time is %s; leave it out for the newest"
+              .formatted(at, now));
     }
   }
 }

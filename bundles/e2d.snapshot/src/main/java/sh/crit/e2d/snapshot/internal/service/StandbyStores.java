@@ -84,15 +84,14 @@ final class StandbyStores implements Replication {
       }
       Note note = notes.get(whole);
       if (note == null || !note.version().equals(version.get())) {
-        String text = Failures.translated(OPERATION, whole, () -> text(url, store, object));
-        note = new Note(text, version.get());
+        note = new Note(text(url, store, object), version.get());
         notes.put(whole, note);
       }
       return Optional.of(note);
     }
   }
 
-  private String text(String url, Store store, String object) throws IOException, E2dException {
+  private String text(String url, Store store, String object) throws E2dException {
     try (InputStream stored = store.read(object, 0)) {
       byte[] bytes = new CountedInput(stored, store.url(object)).readNBytes(LARGEST_NOTE);
       if (!SealFormat.of(bytes).equals(Optional.of(SealFormat.SEALED))) {
@@ -105,6 +104,8 @@ final class StandbyStores implements Replication {
           chunks.cipher().open(SealFormat.SEALED, key, store.url(object), sealed)) {
         return new String(in.readAllBytes(), UTF_8);
       }
+    } catch (IOException e) {
+      throw Failures.of(OPERATION, store.url(object), e);
     }
   }
 

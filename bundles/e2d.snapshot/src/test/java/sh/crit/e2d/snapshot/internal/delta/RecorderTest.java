@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -263,7 +265,7 @@ class RecorderTest {
     Path last = bench.chunkFiles().get(bench.chunkFiles().size() - 1);
     Chain chain = bench.chain();
     Files.delete(last);
-    forge(chain, last);
+    forge(chain);
     for (int i = 0; i < 100 && bench.backupsWanted == 0; i++) {
       recorder.turn(true);
     }
@@ -273,7 +275,7 @@ class RecorderTest {
   }
 
   /** Writes a chunk like the lost leader of a cluster would have done. */
-  private void forge(Chain chain, Path file) throws Exception {
+  private void forge(Chain chain) throws Exception {
     Chunk.Head head = chain.last().orElseThrow().head();
     List<EtcdChanges.Revision> revisions = new ArrayList<>();
     for (long r = head.from(); r <= head.to(); r++) {
@@ -282,8 +284,8 @@ class RecorderTest {
               r, head.first(), List.of(new EtcdChanges.Delete(Bytes.of("before")))));
     }
     try (Store store = bench.stores.open(bench.url())) {
-      String name = dir.resolve("store").relativize(file).toString();
-      bench.chunks().write(store, name, chain.base(), head, Map.of(), revisions);
+      Catalog catalog = new Catalog(store, new CatalogCache());
+      bench.chunks().write(catalog, chain.base(), head, Map.of(), revisions);
     }
   }
 
