@@ -25,11 +25,13 @@ public record BackupObjectNames(String newest) {
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-  private static final String ID = "\\d{8}T\\d{6}Z-\\d{1,19}-[0-9a-f]{8}";
+  private static final String DAY = "\\d{4}(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\\d|3[01])";
+  private static final String ID =
+      DAY + "T(?:[01]\\d|2[0-3])(?:[0-5]\\d){2}Z-[0-8]?\\d{1,18}-[0-9a-f]{8}";
   private static final Pattern SIDECAR = Pattern.compile("(" + ID + ")\\.json");
   private static final Pattern OBJECT =
       Pattern.compile("(" + ID + ")\\.db(\\.enc)?(\\.gz|\\.zst)?");
-  private static final Pattern CHUNK = Pattern.compile("([^/]+)/(\\d{8})-(\\d{19})\\.delta");
+  private static final Pattern CHUNK = Pattern.compile("([^/]+)/(\\d{8})-([0-8]\\d{18})\\.delta");
 
   /** A unique id; sorted as text, ids are in order of time. */
   public static String id(Instant time, long revision, int chance) {

@@ -139,7 +139,7 @@ final class TarArchive extends Archive {
   /** Parses octal digits, or from 8 GiB on a binary number with the top bit set. */
   private static long number(byte[] header, int at, int length) {
     if ((header[at] & 0x80) != 0) {
-      return ByteBuffer.wrap(header).getLong(at + length - Long.BYTES);
+      return ByteBuffer.wrap(header).getLong(at + length - Long.BYTES) & Long.MAX_VALUE;
     }
     long value = 0;
     for (int i = at; i < at + length; i++) {

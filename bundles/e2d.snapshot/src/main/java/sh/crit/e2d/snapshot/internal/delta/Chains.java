@@ -37,10 +37,11 @@ public final class Chains {
    * @throws E2dException if its length is unknown because of a problem with the store or the key
    */
   public Chain follow(Catalog catalog, Entry base) throws E2dException {
-    Chain chain = new Chain(base, List.of(), Optional.empty());
+    Chain end = new Chain(base, List.of(), Optional.empty());
     if (base.isDescribed() && (base.origin().clusterId() == 0 || base.origin().revision() == 0)) {
-      return chain;
+      return end;
     }
+    List<Chunk> all = new ArrayList<>();
     for (StoredObject object : catalog.store().list(catalog.names().changes(base.id()))) {
       Optional<BackupObjectNames.Place> place = catalog.names().place(object.name());
       if (place.isEmpty()) {
@@ -48,18 +49,19 @@ public final class Chains {
       }
       try {
         String url = catalog.store().url(object.name());
-        requireNumber(url, place.get().number(), chain.chunks().size() + 1);
-        chain = next(catalog, chain, read(catalog, object));
+        requireNumber(url, place.get().number(), all.size() + 1);
+        end = next(catalog, end, read(catalog, object));
+        all.addAll(end.chunks());
       } catch (E2dException e) {
         // With the wrong key the backup is useless too, and reading it reports that.
         boolean otherKey = e.code() == ErrorCode.WRONG_KEY && base.seal().isPresent();
         if (!otherKey && !Failures.isDamage(e)) {
           throw e;
         }
-        return new Chain(chain.base(), chain.chunks(), Optional.of(ended(chain, e)));
+        return new Chain(end.base(), all, Optional.of(ended(end, e)));
       }
     }
-    return chain;
+    return new Chain(end.base(), all, Optional.empty());
   }
 
   private Chunk read(Catalog catalog, StoredObject object) throws E2dException {
@@ -82,7 +84,7 @@ public final class Chains {
     }
   }
 
-  /** Adds the next chunk to the chain. */
+  /** The new end of a chain, with the next chunk alone. */
   private static Chain next(Catalog catalog, Chain chain, Chunk chunk) throws E2dException {
     Chunk.Head head = chunk.head();
     // If a backup's sidecar cannot be read, the first chunk after it describes the backup.
@@ -104,9 +106,7 @@ public final class Chains {
                   + " another chain, or is not encrypted")
               .formatted(before.reach(), base.id()));
     }
-    List<Chunk> chunks = new ArrayList<>(chain.chunks());
-    chunks.add(chunk);
-    return new Chain(base, chunks, Optional.empty());
+    return new Chain(base, List.of(chunk), Optional.empty());
   }
 
   private static E2dException ended(Chain chain, E2dException why) {
