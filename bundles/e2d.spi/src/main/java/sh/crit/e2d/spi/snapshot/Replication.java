@@ -23,6 +23,9 @@ public interface Replication {
   /** How soon this node stores the changes between its backups; zero for never. */
   Duration deltaInterval();
 
+  /** Stores the changes as soon as this revision, the last for now, is there. Returns at once. */
+  void flush(long revision);
+
   /** Reads a text; empty if there is none. */
   Optional<Note> read(String url, String name) throws E2dException;
 

@@ -177,6 +177,9 @@ final class PrimaryDuties {
     if (fence != reported || parts.isOver(beatNanos, BEAT)) {
       long millis = node.now().toEpochMilli();
       State now = parts.state();
+      if (fence != 0) {
+        parts.store().replication().flush(now.revision());
+      }
       Heartbeat heartbeat =
           new Heartbeat(
               HexId.format(now.clusterId()),

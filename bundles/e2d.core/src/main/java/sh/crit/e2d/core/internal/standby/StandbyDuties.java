@@ -23,8 +23,8 @@ import sh.crit.e2d.spi.snapshot.Backups;
 final class StandbyDuties {
 
   private static final Logger LOG = LoggerFactory.getLogger(StandbyDuties.class);
-  private static final Duration HURRY = Duration.ofMillis(50);
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration HURRY = Duration.ofMillis(100);
+  private static final Duration POLL = Duration.ofMillis(400);
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration OVERDUE = Duration.ofMillis(500);
   private static final Duration SEARCH = Duration.ofSeconds(30);
@@ -89,7 +89,7 @@ final class StandbyDuties {
       if (state.leads() && !more) {
         lookAfter(state, role);
       }
-      return more ? Duration.ZERO : request != 0 ? HURRY : applies ? POLL : LOOK;
+      return more ? Duration.ZERO : !applies ? LOOK : request != 0 ? HURRY : POLL;
     } catch (E2dException e) {
       lag.failing(e.getMessage());
       throw e;

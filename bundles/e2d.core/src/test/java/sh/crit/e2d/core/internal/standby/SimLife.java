@@ -88,6 +88,11 @@ final class SimLife implements StandbyNode, Replication {
   }
 
   @Override
+  public void flush(long revision) {
+    // The model's recorder keeps its pace, which is the harder case.
+  }
+
+  @Override
   public Backups backups(String url) {
     return new Backups() {
       @Override

@@ -40,6 +40,9 @@ public final class Recorder {
   /** By then a restored cluster has the marker that names its backup. */
   private static final Duration SETTLED = Duration.ofSeconds(5);
 
+  /** How soon {@link #flush} is noticed. */
+  private static final Duration GLANCE = Duration.ofMillis(50);
+
   private static final long UNKNOWN_TTL = 0;
   private static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -59,6 +62,7 @@ public final class Recorder {
   private Instant seen = Instant.EPOCH;
   private Instant looked = Instant.EPOCH;
   private volatile boolean refresh;
+  private volatile long last;
 
   /**
    * The pause before a chain that could not be continued is tried again, or a first backup is
@@ -125,6 +129,11 @@ public final class Recorder {
   /** Makes the next turn look for a new backup. Any thread. */
   public void look() {
     refresh = true;
+  }
+
+  /** Ends the turn early that has this revision as its last. Any thread. */
+  public void flush(long revision) {
+    last = revision;
   }
 
   /**
@@ -237,8 +246,9 @@ public final class Recorder {
     while (!left.isNegative()
         && !left.isZero()
         && left.compareTo(interval) <= 0
-        && current.bytes() < MOST_BYTES) {
-      Optional<Revision> next = feed.orElseThrow().next(left);
+        && (current.idle() || (current.bytes() < MOST_BYTES && current.reach() != last))) {
+      boolean glances = !current.idle() && GLANCE.compareTo(left) < 0;
+      Optional<Revision> next = feed.orElseThrow().next(glances ? GLANCE : left);
       if (next.isPresent()) {
         take(current, next.get());
       }

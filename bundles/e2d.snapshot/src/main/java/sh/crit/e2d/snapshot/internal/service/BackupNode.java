@@ -111,8 +111,8 @@ public final class BackupNode {
             new Unpacker(fetcher, points, parts.restore(), member, random::nextInt));
     service = new SnapshotService(known, tools, timing);
     offers = new BackupOffers(known, encrypted, pruner, fetcher, points);
-    replication = new StandbyStores(settings, parts.stores(), chunks, offers, timing);
     recorder = recorder(new Recorder.Sources(known::open, chains, chunks, parts.changes(), member));
+    replication = new StandbyStores(settings, parts.stores(), chunks, offers, recorder, timing);
   }
 
   private Optional<Recorder> recorder(Recorder.Sources sources) {

@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.delta.ChainTail;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -42,6 +43,7 @@ final class StandbyStores implements Replication {
   private final Stores stores;
   private final ChunkStore chunks;
   private final BackupOffers own;
+  private final Optional<Recorder> recorder;
   private final Function<String, KnownStore> known;
   private final Map<String, Backups> backups = new ConcurrentHashMap<>();
   private final Map<String, Note> notes = new ConcurrentHashMap<>();
@@ -50,7 +52,13 @@ final class StandbyStores implements Replication {
   private final Set<String> encrypted = ConcurrentHashMap.newKeySet();
 
   StandbyStores(
-      BackupSettings settings, Stores stores, ChunkStore chunks, BackupOffers own, Timing clock) {
+      BackupSettings settings,
+      Stores stores,
+      ChunkStore chunks,
+      BackupOffers own,
+      Optional<Recorder> recorder,
+      Timing clock) {
+    this.recorder = recorder;
     this.settings = settings;
     this.stores = stores;
     this.chunks = chunks;
@@ -67,6 +75,11 @@ final class StandbyStores implements Replication {
   @Override
   public Duration deltaInterval() {
     return settings.deltaInterval();
+  }
+
+  @Override
+  public void flush(long revision) {
+    recorder.ifPresent(present -> present.flush(revision));
   }
 
   private static String object(Store store, String name) {

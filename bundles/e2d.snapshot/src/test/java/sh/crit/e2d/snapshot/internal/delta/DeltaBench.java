@@ -156,10 +156,14 @@ final class DeltaBench implements AutoCloseable {
 
   /** Creates a recorder in its state after a start, with its own cache. */
   Recorder recorder() {
+    return recorder(TURN);
+  }
+
+  Recorder recorder(Duration interval) {
     ChunkStore chunks = chunks();
     CatalogCache cache = new CatalogCache();
     return new Recorder(
-        TURN,
+        interval,
         new Recorder.Sources(
             () -> new Catalog(stores.open(url()), cache),
             new Chains(chunks),

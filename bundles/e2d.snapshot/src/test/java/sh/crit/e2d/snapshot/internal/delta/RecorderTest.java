@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -71,6 +72,27 @@ class RecorderTest {
     }
     LiveEtcd.State now = bench.etcd.state();
     assertEquals(now, bench.fetched(base + "@" + now.revision()));
+  }
+
+  /** A planned takeover waits for the last changes of a primary that takes no more. */
+  @Test
+  void theLastRevisionDoesNotWaitForTheInterval() throws Exception {
+    begin(false);
+    Recorder recorder = bench.recorder(Duration.ofHours(1));
+    bench.etcd.put("key", "1");
+    bench.etcd.put("key", "2");
+    Thread turn = new Thread(() -> recorder.turn(true));
+    turn.setDaemon(true);
+    turn.start();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> turn.getState() == Thread.State.TIMED_WAITING);
+
+    recorder.flush(bench.etcd.state().revision());
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> !turn.isAlive());
+    recorder.end();
+    assertWhole();
   }
 
   @Test
