@@ -15,6 +15,7 @@ import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.data.bbolt.BucketEraser;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.PeerNames;
+import sh.crit.e2d.files.DurableFile;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.FreeSpace;
@@ -84,11 +85,15 @@ final class MemberRestorer {
             .addKeyValue("tool", tool.path())
             .log("this tool cannot raise the revision: watchers may see revisions twice");
       }
-      ToolRun run = tool.restore(order, temporary.product(), bump);
-      if (!run.succeeded()) {
-        throw ToolFailure.of(run, order.database(), into, full(into));
+      Path restored = temporary.product().resolve("member/snap/db");
+      EarlySync sync = new EarlySync(restored, DurableFile::sync);
+      try (sync) {
+        ToolRun run = tool.restore(order, temporary.product(), bump);
+        if (!run.succeeded()) {
+          throw ToolFailure.of(run, order.database(), into, full(into));
+        }
       }
-      if (clearedAlarms(order, temporary.product().resolve("member/snap/db"))) {
+      if (clearedAlarms(order, restored)) {
         makeRoom(order, tool, temporary.product());
       }
       temporary.deliver();
