@@ -126,6 +126,7 @@ final class BackupBench {
       backup(client, url, form);
       Files.delete(store.resolve(OBJECT));
     }
+    settle();
     long start = System.nanoTime();
     long spent = spent();
     long bytes = backup(client, url, form);
@@ -158,6 +159,7 @@ final class BackupBench {
         Files.delete(to.get());
       }
     }
+    settle();
     long start = System.nanoTime();
     long spent = spent();
     long bytes = read(order, to);
@@ -165,6 +167,11 @@ final class BackupBench {
       restore(to.orElseThrow(), data.get());
     }
     told(start, spent, bytes);
+  }
+
+  /** Frees the files of the rounds before, as the script does before each run of etcd's tools. */
+  private static void settle() throws IOException, InterruptedException {
+    int unused = new ProcessBuilder("sync").inheritIO().start().waitFor();
   }
 
   /** Does what {@code snapshot unpack} does with a file that it has proven. */
