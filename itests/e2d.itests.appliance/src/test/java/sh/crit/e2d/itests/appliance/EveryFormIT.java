@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -140,7 +139,6 @@ class EveryFormIT {
   private JsonObject awaitBackup(String url) {
     return await(url)
         .atMost(Node.PATIENCE)
-        .pollInterval(Duration.ofMillis(200))
         .until(
             () -> {
               Commands.Result said = node.ask("snapshot");

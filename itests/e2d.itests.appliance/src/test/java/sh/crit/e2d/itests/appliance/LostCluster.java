@@ -8,7 +8,6 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -62,7 +61,6 @@ final class LostCluster implements AutoCloseable {
   JsonObject backUp() {
     return await("a backup at " + place)
         .atMost(Node.PATIENCE)
-        .pollInterval(Duration.ofMillis(200))
         .until(
             () -> {
               Commands.Result said = nodes.leader().ask("snapshot");

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.pollinterval.PollInterval;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
@@ -30,7 +32,13 @@ final class Node implements AutoCloseable {
   /** These machines are slow and shared; a condition that holds is noticed at once anyway. */
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  private static final Duration POLL = Duration.ofMillis(200);
+  /** Asking costs a node more than waiting does, so a long wait asks less often. */
+  private static final PollInterval POLL =
+      (count, before) -> Duration.ofMillis(Math.min(100L * count, 800));
+
+  static {
+    Awaitility.setDefaultPollInterval(POLL);
+  }
 
   private final Path dir;
   private final String host;
@@ -110,8 +118,6 @@ final class Node implements AutoCloseable {
       String file, String state, String version, Predicate<JsonObject> condition) {
     return await(host + " to have " + file + " " + state + " " + version)
         .atMost(PATIENCE)
-        .pollInterval(POLL)
-        .pollDelay(Duration.ZERO)
         .until(
             () -> plugin(file),
             found ->
@@ -127,7 +133,6 @@ final class Node implements AutoCloseable {
   void awaitNoPlugin(String file) {
     await(host + " to be without " + file)
         .atMost(PATIENCE)
-        .pollInterval(POLL)
         .until(() -> ask("plugins").out().startsWith("[") && plugin(file).isEmpty());
   }
 
@@ -249,8 +254,6 @@ final class Node implements AutoCloseable {
   JsonObject awaitStatus(String what, Predicate<JsonObject> condition) {
     return await(host + " " + what)
         .atMost(PATIENCE)
-        .pollInterval(POLL)
-        .pollDelay(Duration.ZERO)
         .until(this::status, s -> s.filter(condition).isPresent())
         .orElseThrow();
   }

@@ -30,7 +30,6 @@ final class Orders {
   static JsonObject awaitPlan(Node node, String words, String... command) {
     await("a plan with: " + words)
         .atMost(Node.PATIENCE)
-        .pollInterval(Duration.ofMillis(500))
         .pollDelay(Duration.ZERO)
         .until(() -> node.ask(command), said -> said.exit() == 0 && said.out().contains(words));
     return plan(node, command);

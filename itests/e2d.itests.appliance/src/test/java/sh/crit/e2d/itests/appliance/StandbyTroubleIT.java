@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +103,7 @@ class StandbyTroubleIT {
     primary.run();
     await("the former primary to refuse")
         .atMost(Node.PATIENCE)
+        .pollInterval(Duration.ofMillis(100))
         .until(
             () -> {
               Commands.Result put =
