@@ -80,7 +80,6 @@ final class FormerPrimary {
     StandbyStore.Read read = store.read(role.source());
     Succession record = read.record();
     boolean mine = record.isBy(state.clusterId());
-    boolean news = record.serial() > role.sourceSerial();
     boolean open = record.stage() == Stage.PRIMARY || record.stage() == Stage.REQUESTED;
     if (record.withdrawn().contains(takeover.id()) && !mine) {
       yieldTo(role, role.source(), record.owner());
@@ -96,11 +95,21 @@ final class FormerPrimary {
           record.at(Stage.SUCCEEDED, takeover.id(), parts.node().ownStore(), role.cluster());
       Succession unused =
           store.replace(read, next.upTo(takeover.revision(), takeover.leaseSeconds() == 0));
-    } else if (record.stage() == Stage.FOLLOWING
-        ? news
-        : store.heartbeat(role.source()).fence() == record.id()) {
+    } else if (hasStopped(record, role, store)) {
       boolean unused = parts.set(state, role.with(takeover.asConfirmed()));
     }
+  }
+
+  /** A store may give an old answer, so only what belongs to this takeover or came later counts. */
+  private static boolean hasStopped(Succession record, ClusterRole role, StandbyStore store)
+      throws E2dException {
+    ClusterRole.Takeover takeover = role.takeover();
+    if (record.stage() == Stage.FOLLOWING) {
+      return record.serial() > Math.max(role.sourceSerial(), takeover.millis());
+    }
+    Heartbeat last = store.heartbeat(role.source());
+    return last.fence() == record.id()
+        && (record.id() == takeover.id() || last.millis() > takeover.millis());
   }
 
   /** Stops the cluster through its own record, or without it if that store does not answer. */
