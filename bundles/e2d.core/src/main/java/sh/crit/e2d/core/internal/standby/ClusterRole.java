@@ -34,7 +34,7 @@ record ClusterRole(
     Takeover takeover) {
 
   /** By then a restore has stopped all etcds, or was withdrawn. */
-  private static final Duration RESTORE = Duration.ofSeconds(90);
+  static final Duration RESTORE = Duration.ofSeconds(90);
 
   /**
    * How a standby differs from its primary.

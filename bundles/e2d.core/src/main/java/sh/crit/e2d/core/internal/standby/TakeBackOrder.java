@@ -37,6 +37,7 @@ final class TakeBackOrder {
       throw StandbyParts.refused("this cluster is no standby, and takes writes already");
     }
     Succession record = known.seen();
+    requireNoRestore(record);
     boolean succeeded = known.isStopped() && record.stage() != Stage.REQUESTED;
     String source = succeeded ? record.successor() : "";
     Succession theirs =
@@ -63,6 +64,14 @@ final class TakeBackOrder {
         role.cluster() + " " + record.id() + " " + record.stage() + " " + doubts.size(),
         effects(record, known.isStopped()),
         () -> run(own, role, shared));
+  }
+
+  /** An order to follow that is under way would replace what the cluster acknowledges. */
+  private void requireNoRestore(Succession record) throws E2dException {
+    long age = Math.abs(parts.node().now().toEpochMilli() - record.serial());
+    if (record.stage() == Stage.FOLLOWING && age < ClusterRole.RESTORE.toMillis()) {
+      throw StandbyParts.refused("this cluster was just ordered to follow; try again shortly");
+    }
   }
 
   private void requireFree(Succession theirs, State state) throws E2dException {
