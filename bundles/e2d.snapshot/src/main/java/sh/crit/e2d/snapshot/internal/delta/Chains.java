@@ -48,8 +48,11 @@ public final class Chains {
         continue;
       }
       try {
-        String url = catalog.store().url(object.name());
-        requireNumber(url, place.get().number(), all.size() + 1);
+        if (place.get().number() != all.size() + 1) {
+          String what = "is chunk %s, and chunk %s is missing before it";
+          throw damaged(
+              catalog, object.name(), what.formatted(place.get().number(), all.size() + 1));
+        }
         end = next(catalog, end, read(catalog, object));
         all.addAll(end.chunks());
       } catch (E2dException e) {
@@ -77,13 +80,6 @@ public final class Chains {
     return chunk;
   }
 
-  private static void requireNumber(String url, long number, long expected) throws E2dException {
-    if (number != expected) {
-      throw damaged(
-          url, "is chunk " + number + ", and chunk " + expected + " is missing before it");
-    }
-  }
-
   /** The new end of a chain, with the next chunk alone. */
   private static Chain next(Catalog catalog, Chain chain, Chunk chunk) throws E2dException {
     Chunk.Head head = chunk.head();
@@ -101,7 +97,8 @@ public final class Chains {
             && head.previous().equals(before.tip());
     if (!follows) {
       throw damaged(
-          catalog.store().url(chunk.object()),
+          catalog,
+          chunk.object(),
           ("is not the chunk that follows revision %s of backup %s: it was moved there, belongs to"
                   + " another chain, or is not encrypted")
               .formatted(before.reach(), base.id()));
@@ -122,7 +119,7 @@ public final class Chains {
         why);
   }
 
-  private static E2dException damaged(String url, String what) {
-    return UnusableObjectException.damaged(url, what).error();
+  private static E2dException damaged(Catalog catalog, String object, String what) {
+    return UnusableObjectException.damaged(catalog.store().url(object), what).error();
   }
 }

@@ -76,17 +76,13 @@ public final class Recorder {
 
     /** Doubles the pause after each failure with the same chain. */
     static RetryPause after(Optional<RetryPause> former, String subject, Instant now) {
-      Duration length =
+      Duration twice =
           former
               .filter(pause -> pause.subject().equals(subject))
-              .map(RetryPause::next)
+              .map(pause -> pause.length().multipliedBy(2))
               .orElse(FIRST);
+      Duration length = twice.compareTo(LONGEST) < 0 ? twice : LONGEST;
       return new RetryPause(subject, now.plus(length), length);
-    }
-
-    private Duration next() {
-      Duration twice = length.multipliedBy(2);
-      return twice.compareTo(LONGEST) < 0 ? twice : LONGEST;
     }
 
     /** Also true when the clock was set back. */
@@ -152,7 +148,7 @@ public final class Recorder {
     }
     try {
       if (session.isEmpty() && !begin()) {
-        return interval;
+        return interval.compareTo(SETTLED) < 0 ? interval : SETTLED;
       }
       record(session.orElseThrow());
       return Duration.ZERO;
@@ -243,8 +239,7 @@ public final class Recorder {
     Instant end = clock.instant().plus(interval);
     Duration left = interval;
     // The remaining time is too long if the clock was set back.
-    while (!left.isNegative()
-        && !left.isZero()
+    while (left.compareTo(Duration.ZERO) > 0
         && left.compareTo(interval) <= 0
         && (current.idle() || (current.bytes() < MOST_BYTES && current.reach() != last))) {
       boolean glances = !current.idle() && GLANCE.compareTo(left) < 0;

@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.service;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -12,9 +13,8 @@ import sh.crit.e2d.api.error.E2dException;
 
 /**
  * Does some work at regular intervals on the leader's node, and again soon after a failure. The
- * intervals vary a little, so that many clusters do not use a store at the same time.
- *
- * <p>Everything runs on {@link Timing}'s thread, one task after the other.
+ * intervals vary a little, so that many clusters do not use a store at the same time. One run at a
+ * time.
  */
 final class Schedule {
   private static final Logger LOG = LoggerFactory.getLogger(Schedule.class);
@@ -33,7 +33,8 @@ final class Schedule {
   private Duration wait = Duration.ZERO;
   private int failures;
   private String lastFailure = "";
-  private volatile boolean wanted;
+  private final AtomicBoolean wanted = new AtomicBoolean();
+  private volatile Duration begun;
 
   interface Work {
     void run() throws E2dException;
@@ -62,26 +63,32 @@ final class Schedule {
     this.job = job;
     this.timing = timing;
     this.random = random;
+    this.begun = timing.elapsed().minus(LOOK);
   }
 
   void start() {
     timing.after(varied(shorter(LOOK, job.interval())), this::tick);
   }
 
-  /** Makes it run at the next check, although it is not due. Any thread. */
+  /** Makes it run now, or at the next check if it has just run. Any thread. */
   void soon() {
-    wanted = true;
+    if (!wanted.getAndSet(true) && timing.elapsed().minus(begun).compareTo(LOOK) >= 0) {
+      timing.after(Duration.ZERO, this::check);
+    }
   }
 
   private void tick() {
-    Duration next = job.interval();
+    timing.after(check(), this::tick);
+  }
+
+  /** Returns the time until the next one. */
+  private synchronized Duration check() {
     try {
-      next = look();
-    } catch (RuntimeException e) {
+      return look();
+    } catch (RuntimeException | Error e) {
       // A bug in one run must not end all later ones.
       LOG.error("{}: failed", job.name(), e);
-    } finally {
-      timing.after(next, this::tick);
+      return job.interval();
     }
   }
 
@@ -97,8 +104,8 @@ final class Schedule {
     if (due.isEmpty() || due.get().isAfter(now.plus(wait))) {
       planIn(due.isEmpty() ? job.begin() : wait);
     }
-    if (wanted || !due.get().isAfter(now)) {
-      wanted = false;
+    if (wanted.getAndSet(false) || !due.get().isAfter(now)) {
+      begun = timing.elapsed();
       planIn(attempt());
     }
     Duration left = Duration.between(timing.instant(), due.get());

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.service.BackupView;
@@ -48,6 +49,27 @@ class ScheduleTest {
     assertEquals("", node.service().state().problem());
     assertEquals(list.get(0), node.service().state().newest());
     assertEquals(List.of(), node.warnings());
+  }
+
+  /** A cluster without a backup must not wait, and a lasting problem must not cause a flood. */
+  @Test
+  void aWantedRunBeginsAtOnceButNotTwiceInARow() throws Exception {
+    Bench bench = new Bench(dir);
+    AtomicInteger runs = new AtomicInteger();
+    Duration hour = Duration.ofHours(1);
+    Schedule.Job job =
+        new Schedule.Job("job", hour, hour, () -> true, runs::incrementAndGet, time -> {});
+    Schedule schedule = new Schedule(job, bench.timing, () -> 0.5);
+    schedule.start();
+
+    for (int second = 0; second < 10; second++) {
+      schedule.soon();
+      bench.timing.pass(Duration.ofSeconds(1));
+      assertEquals(1, runs.get());
+    }
+
+    bench.timing.pass(MINUTE);
+    assertEquals(2, runs.get());
   }
 
   /** A schedule does not wait until a clock that was set back reaches the same time again. */
