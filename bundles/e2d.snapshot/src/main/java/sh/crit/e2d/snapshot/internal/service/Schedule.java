@@ -34,7 +34,7 @@ final class Schedule {
   private int failures;
   private String lastFailure = "";
   private final AtomicBoolean wanted = new AtomicBoolean();
-  private volatile Duration begun;
+  private volatile Duration ended; // of the last run; far ahead during one
 
   interface Work {
     void run() throws E2dException;
@@ -63,16 +63,16 @@ final class Schedule {
     this.job = job;
     this.timing = timing;
     this.random = random;
-    this.begun = timing.elapsed().minus(LOOK);
+    this.ended = timing.elapsed().minus(LOOK);
   }
 
   void start() {
     timing.after(varied(shorter(LOOK, job.interval())), this::tick);
   }
 
-  /** Makes it run now, or at the next check if it has just run. Any thread. */
+  /** Makes it run now, or at the next check if it runs or has just run. Any thread. */
   void soon() {
-    if (!wanted.getAndSet(true) && timing.elapsed().minus(begun).compareTo(LOOK) >= 0) {
+    if (!wanted.getAndSet(true) && timing.elapsed().minus(ended).compareTo(LOOK) >= 0) {
       timing.after(Duration.ZERO, this::check);
     }
   }
@@ -105,8 +105,9 @@ final class Schedule {
       planIn(due.isEmpty() ? job.begin() : wait);
     }
     if (wanted.getAndSet(false) || !due.get().isAfter(now)) {
-      begun = timing.elapsed();
+      ended = timing.elapsed().plusDays(365);
       planIn(attempt());
+      ended = timing.elapsed();
     }
     Duration left = Duration.between(timing.instant(), due.get());
     return left.isNegative() ? Duration.ZERO : shorter(left, LOOK);
