@@ -48,6 +48,7 @@ class FullDiskTest {
     disk = TinyDisk.of(160, dir);
     node = new TestNode("a", disk.root().resolve("data"));
     EtcdSupervisor supervisor = node.serving();
+    awaitSpareLogFile();
     disk.fill();
     TinyDisk.fillUp(node.files.logs().resolve("etcd.log"));
 
@@ -66,6 +67,15 @@ class FullDiskTest {
     node.awaitServing();
     supervisor.stop(TestNode.TIMEOUT);
     assertEquals(Reason.STOPPED, supervisor.state().lastExit().orElseThrow().reason());
+  }
+
+  /**
+   * etcd allocates the next file of its log in the background. If the disk fills up meanwhile, that
+   * fails and frees what it had taken.
+   */
+  private void awaitSpareLogFile() {
+    Path spare = node.files.member().resolve("wal/0.tmp");
+    await().atMost(TestNode.TIMEOUT).until(() -> spare.toFile().length() > 0);
   }
 
   /** The log is preallocated, so only the database needs more space. */
