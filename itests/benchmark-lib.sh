@@ -32,14 +32,19 @@ free_port() {
 
 ports() { client=$(free_port); peer=$(free_port); gossip=$(free_port); }
 
+# Sleeps for 10 ms by reading from a pipe that stays empty. A loop that starts processes that often takes a third of a
+# core from what it measures.
+exec {empty}<> <(:)
+pause() { read -r -t 0.01 -u "$empty" || true; }
+
 # Waits until a put through http://HOST:PORT is acknowledged. It waits for the port first, because etcdctl pauses
 # for a second after a refused connection, which would round up every result.
 await_put() { # host port
-  local deadline=$(($(now) + 120000000000))
-  until (exec 3<>"/dev/tcp/$1/$2") 2>/dev/null && ETCDCTL_API=3 "$etcdctl" --endpoints "http://$1:$2" \
+  local deadline=$((SECONDS + 120))
+  until true 2>/dev/null 3<>"/dev/tcp/$1/$2" && ETCDCTL_API=3 "$etcdctl" --endpoints "http://$1:$2" \
     --dial-timeout=5s --command-timeout=5s put start "$(now)" >/dev/null 2>&1; do
-    [ "$(now)" -lt "$deadline" ] || { echo "no put at $1:$2 within 120 s" >&2; exit 1; }
-    sleep 0.01
+    [ "$SECONDS" -lt "$deadline" ] || { echo "no put at $1:$2 within 120 s" >&2; exit 1; }
+    pause
   done
 }
 
