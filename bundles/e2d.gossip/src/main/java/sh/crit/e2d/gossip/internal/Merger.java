@@ -1,16 +1,20 @@
 package sh.crit.e2d.gossip.internal;
 
+import org.jgroups.Address;
 import org.jgroups.Event;
+import org.jgroups.PhysicalAddress;
+import org.jgroups.View;
+import org.jgroups.ViewId;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.MERGE3;
 
 /**
- * Merges groups that have formed apart. They find each other within about three seconds, or ten
- * times as long if this one seems to have all nodes.
+ * Merges groups that have formed apart. They find each other within about three seconds, unless
+ * each seems to have all nodes: then it takes thirty times as long.
  */
 final class Merger extends MERGE3 {
   private static final long INTERVAL_MILLIS = 1_000;
-  private static final int SLOWER_AT_REST = 10;
+  private static final int SLOWER_AT_REST = 30;
 
   private boolean resting;
 
@@ -32,6 +36,16 @@ final class Merger extends MERGE3 {
       stopViewConsistencyChecker();
       startInfoSender();
       startViewConsistencyChecker();
+    }
+  }
+
+  /** A node with another view needs this group's part in the merge now. */
+  @Override
+  protected void addInfo(Address sender, ViewId theirs, String name, PhysicalAddress address) {
+    super.addInfo(sender, theirs, name, address);
+    View own = view;
+    if (own != null && !sender.equals(local_addr) && !own.getViewId().equals(theirs)) {
+      rest(false);
     }
   }
 

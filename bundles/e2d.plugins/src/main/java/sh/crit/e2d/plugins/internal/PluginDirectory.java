@@ -38,11 +38,11 @@ final class PluginDirectory {
       return Optional.of(Map.of());
     }
     Map<String, FileStamp> found = new TreeMap<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*.jar")) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
       for (Path file : files) {
         String name = file.getFileName().toString();
         // rsync and others write to a name with a dot until the copy is complete.
-        if (!name.startsWith(".")) {
+        if (name.endsWith(".jar") && !name.startsWith(".")) {
           found.put(name, FileStamp.of(file));
         }
       }
