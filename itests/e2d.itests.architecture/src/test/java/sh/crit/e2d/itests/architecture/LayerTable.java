@@ -39,6 +39,7 @@ final class LayerTable {
               Map.entry("contracts", PROVIDER),
               Map.entry("client", Set.of("files")),
               Map.entry("commands", Set.of()),
+              Map.entry("desugar", Set.of()),
               Map.entry("etcd", PROVIDER_WITH_CLIENT),
               Map.entry("gossip", PROVIDER),
               Map.entry("crypto", PROVIDER_WITH_CLIENT),
