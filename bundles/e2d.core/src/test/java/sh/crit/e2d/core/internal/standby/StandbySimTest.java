@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two or three regions under faults and orders: never two clusters that take writes once a takeover
@@ -40,5 +42,12 @@ class StandbySimTest {
         assertTrue(played.getOrDefault(kind, 0) > 0, kind + " was never played: " + played);
       }
     }
+  }
+
+  /** Faults that only a longer campaign has found. */
+  @ParameterizedTest
+  @ValueSource(ints = {22, 1879})
+  void rareSchedulesKeepTheInvariants(int seed, @TempDir Path dir) throws Exception {
+    new SimSchedule(seed, dir, new TreeMap<>()).play();
   }
 }
