@@ -69,7 +69,16 @@ final class LambdaClass {
     code.newInstance(self);
     code.dup();
     code.push(number);
-    code.loadArgArray();
+    Type[] captured = factory.getArgumentTypes();
+    code.push(captured.length);
+    code.newArray(OBJECT);
+    for (int i = 0; i < captured.length; i++) {
+      code.dup();
+      code.push(i);
+      code.loadArg(i);
+      code.valueOf(captured[i]);
+      code.arrayStore(OBJECT);
+    }
     code.invokeConstructor(self, CONSTRUCTOR);
     code.returnValue();
     code.endMethod();
