@@ -84,7 +84,7 @@ final class Http2Connector {
   }
 
   /** The name service knows no deadline, so a name is looked up on another thread. */
-  private static InetAddress[] lookUp(String host, Deadline deadline) throws IOException {
+  static InetAddress[] lookUp(String host, Deadline deadline) throws IOException {
     if (host.contains(":") || host.chars().allMatch(c -> c == '.' || Character.isDigit(c))) {
       return InetAddress.getAllByName(host);
     }

@@ -1,9 +1,10 @@
 package sh.crit.e2d.etcd.internal.client;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.MemberUrl;
@@ -16,6 +17,9 @@ import sh.crit.e2d.client.MemberUrl;
  * @param listener the same etcd, as this machine reaches it
  */
 record OwnListener(HostPort advertised, HostPort listener) {
+  /** A node must reach its own etcd also while the name service hangs. */
+  private static final Duration LOOKUP = Duration.ofMillis(500);
+
   /** Empty if one of the URLs is missing. */
   static Optional<OwnListener> of(String advertisedUrl, String listenUrl) {
     return MemberUrl.parse(advertisedUrl)
@@ -44,14 +48,14 @@ record OwnListener(HostPort advertised, HostPort listener) {
 
   private static boolean isOfThisMachine(String host) {
     try {
-      InetAddress address = InetAddress.getByName(host);
+      InetAddress address = Http2Connector.lookUp(host, Deadline.after(LOOKUP))[0];
       return address.isAnyLocalAddress()
           || address.isLoopbackAddress()
           || NetworkInterface.getByInetAddress(address) != null;
-    } catch (UnknownHostException e) {
-      return false;
     } catch (SocketException e) {
       return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 }
