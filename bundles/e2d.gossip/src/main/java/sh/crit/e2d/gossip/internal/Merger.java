@@ -16,6 +16,9 @@ final class Merger extends MERGE3 {
   private static final long INTERVAL_MILLIS = 1_000;
   private static final int SLOWER_AT_REST = 30;
 
+  /** How long the other groups have to send their views, also from another continent. */
+  private static final long ANSWER_MILLIS = 1_000;
+
   private boolean resting;
 
   Merger() {
@@ -31,11 +34,28 @@ final class Merger extends MERGE3 {
     long millis = INTERVAL_MILLIS * (complete ? SLOWER_AT_REST : 1);
     min_interval = millis / 2;
     setMaxInterval(millis);
+    // JGroups waits for the views for a tenth of this.
+    setCheckInterval(10 * ANSWER_MILLIS);
     if (resumes && isInfoSenderRunning()) {
       stopInfoSender();
       stopViewConsistencyChecker();
       startInfoSender();
       startViewConsistencyChecker();
+    }
+  }
+
+  /** Checks at the pace of the search, whatever the time for answers is. */
+  @Override
+  protected synchronized void startViewConsistencyChecker() {
+    if (!isViewConsistencyCheckerRunning()) {
+      view_consistency_checker =
+          timer.scheduleWithDynamicInterval(
+              new ViewConsistencyChecker() {
+                @Override
+                public long nextInterval() {
+                  return computeCheckInterval();
+                }
+              });
     }
   }
 

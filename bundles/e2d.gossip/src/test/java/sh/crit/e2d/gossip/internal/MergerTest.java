@@ -1,16 +1,22 @@
 package sh.crit.e2d.gossip.internal;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jgroups.Address;
 import org.jgroups.JChannel;
 import org.jgroups.ViewId;
+import org.jgroups.protocols.DELAY;
 import org.jgroups.protocols.MERGE3;
+import org.jgroups.stack.Protocol;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.HostPort;
@@ -27,13 +33,7 @@ class MergerTest {
 
   @Test
   void restsUntilTheViewChangesOrDiffersOrANodeIsMissing() throws Exception {
-    HostPort free = free("127.0.0.1");
-    InetSocketAddress address = new InetSocketAddress(free.host(), free.port());
-    Security plain = new Security(Optional.empty(), false, System::nanoTime);
-    Group.Config config =
-        new Group.Config(address, address, plain, List::of, new MismatchedPeers(System::nanoTime));
-    SeedDiscovery discovery = new SeedDiscovery(config.seeds(), () -> {});
-    try (JChannel channel = new JChannel(ProtocolStacks.of(config, discovery, merger))) {
+    try (JChannel channel = new JChannel(stack(freeAddress(), List.of(), merger))) {
       merger.rest(true);
       assertEquals(30_000, merger.getMaxInterval());
       channel.connect("test");
@@ -51,5 +51,48 @@ class MergerTest {
       assertEquals(1_000, merger.getMaxInterval());
       assertTrue(merger.isInfoSenderRunning() && merger.isViewConsistencyCheckerRunning());
     }
+  }
+
+  @Test
+  void mergesGroupsThatAreFarApart() throws Exception {
+    List<InetSocketAddress> seeds = new CopyOnWriteArrayList<>();
+    List<InetSocketAddress> addresses = List.of(freeAddress(), freeAddress());
+    try (JChannel one = distant(addresses.get(0), seeds);
+        JChannel other = distant(addresses.get(1), seeds)) {
+      one.connect("test");
+      other.connect("test");
+
+      seeds.addAll(addresses);
+
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> one.getView().size() == 2 && other.getView().size() == 2);
+    }
+  }
+
+  /** A round trip between two of these takes 240 ms. */
+  private static JChannel distant(InetSocketAddress address, List<InetSocketAddress> seeds)
+      throws Exception {
+    List<Protocol> stack = stack(address, seeds, new Merger());
+    DELAY delay = new DELAY();
+    delay.setOutDelay(120);
+    delay.setValue("constant_delay", true);
+    stack.add(1, delay);
+    return new JChannel(stack);
+  }
+
+  private static List<Protocol> stack(
+      InetSocketAddress address, List<InetSocketAddress> seeds, Merger merger) throws Exception {
+    Security plain = new Security(Optional.empty(), false, System::nanoTime);
+    Group.Config config =
+        new Group.Config(
+            address, address, plain, () -> seeds, new MismatchedPeers(System::nanoTime));
+    return new ArrayList<>(
+        ProtocolStacks.of(config, new SeedDiscovery(config.seeds(), () -> {}), merger));
+  }
+
+  private static InetSocketAddress freeAddress() throws Exception {
+    HostPort free = free("127.0.0.1");
+    return new InetSocketAddress(free.host(), free.port());
   }
 }
