@@ -120,6 +120,7 @@ public final class Samples implements Callable<List<Object>> {
 
   private record Empty() {}
 
+  @SuppressWarnings("UnnecessaryLambda") // Lambdas in an interface are the point.
   private interface Greeter {
     static Supplier<String> nobody() {
       return () -> "nobody";
