@@ -170,6 +170,13 @@ final class LibraryChecker implements ConfigurationChecker {
     }
 
     @Override
+    public boolean needsBackups() {
+      Configuration.Snapshot backups = loaded.configuration().snapshot();
+      return (backups.file().isPresent() || backups.follow().isPresent())
+          && !hasData(files.dataDir());
+    }
+
+    @Override
     public List<Value> values() {
       return Setting.of(loaded).stream()
           .map(setting -> new Value(setting.key(), setting.value(), setting.origin()))

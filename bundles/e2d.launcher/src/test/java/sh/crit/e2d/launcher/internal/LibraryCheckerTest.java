@@ -1,6 +1,7 @@
 package sh.crit.e2d.launcher.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -40,5 +41,24 @@ class LibraryCheckerTest {
     assertEquals(
         lacks + "; the node starts nevertheless, because it has data",
         checker.check(choice).warnings().get(0));
+  }
+
+  @Test
+  void onlyANodeWithoutDataNeedsBackups() throws Exception {
+    TestAppliance appliance = new TestAppliance(directory.resolve("home"));
+    appliance.bundle("files", false, false, "E2D-Storage-Schemes", "file");
+    LibraryChecker checker = new LibraryChecker(appliance.layout(), Map.of());
+    String store = "snapshot: {file: 'file:///backups/etcd.snapshot'}";
+
+    assertFalse(checker.check(choice("")).needsBackups());
+    assertTrue(checker.check(choice(store)).needsBackups());
+
+    Files.createDirectories(directory.resolve("data/member/wal"));
+    assertFalse(checker.check(choice(store)).needsBackups());
+  }
+
+  private ConfigurationChoice choice(String line) {
+    return new ConfigurationChoice(
+        Optional.empty(), Optional.of("dataDir: " + directory.resolve("data") + "\n" + line));
   }
 }

@@ -57,6 +57,9 @@ public interface ConfigurationChecker {
     /** Whether the node has the key of the certificate authority, so that gossip is secured. */
     boolean caKey();
 
+    /** Whether the node has no data and may have to take it from a backup. */
+    boolean needsBackups();
+
     /** Its {@code discovery.type}. */
     String discoveryType();
 

@@ -66,7 +66,9 @@ public final class NodeRun {
       Signals.register("USR1", () -> stop.detach("SIGUSR1"));
       // The end of a login session must not stop a node.
       Signals.register("HUP", () -> LOG.info("SIGHUP is ignored"));
-      start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), HEAD_START));
+      // The bundles for backups start later, so such an etcd would wait out its own head start.
+      Duration headStart = node.needsBackups() ? Duration.ZERO : HEAD_START;
+      start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), headStart));
       // A signal that arrived before the framework existed has stopped nothing.
       if (stop.ending()) {
         host.stop();
