@@ -147,9 +147,11 @@ class StandbyTroubleIT {
     Orders.awaitFollowing(standby);
     servesPagesAndReadsOnly(standby);
     Node.kill9(standby.appliance().orElseThrow());
-    Files.delete(chunkOf(primary, "2"));
+    Path hole = chunkOf(primary, "2");
     Path unused = chunkOf(primary, "3");
     Node.kill9(primary.appliance().orElseThrow());
+    // Not earlier: a primary that finds its last chunk missing writes it again.
+    Files.delete(hole);
 
     standby.run();
     Orders.awaitFollowing(standby);
