@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.chaos.Trees;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.net.Host;
 
@@ -232,6 +233,11 @@ public final class ChaosNode implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Deletes the data that it has moved aside, as an operator does after an incident. */
+  public void deleteAside() {
+    Trees.delete(files().aside());
   }
 
   /** Fills its disk. */

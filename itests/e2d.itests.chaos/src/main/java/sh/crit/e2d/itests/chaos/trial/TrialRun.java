@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
 import sh.crit.e2d.itests.chaos.net.Family;
 import sh.crit.e2d.itests.chaos.net.Network;
@@ -75,6 +76,8 @@ public final class TrialRun {
       long end = System.nanoTime() + time.toNanos();
       while (System.nanoTime() < end) {
         play(names.get(choice.nextInt(names.size())), trial);
+        // Over many faults it would fill the small disks.
+        trial.active().forEach(ChaosNode::deleteAside);
       }
       return trial.verdict();
     }
