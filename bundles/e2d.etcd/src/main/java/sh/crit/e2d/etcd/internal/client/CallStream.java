@@ -58,6 +58,7 @@ final class CallStream extends InputStream {
   private Status status = NO_STATUS;
   private volatile int call = 1;
   private volatile boolean leaving;
+  private volatile boolean heard;
 
   /**
    * Sends a call without arguments; returns before any answer.
@@ -151,8 +152,16 @@ final class CallStream extends InputStream {
   }
 
   private synchronized void send(ByteBuf frames) throws IOException {
-    out.write(ByteBufUtil.getBytes(frames));
-    out.flush();
+    try {
+      out.write(ByteBufUtil.getBytes(frames));
+      out.flush();
+    } catch (IOException e) {
+      throw explained(e);
+    }
+  }
+
+  private IOException explained(IOException failure) {
+    return to.tls() && !heard ? Http2Connector.beforeFirstAnswer(failure) : failure;
   }
 
   @Override
@@ -193,7 +202,13 @@ final class CallStream extends InputStream {
   }
 
   private void nextFrame() throws IOException {
-    int first = in.readInt();
+    int first;
+    try {
+      first = in.readInt();
+    } catch (IOException e) {
+      throw explained(e);
+    }
+    heard = true;
     int length = first >>> 8;
     Http2Flags flags = new Http2Flags((short) in.readUnsignedByte());
     int stream = in.readInt() & Integer.MAX_VALUE;

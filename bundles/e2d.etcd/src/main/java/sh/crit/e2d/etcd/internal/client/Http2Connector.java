@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import sh.crit.e2d.api.error.E2dException;
@@ -27,7 +29,7 @@ final class Http2Connector {
 
   /**
    * Opens a connection. Its reads end with an interrupt, with {@link Socket#close} from any thread,
-   * and with a {@link java.net.SocketTimeoutException} when the member sends nothing.
+   * and with a {@link SocketTimeoutException} when the member sends nothing.
    *
    * @throws E2dException if the PEM files cannot be used
    */
@@ -116,6 +118,29 @@ final class Http2Connector {
       return secured;
     } catch (GeneralSecurityException e) {
       throw new IOException("TLS cannot use these files: " + e.getMessage(), e);
+    } catch (IOException e) {
+      throw beforeFirstAnswer(e);
     }
+  }
+
+  /**
+   * Adds the likely cause to the early end of a connection with TLS. In TLS 1.3 the client is still
+   * writing when the server refuses its certificate, and after a failed write Java reads no alert.
+   */
+  static IOException beforeFirstAnswer(IOException failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    boolean hasReason =
+        !(root instanceof IOException)
+            || root instanceof SSLException
+            || root instanceof SocketTimeoutException;
+    return hasReason
+        ? failure
+        : new IOException(
+            "the member ended the TLS connection at once, as when it refuses this node's"
+                + " certificate; its log has the reason",
+            failure);
   }
 }

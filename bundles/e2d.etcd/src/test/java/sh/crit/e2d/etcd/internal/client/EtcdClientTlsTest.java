@@ -74,6 +74,18 @@ class EtcdClientTlsTest {
     }
   }
 
+  /** With TLS 1.3 the refusal comes after the handshake, while the call is being sent. */
+  @Test
+  void aRefusedCertificateIsAlwaysNamed() throws Exception {
+    try (EtcdClient client = new EtcdClient(new PemFiles(pki.caCert.toString(), "", ""))) {
+
+      for (int i = 0; i < 20; i++) {
+        String message = assertUnreachable(client).getMessage();
+        assertTrue(message.contains("certificate"), message);
+      }
+    }
+  }
+
   @Test
   void statisticsHaveMetricsAndTheLastStatusWhileEtcdAnswers() throws Exception {
     pki.issue("client", TestPki.Form.PKCS8_EC);
