@@ -20,6 +20,9 @@ public final class HandScheduler implements Scheduler, OrderWait {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private long now = NOW;
 
+  /** What happens while an order waits. */
+  Runnable duringPause = () -> {};
+
   /** Advances the time. Delayed tasks still do not run. */
   public void pass(Duration time) {
     now += time.toNanos();
@@ -74,6 +77,7 @@ public final class HandScheduler implements Scheduler, OrderWait {
 
   @Override
   public void pause(long millis) {
+    duringPause.run();
     run();
   }
 }

@@ -70,6 +70,7 @@ public final class OrderBench {
   public final List<String> progress = new ArrayList<>();
 
   private final LocalEtcd process = new LocalEtcd();
+  private Engine latest;
 
   /** The node in its current state. */
   public EngineParts parts() {
@@ -137,6 +138,16 @@ public final class OrderBench {
                 stance,
                 rewind),
             NOW - ago.toNanos()));
+  }
+
+  /** Makes a change whenever an order waits, and lets the engine observe it. */
+  public void duringPause(Runnable change) {
+    scheduler.duringPause =
+        () -> {
+          change.run();
+          scheduler.pass(Duration.ofSeconds(1));
+          latest.providersChanged();
+        };
   }
 
   /** Gives an order after the engine has observed everything. */
@@ -221,6 +232,7 @@ public final class OrderBench {
                     List.of(),
                     List.of(),
                     memory));
+    latest = engine;
     engine.start();
     scheduler.run();
     if (lastExit.isPresent()) {

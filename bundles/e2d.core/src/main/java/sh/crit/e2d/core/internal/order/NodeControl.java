@@ -15,6 +15,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
@@ -32,6 +33,8 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
  */
 final class NodeControl {
   private static final long TIMEOUT_SECONDS = 60;
+  private static final int LOOKS = 25;
+  private static final long PAUSE_MILLIS = 200;
 
   private final EtcdCluster client;
   private final Scheduler scheduler;
@@ -86,6 +89,25 @@ final class NodeControl {
         .flatMap(s -> s.etcd().data().value())
         .filter(DataDescriptor::isAbsent)
         .isPresent();
+  }
+
+  /**
+   * What the data directory holds. After each start or end of etcd the node reads that anew, which
+   * is waited for.
+   *
+   * @throws E2dException PRECONDITION_FAILED when it stays unknown
+   */
+  DataDescriptor data() throws E2dException {
+    for (int look = 1; look < LOOKS && seen().etcd().data().value().isEmpty(); look++) {
+      pause(PAUSE_MILLIS, "nothing was done");
+    }
+    Fact<DataDescriptor> fact = seen().etcd().data();
+    DataDescriptor data = fact.value().orElseGet(() -> DataDescriptor.unknown(fact.problem()));
+    if (data.state() == DataDescriptor.State.UNKNOWN) {
+      throw refused(
+          "the data directory could not be read (" + data.detail() + "); try again later");
+    }
+    return data;
   }
 
   /** The node's last observation; empty before the first. */

@@ -14,7 +14,6 @@ import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
-import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 
@@ -151,12 +150,7 @@ final class NodeOrders {
 
   /** Data that names no member of this cluster cannot show when the node has left. */
   private void requireOwnData(CurrentCluster cluster, Member own) throws E2dException {
-    Fact<DataDescriptor> fact = control.seen().etcd().data();
-    DataDescriptor data = fact.value().orElseGet(() -> DataDescriptor.unknown(fact.problem()));
-    if (data.state() == DataDescriptor.State.UNKNOWN) {
-      throw NodeControl.refused(
-          "the data directory could not be read (" + data.detail() + "); try again later");
-    }
+    DataDescriptor data = control.data();
     if (data.isAbsent()) {
       requireNoOtherHolder(cluster, own);
     }
@@ -201,9 +195,8 @@ final class NodeOrders {
   PreparedOrder bootstrap() throws E2dException {
     Observation seen = control.seen();
     control.requireNoCluster(seen);
-    if (!seen.etcd().data().value().map(DataDescriptor::isAbsent).orElse(false)) {
-      throw NodeControl.refused(
-          "this node has data, or its data directory cannot be read; bootstrap needs an empty one");
+    if (!control.data().isAbsent()) {
+      throw NodeControl.refused("this node has data; bootstrap needs an empty data directory");
     }
     boolean disregards = mayHaveBackup(seen);
     if (seen.state().removedBy() != 0 && disregards) {

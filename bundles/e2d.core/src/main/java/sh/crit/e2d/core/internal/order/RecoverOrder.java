@@ -38,7 +38,7 @@ final class RecoverOrder {
           "this node is paused, so it would not start etcd again if the recovery were refused; use"
               + " e2d resume first");
     }
-    DataDescriptor own = usableData(seen);
+    DataDescriptor own = usableData();
     requireBest(seen, own);
     List<String> effects = effects(seen, own);
     return new PreparedOrder(
@@ -59,13 +59,11 @@ final class RecoverOrder {
    *
    * @throws E2dException PRECONDITION_FAILED when etcd cannot continue alone with it
    */
-  private static DataDescriptor usableData(Observation seen) throws E2dException {
-    DataDescriptor own =
-        seen.etcd()
-            .data()
-            .value()
-            .filter(DataDescriptor::isIntact)
-            .orElseThrow(() -> NodeControl.refused("there is no intact data on this node"));
+  private DataDescriptor usableData() throws E2dException {
+    DataDescriptor own = control.data();
+    if (!own.isIntact()) {
+      throw NodeControl.refused("there is no intact data on this node");
+    }
     if (own.members().stream().anyMatch(m -> m.id() == own.memberId() && m.learner())) {
       throw NodeControl.refused(
           "this node's member is a learner, which cannot continue alone; run the command on a"

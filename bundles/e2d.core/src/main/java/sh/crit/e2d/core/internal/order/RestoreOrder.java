@@ -83,7 +83,6 @@ final class RestoreOrder {
 
   /** All members must take part, because one that does not could continue with the old data. */
   private void requireWhole(CurrentCluster cluster) throws E2dException {
-    Observation seen = control.seen();
     List<Member> members = cluster.reading().members();
     int size = control.config().spec().requiredClusterSize();
     if (members.size() != size || cluster.reading().voters() != size) {
@@ -96,11 +95,12 @@ final class RestoreOrder {
               + size
               + " to be voters");
     }
-    DataDescriptor own = seen.etcd().data().value().orElseGet(() -> DataDescriptor.unknown(""));
+    DataDescriptor own = control.data();
     if (!own.isIntact() || own.clusterId() != cluster.reading().clusterId()) {
       throw NodeControl.refused(
           "this node is not a member of the cluster; run the command on one that is");
     }
+    Observation seen = control.seen();
     List<NodeInfo> present = control.present();
     requireAllActive(cluster, seen, present);
     if (seen.state().rewind().isPresent()

@@ -94,6 +94,20 @@ class RestoreOrderTest {
     assertEquals(Optional.empty(), lost.state.rewind());
   }
 
+  /** A node whose etcd has just started knows its data only from etcd's first answer. */
+  @Test
+  void waitsForTheFirstAnswerOfItsEtcd() throws Exception {
+    othersAreHeard();
+    bench.onDisk = DataDescriptor.absent();
+    bench.etcds.answering = Set.of(2L, 3L);
+    assertTrue(refusal().contains("could not be read (no answer); try again later"));
+
+    bench.duringPause(() -> bench.etcds.answering = Set.of(1L, 2L, 3L));
+    bench.order(Kind.RESTORE, "b7", true);
+
+    assertEquals("b7", bench.state.rewind().orElseThrow().backup());
+  }
+
   @Test
   void ignoresNodesThatAreNotMembers() throws Exception {
     othersAreHeard();
