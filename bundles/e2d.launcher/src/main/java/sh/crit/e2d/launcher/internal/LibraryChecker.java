@@ -173,7 +173,7 @@ final class LibraryChecker implements ConfigurationChecker {
     public boolean needsBackups() {
       Configuration.Snapshot backups = loaded.configuration().snapshot();
       return (backups.file().isPresent() || backups.follow().isPresent())
-          && !hasData(files.dataDir());
+          && (!hasData(files.dataDir()) || Files.exists(files.standby()));
     }
 
     @Override

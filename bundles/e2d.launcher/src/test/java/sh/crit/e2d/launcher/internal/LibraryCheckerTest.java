@@ -44,7 +44,7 @@ class LibraryCheckerTest {
   }
 
   @Test
-  void onlyANodeWithoutDataNeedsBackups() throws Exception {
+  void onlyANodeWithoutDataOrWithStandbysNeedsBackups() throws Exception {
     TestAppliance appliance = new TestAppliance(directory.resolve("home"));
     appliance.bundle("files", false, false, "E2D-Storage-Schemes", "file");
     LibraryChecker checker = new LibraryChecker(appliance.layout(), Map.of());
@@ -55,6 +55,11 @@ class LibraryCheckerTest {
 
     Files.createDirectories(directory.resolve("data/member/wal"));
     assertFalse(checker.check(choice(store)).needsBackups());
+
+    Path role = checker.check(choice(store)).files().standby();
+    Files.createDirectories(role.getParent());
+    Files.createFile(role);
+    assertTrue(checker.check(choice(store)).needsBackups());
   }
 
   private ConfigurationChoice choice(String line) {

@@ -24,8 +24,11 @@ final class Standby {
   private static final Duration RETRY = Duration.ofMillis(500);
   private static final Duration WITHOUT_STORE = Duration.ofSeconds(30);
 
-  /** How long a start waits for the store. Its bundles start four seconds after core. */
-  private static final Duration START_CHECK = Duration.ofSeconds(12);
+  /** How long a start waits for the bundle that reads stores, which starts after core. */
+  private static final Duration START_BUNDLE = Duration.ofMinutes(1);
+
+  /** How long it then tries to read the store, whose plugin or network may be later still. */
+  private static final Duration START_CHECK = Duration.ofSeconds(10);
 
   private final StandbyParts parts;
   private final StandbyNode node;
@@ -137,20 +140,30 @@ final class Standby {
 
   private void awaitRecord() throws E2dException {
     long begun = node.nanos();
-    while (!node.ownStore().isEmpty() && !parts.memory().get().isStopped()) {
+    while (needsRecord()
+        && parts.store().service().get().isEmpty()
+        && !parts.isOver(begun, START_BUNDLE)) {
+      node.pause(100);
+    }
+    begun = node.nanos();
+    while (needsRecord()) {
       try {
         Duration left = START_CHECK.minusNanos(node.nanos() - begun);
         boolean unused =
             parts.memory().see(parts.store().within(left).read(node.ownStore()).record());
         return;
       } catch (E2dException e) {
-        if (parts.store().service().get().isPresent() || parts.isOver(begun, START_CHECK)) {
+        if (parts.isOver(begun, START_CHECK.minus(RETRY.multipliedBy(2)))) {
           LOG.warn("etcd starts although a standby may have taken over: {}", e.getMessage());
           return;
         }
-        node.pause(100);
+        node.pause(RETRY.toMillis());
       }
     }
+  }
+
+  private boolean needsRecord() {
+    return !node.ownStore().isEmpty() && !parts.memory().get().isStopped();
   }
 
   /** Plans {@link Order.Kind#TAKEOVER}. */

@@ -57,7 +57,7 @@ public interface ConfigurationChecker {
     /** Whether the node has the key of the certificate authority, so that gossip is secured. */
     boolean caKey();
 
-    /** Whether the node has no data and may have to take it from a backup. */
+    /** Whether etcd may have to wait for the store: for a backup, or to learn of a takeover. */
     boolean needsBackups();
 
     /** Its {@code discovery.type}. */
