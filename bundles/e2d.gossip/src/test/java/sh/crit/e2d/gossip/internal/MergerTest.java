@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
 import org.jgroups.JChannel;
+import org.jgroups.Message;
 import org.jgroups.ViewId;
-import org.jgroups.protocols.DELAY;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.UUID;
@@ -74,11 +76,20 @@ class MergerTest {
   private static JChannel distant(InetSocketAddress address, List<InetSocketAddress> seeds)
       throws Exception {
     List<Protocol> stack = stack(address, seeds, new Merger());
-    DELAY delay = new DELAY();
-    delay.setOutDelay(120);
-    delay.setValue("constant_delay", true);
-    stack.add(1, delay);
+    stack.add(1, new Delay());
     return new JChannel(stack);
+  }
+
+  /** The DELAY of JGroups has a thread that spins, and never ends. */
+  private static final class Delay extends Protocol {
+    @Override
+    public Object down(Message message) {
+      Future<?> unused =
+          getTransport()
+              .getTimer()
+              .schedule(() -> down_prot.down(message), 120, TimeUnit.MILLISECONDS, false);
+      return null;
+    }
   }
 
   private static List<Protocol> stack(
