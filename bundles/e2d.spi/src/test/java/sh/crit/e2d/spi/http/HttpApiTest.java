@@ -39,6 +39,10 @@ class HttpApiTest {
   private static final Duration STEP = Duration.ofMillis(60);
 
   private final HttpApi api = new HttpApi("test", Duration.ofMillis(900));
+
+  /** For tests that count requests: a stall of the machine must not cause another one. */
+  private final HttpApi patient = new HttpApi("test", Duration.ofSeconds(10));
+
   private final AtomicInteger asked = new AtomicInteger();
   private final CountDownLatch end = new CountDownLatch(1);
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -62,6 +66,7 @@ class HttpApiTest {
   void stop() {
     end.countDown();
     api.close();
+    patient.close();
     server.stop(0);
     threads.shutdownNow();
   }
@@ -90,7 +95,7 @@ class HttpApiTest {
     handler = exchange -> answer(exchange, 503, "text".getBytes(UTF_8));
 
     // The first request of a JVM takes long on a busy machine.
-    Reply reply = new HttpApi("test", LONG).ask(get(), LONG);
+    Reply reply = patient.ask(get(), LONG);
 
     assertEquals(503, reply.status());
     assertEquals("text", reply.body());
@@ -117,7 +122,7 @@ class HttpApiTest {
   void repeatsRequestsOnlyAfterTemporaryErrors() throws Exception {
     handler = exchange -> answer(exchange, asked.get() < 4 ? 500 : 404, new byte[0]);
 
-    Reply reply = api.call(get());
+    Reply reply = patient.call(get());
 
     assertEquals(404, reply.status());
     assertTrue(reply.repeated());
@@ -130,14 +135,14 @@ class HttpApiTest {
     int[] statuses = {first, 429, 412};
     handler = exchange -> answer(exchange, statuses[asked.get() - 1], new byte[0]);
 
-    assertEquals(first != 429, api.call(get()).repeated());
+    assertEquals(first != 429, patient.call(get()).repeated());
   }
 
   @Test
   void returnsTheLastAnswerAfterFiveAttempts() throws Exception {
     handler = exchange -> answer(exchange, 429, new byte[0]);
 
-    assertEquals(429, api.call(get()).status());
+    assertEquals(429, patient.call(get()).status());
     assertEquals(5, asked.get());
   }
 

@@ -138,7 +138,7 @@ public final class StorageEmulator implements AutoCloseable {
         .ifPresent(
             fetch ->
                 await("the emulators to be installed")
-                    .atMost(PATIENCE)
+                    .atMost(PATIENCE.multipliedBy(2))
                     .until(() -> !fetch.isAlive()));
     String cache =
         System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");

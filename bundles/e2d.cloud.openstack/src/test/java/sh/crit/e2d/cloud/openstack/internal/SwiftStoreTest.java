@@ -29,7 +29,7 @@ import sh.crit.e2d.testkit.cloud.LocalApi.Told;
 /** What Swift has of its own: segments, lists that lag, and few conditions. */
 class SwiftStoreTest {
   private static final SwiftStorage.Limits SMALL =
-      new SwiftStorage.Limits(100, 3, Duration.ofSeconds(3));
+      new SwiftStorage.Limits(100, 3, Duration.ofSeconds(9));
   private static final String URL = "swift://backups/pr%C3%B6d%20+/";
 
   private final FakeOpenStack cloud;

@@ -108,9 +108,13 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
     return new StatisticsClient(channels, this::convert);
   }
 
-  /** Returns the client for standbys and their primaries; as {@link #content}. */
-  public EtcdStandby standby() {
-    return new StandbyClient(channels, any);
+  /**
+   * Returns the client for standbys and their primaries; as {@link #content}.
+   *
+   * @param deadline of each call about roles and fences
+   */
+  public EtcdStandby standby(Duration deadline) {
+    return new StandbyClient(channels, any, deadline);
   }
 
   /** Returns the client for changes of keys; as {@link #content}. */

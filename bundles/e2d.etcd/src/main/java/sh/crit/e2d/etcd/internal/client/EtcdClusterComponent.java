@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.client;
 
+import java.time.Duration;
 import java.util.List;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -30,7 +31,7 @@ public final class EtcdClusterComponent {
             context.registerService(EtcdContent.class, client.content(), null),
             context.registerService(EtcdChanges.class, client.changes(), null),
             context.registerService(EtcdStatistics.class, client.statistics(), null),
-            context.registerService(EtcdStandby.class, client.standby(), null),
+            context.registerService(EtcdStandby.class, client.standby(Duration.ofSeconds(3)), null),
             context.registerService(EtcdLock.class, client.lock(), null),
             context.registerService(EtcdCluster.class, client, null));
   }

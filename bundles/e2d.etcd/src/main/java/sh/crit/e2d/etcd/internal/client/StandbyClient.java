@@ -22,19 +22,19 @@ import sh.crit.e2d.spi.etcd.EtcdStandby;
 /** The calls for standbys and their primaries, over connections that another object owns. */
 final class StandbyClient implements EtcdStandby {
 
-  private static final Duration DEADLINE = Duration.ofSeconds(3);
-
   private final ChannelPool channels;
   private final AnyMember any;
+  private final Duration deadline;
 
-  StandbyClient(ChannelPool channels, AnyMember any) {
+  StandbyClient(ChannelPool channels, AnyMember any, Duration deadline) {
+    this.deadline = deadline;
     this.channels = channels;
     this.any = any;
   }
 
   @Override
   public State read(List<String> endpoints) throws E2dException {
-    return any.member("etcd.standby", endpoints, DEADLINE, true, StandbyClient::state);
+    return any.member("etcd.standby", endpoints, deadline, true, StandbyClient::state);
   }
 
   /** The status is older than the read, so the revision is one from after its fences. */
@@ -74,7 +74,7 @@ final class StandbyClient implements EtcdStandby {
   }
 
   private MemberCalls calls(String operation, String endpoint) {
-    return new MemberCalls(operation, endpoint, channels, Deadline.after(DEADLINE));
+    return new MemberCalls(operation, endpoint, channels, Deadline.after(deadline));
   }
 
   @Override

@@ -58,7 +58,7 @@ class StandbyCallsTest {
     etcd.start("new", etcd.founder()).awaitServing();
     url = etcd.clientUrl;
     client = TestClients.of(PemFiles.NONE);
-    standby = client.standby();
+    standby = client.standby(DEADLINE);
     assertTrue(standby.setRole(url, state(), "standby", Optional.of(new Position(BEGIN, 0))));
   }
 

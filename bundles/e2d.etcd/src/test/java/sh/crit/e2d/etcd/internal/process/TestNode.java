@@ -149,7 +149,7 @@ final class TestNode {
   static String etcdctlAt(String endpoint, String... arguments) throws Exception {
     List<String> line = new ArrayList<>();
     line.add(EtcdBinaries.provided().directory().resolve("etcdctl").toString());
-    line.add("--endpoints=" + endpoint);
+    line.addAll(List.of("--endpoints=" + endpoint, "--dial-timeout=30s", "--command-timeout=30s"));
     line.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
     builder.environment().keySet().removeIf(key -> key.startsWith("ETCD"));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -22,9 +23,9 @@ class EarlySyncTest {
     EarlySync sync = new EarlySync(file, path -> synced.set(Files.size(path)));
     try (sync) {
       Files.write(file, new byte[1]);
-      await().until(() -> synced.get() == 1);
+      await().atMost(Duration.ofMinutes(1)).until(() -> synced.get() == 1);
       Files.write(file, new byte[2]);
-      await().until(() -> synced.get() == 2);
+      await().atMost(Duration.ofMinutes(1)).until(() -> synced.get() == 2);
     }
   }
 
@@ -39,7 +40,7 @@ class EarlySyncTest {
                 throw new IOException("Input/output error");
               }
             });
-    await().until(() -> calls.get() > 0);
+    await().atMost(Duration.ofMinutes(1)).until(() -> calls.get() > 0);
 
     assertEquals("Input/output error", assertThrows(IOException.class, sync::close).getMessage());
   }

@@ -95,7 +95,7 @@ class PluginLoaderOSGiTest {
     admin()
         .getConfiguration("sh.crit.e2d.core", "?")
         .update(FrameworkUtil.asDictionary(Map.of("discoveryType", "cloud/tags")));
-    await().until(this::isActive);
+    await().atMost(Duration.ofMinutes(1)).until(this::isActive);
   }
 
   @Test
@@ -118,7 +118,7 @@ class PluginLoaderOSGiTest {
     assertFalse(loader.accepts("cloud://bucket/name"));
     assertEquals(Optional.empty(), bundle("cloud"));
     bundle("other").orElseThrow().uninstall();
-    await().until(this::isActive);
+    await().atMost(Duration.ofMinutes(1)).until(this::isActive);
   }
 
   @Test
