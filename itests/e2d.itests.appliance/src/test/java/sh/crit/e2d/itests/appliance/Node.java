@@ -267,10 +267,25 @@ final class Node implements AutoCloseable {
                 && s.getAsJsonArray("members").size() == members);
   }
 
+  /**
+   * Waits for the backup that a node makes by itself before it stores changes. The next one comes
+   * only after {@code snapshot.interval}, while an ordered backup does not move the schedule.
+   */
+  void awaitFirstBackup() {
+    await(host + " to store changes")
+        .atMost(PATIENCE)
+        .until(() -> ask("snapshot", "status").out().contains("changes are stored up to revision"));
+  }
+
   Commands.Result etcdctl(String... arguments) {
     List<String> line =
         new ArrayList<>(
-            List.of(Distribution.etcd("etcdctl"), "--endpoints", clientUrl(), "--dial-timeout=5s"));
+            List.of(
+                Distribution.etcd("etcdctl"),
+                "--endpoints",
+                clientUrl(),
+                "--dial-timeout=20s",
+                "--command-timeout=20s"));
     line.addAll(List.of(arguments));
     return Commands.run(line, Map.of("ETCDCTL_API", "3"), "");
   }

@@ -1,6 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -8,9 +9,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Orders for standbys, as an operator gives them. */
 final class Orders {
+
+  private static final int ATTEMPTS = 3;
+  private static final Pattern STALLED =
+      Pattern.compile("answer in time|this is not the plan of confirmation");
 
   private Orders() {}
 
@@ -19,20 +25,52 @@ final class Orders {
     return JsonParser.parseString(node.ask(command).orFail()).getAsJsonObject();
   }
 
-  /** Confirms a plan, and returns the answer. */
-  static String confirm(Node node, JsonObject plan, String... command) {
-    List<String> line = new ArrayList<>(List.of(command));
-    line.addAll(List.of("--confirm", plan.get("planId").getAsString()));
-    return node.ask(line.toArray(String[]::new)).orFail();
+  /**
+   * An order that was carried out.
+   *
+   * @param beginNanos when its plan was confirmed
+   */
+  record Done(JsonObject plan, String answer, long beginNanos) {}
+
+  /**
+   * Waits for a plan with these words, and confirms it. A stall of the machine makes the node miss
+   * a deadline of some seconds, and refuse; then it is ordered again, as an operator would.
+   */
+  static Done carryOut(Node node, String words, String... command) {
+    for (int attempt = 1; ; attempt++) {
+      JsonObject plan = awaitPlan(node, words, command);
+      List<String> line = new ArrayList<>(List.of(command));
+      line.addAll(List.of("--confirm", plan.get("planId").getAsString()));
+      long begin = System.nanoTime();
+      Commands.Result said = node.ask(line.toArray(String[]::new));
+      if (said.exit() == 0 || attempt == ATTEMPTS || !STALLED.matcher(said.err()).find()) {
+        return new Done(plan, said.orFail(), begin);
+      }
+    }
+  }
+
+  /** Waits for a refusal with these words. The order must never be taken meanwhile. */
+  static void awaitRefusal(Node node, String words, String... command) {
+    await("a refusal with: " + words)
+        .atMost(Node.PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> {
+              Commands.Result said = node.ask(command);
+              assertNotEquals(0, said.exit(), said.out());
+              return said.out() + said.err();
+            },
+            said -> said.contains(words));
   }
 
   /** Waits until the plan has these words, and returns it. */
   static JsonObject awaitPlan(Node node, String words, String... command) {
-    await("a plan with: " + words)
-        .atMost(Node.PATIENCE)
-        .pollDelay(Duration.ZERO)
-        .until(() -> node.ask(command), said -> said.exit() == 0 && said.out().contains(words));
-    return plan(node, command);
+    Commands.Result plan =
+        await("a plan with: " + words)
+            .atMost(Node.PATIENCE)
+            .pollDelay(Duration.ZERO)
+            .until(() -> node.ask(command), said -> said.exit() == 0 && said.out().contains(words));
+    return JsonParser.parseString(plan.out()).getAsJsonObject();
   }
 
   /** Waits until the status has this role, and returns that part of it. */

@@ -43,6 +43,7 @@ class RecoveryBundleIT {
     ports = Ports.free(Stream.concat(Stream.of(OLD_HOST), NEW_HOSTS.stream()).toList());
     Node first = found();
     etcdctl(first, "put", "early", "in the backup");
+    first.awaitFirstBackup();
     await("a backup").atMost(Node.PATIENCE).until(() -> first.ask("snapshot").exit() == 0);
     Path scheduled = awaitScheduled();
     etcdctl(first, "put", "late", "in the changes");
@@ -159,6 +160,7 @@ class RecoveryBundleIT {
             List.of(
                 Distribution.etcd("etcdctl"),
                 "--endpoints=" + node.clientUrl("https"),
+                "--command-timeout=20s",
                 "--cacert=" + dir.resolve("ca.crt"),
                 "--cert=" + dir.resolve("client.crt"),
                 "--key=" + dir.resolve("client.key")));

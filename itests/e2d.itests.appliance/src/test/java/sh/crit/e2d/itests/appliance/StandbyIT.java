@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -50,6 +51,7 @@ class StandbyIT {
   private Optional<Path> pki = Optional.empty();
   private ThreeNodes east;
   private ThreeNodes west;
+  private final Map<Node, GrpcClient> clients = new HashMap<>();
   private GrpcClient first;
   private GrpcClient second;
 
@@ -79,6 +81,7 @@ class StandbyIT {
     assertTrue(keys(second).containsAll(acknowledged.keySet()), "an acknowledged write is lost");
     second.deleteAll("first write");
     east.all().forEach(node -> Orders.awaitProblem(node, "fenced", "has taken over"));
+    awaitAll(east, StandbyIT::isReadOnly);
     awaitSame();
     assertEquals(600, second.granted(lease));
     clientMustListAgain(listed, Collections.max(acknowledged.values()));
@@ -106,22 +109,49 @@ class StandbyIT {
         open(
             new ThreeNodes(
                 dir.resolve("west"), tls + store.formatted("west") + "follow: s3://east/etcd"));
-    first = open(new GrpcClient(east.all().get(0), pki));
-    second = open(new GrpcClient(west.all().get(0), pki));
-    for (ThreeNodes cluster : List.of(east, west)) {
-      for (Node node : cluster.all()) {
-        Map<String, String> environment = new HashMap<>(RealS3.ENVIRONMENT);
-        if (!FIGURES.isEmpty()) {
-          environment.put("E2D_JAVA_OPTS", "");
-        }
-        node.environment(environment);
-        node.run();
-      }
-      cluster.all().forEach(node -> node.awaitServing(3));
-      first.put("kept", "from " + cluster.all().get(0).clientUrl(), 0);
-      east.all().get(0).ask("snapshot").orFail();
-    }
+    first = run(east);
+    first.put("kept", "from the first backup", 0);
+    east.all().get(0).ask("snapshot").orFail();
+    second = run(west);
+    first.put("kept", "from a later backup", 0);
+    east.all().get(0).ask("snapshot").orFail();
     west.all().forEach(Orders::awaitFollowing);
+  }
+
+  /** Returns a client of the first node, when all serve. */
+  private GrpcClient run(ThreeNodes cluster) throws Exception {
+    Map<String, String> environment = new HashMap<>(RealS3.ENVIRONMENT);
+    if (FIGURES.isEmpty()) {
+      // The clients repeat no call, so a stall of a busy machine must not cause an election.
+      environment.put("E2D_ETCD_FLAGS", "election-timeout=4000");
+    } else {
+      environment.put("E2D_JAVA_OPTS", "");
+    }
+    for (Node node : cluster.all()) {
+      clients.put(node, open(new GrpcClient(node, pki)));
+      node.environment(environment);
+      node.run();
+    }
+    cluster.all().forEach(node -> node.awaitServing(3));
+    return clients.get(cluster.all().get(0));
+  }
+
+  /** Each etcd restarts for a new role, at a moment of its own. */
+  private void awaitAll(ThreeNodes cluster, Predicate<GrpcClient> inNewRole) {
+    for (Node node : cluster.all()) {
+      await("the new role at " + node.clientUrl())
+          .atMost(Node.PATIENCE)
+          .until(() -> inNewRole.test(clients.get(node)));
+    }
+    cluster.all().forEach(node -> node.awaitServing(3));
+  }
+
+  private static boolean takesWrites(GrpcClient client) {
+    return client.refusal("first write").isEmpty();
+  }
+
+  private static boolean isReadOnly(GrpcClient client) {
+    return client.refusal("no").orElseThrow().contains("this cluster is read-only");
   }
 
   private long followsKeysAndLeases() {
@@ -132,14 +162,17 @@ class StandbyIT {
     for (int i = 0; i < 200; i++) {
       first.send("range/" + i, "deleted in one operation", revision -> {});
     }
-    await().atMost(Node.PATIENCE).until(() -> second.content().size() == 203);
+    await().atMost(Node.PATIENCE).ignoreExceptions().until(() -> second.content().size() == 203);
     first.deleteAll("range/");
+    // Among so many deletions, a lease would be found unused only minutes later.
+    awaitSame();
     first.revoke(revoked);
     awaitSame();
     await("a lease without keys to go")
         .atMost(Node.PATIENCE)
+        .ignoreExceptions()
         .until(() -> second.granted(revoked) == 0);
-    assertTrue(second.refusal("no").orElseThrow().contains("this cluster is read-only"));
+    assertTrue(isReadOnly(second));
     return lease;
   }
 
@@ -165,23 +198,25 @@ class StandbyIT {
       note("seconds behind, 99th percentile", load.delay(0.99, skipped));
       takeOver("planned, under load", ordered, second, "no write is lost", "takeover");
       assertTrue(first.refusal("late").isPresent(), "both clusters take writes");
+      awaitAll(west, StandbyIT::takesWrites);
       return load.acknowledged();
     }
   }
 
   private JsonObject takeOver(
       String kind, Node node, GrpcClient client, String words, String... command) {
-    JsonObject plan = Orders.awaitPlan(node, words, command);
-    long begun = System.nanoTime();
-    CompletableFuture<String> done =
-        CompletableFuture.supplyAsync(() -> Orders.confirm(node, plan, command));
+    CompletableFuture<Orders.Done> order =
+        CompletableFuture.supplyAsync(() -> Orders.carryOut(node, words, command));
     await("the first write")
         .atMost(Node.PATIENCE)
         .pollInterval(Duration.ofMillis(50))
-        .until(() -> done.isCompletedExceptionally() || client.refusal("first write").isEmpty());
-    note("seconds from order to first write, " + kind, (System.nanoTime() - begun) / 1e9);
-    assertTrue(done.join().contains("this cluster is the primary"), done.join());
-    return plan;
+        .until(() -> order.isCompletedExceptionally() || takesWrites(client));
+    long written = System.nanoTime();
+    Orders.Done done = order.join();
+    note("seconds from order to first write, " + kind, (written - done.beginNanos()) / 1e9);
+    assertTrue(written > done.beginNanos(), "a write was taken before the order");
+    assertTrue(done.answer().contains("this cluster is the primary"), done.answer());
+    return done.plan();
   }
 
   private void note(String what, double figure) {
@@ -204,8 +239,7 @@ class StandbyIT {
   private void handsBack() {
     long written = second.put("after", "the takeover", 0);
     Node former = east.all().get(2);
-    String done =
-        Orders.confirm(former, Orders.awaitPlan(former, "no key was changed", "follow"), "follow");
+    String done = Orders.carryOut(former, "no key was changed", "follow").answer();
     assertTrue(done.contains("this node serves"), done);
     east.all().forEach(Orders::awaitFollowing);
     second.put("after", "the way back", 0);
@@ -229,6 +263,7 @@ class StandbyIT {
               "takeover",
               "--force");
 
+      awaitAll(east, StandbyIT::takesWrites);
       Matcher named = Pattern.compile("after its revision (\\d+)").matcher(plan.toString());
       assertTrue(named.find());
       Set<String> keys = keys(first);

@@ -48,7 +48,8 @@ class StandbyTroubleIT {
   private Node run(String name, String more) throws IOException {
     Files.createDirectories(dir.resolve("stores").resolve(name));
     String settings =
-        "snapshot: {file: '%s', deltaInterval: 200ms}%n%s".formatted(store(name), more);
+        "snapshot: {file: '%s', interval: 1h, deltaInterval: 200ms}%n%s"
+            .formatted(store(name), more);
     Node node = new Node(dir.resolve(name), HOST, Ports.free(List.of(HOST)), settings);
     nodes.add(node);
     node.run();
@@ -87,12 +88,12 @@ class StandbyTroubleIT {
     Node.kill9(primary.etcd().orElseThrow());
 
     JsonObject rival = Orders.awaitPlan(other, "at most this is lost", "takeover", "--force");
-    Orders.confirm(standby, Orders.plan(standby, "takeover", "--force"), "takeover", "--force");
+    Orders.carryOut(standby, "at most this is lost", "takeover", "--force");
 
     standby.put("new", "primary");
     assertEquals("", standby.get("lock"));
     String id = rival.get("planId").getAsString();
-    assertRefused(other.ask("takeover", "--force", "--confirm", id), "is the primary now");
+    Orders.awaitRefusal(other, "is the primary now", "takeover", "--force", "--confirm", id);
     assertRefused(other.etcdctl("put", "no", "way"), "this cluster is read-only");
     other.close();
     comesBackFenced(primary);
@@ -115,13 +116,17 @@ class StandbyTroubleIT {
     Path secret = primary.files().home().resolve("secret");
     Files.writeString(
         Files.createFile(secret, Permissions.OWNER_FILE), "a passphrase that is long enough");
-    assertRefused(
-        primary.ask("bundle", secret + ".gpg", "--passphrase-file", "" + secret),
-        "make the bundle there");
+    Orders.awaitRefusal(
+        primary,
+        "make the bundle there",
+        "bundle",
+        secret + ".gpg",
+        "--passphrase-file",
+        "" + secret);
   }
 
   private static void followsAndListsWhatOnlyItHad(Node former, Node successor) throws IOException {
-    Orders.confirm(former, Orders.awaitPlan(former, "lost", "follow"), "follow");
+    Orders.carryOut(former, "lost", "follow");
 
     try (Stream<Path> files = Files.list(former.files().home())) {
       Path list = files.filter(file -> file.toString().endsWith(".jsonl")).findAny().orElseThrow();
@@ -141,7 +146,7 @@ class StandbyTroubleIT {
     Node primary = run("a", "");
     Node standby = run("b", "follow: " + store("a"));
     primary.awaitServing(1);
-    primary.ask("snapshot").orFail();
+    primary.awaitFirstBackup();
     primary.put("key", "1");
     awaitValue(standby, "key", "1");
     Orders.awaitFollowing(standby);
@@ -155,7 +160,7 @@ class StandbyTroubleIT {
 
     standby.run();
     Orders.awaitFollowing(standby);
-    assertRefused(standby.ask("takeover"), "are missing or cannot be read");
+    Orders.awaitRefusal(standby, "are missing or cannot be read", "takeover");
     assertEquals("1", standby.get("key"));
     primary.run();
     awaitValue(standby, "key", "3");
@@ -163,8 +168,8 @@ class StandbyTroubleIT {
     Orders.awaitFollowing(standby);
     writeAtPrivatePort(standby);
     Orders.awaitProblem(standby, "standby", "was written to, at key 'smuggled'");
-    assertRefused(standby.ask("takeover"), "was written to");
-    Orders.confirm(standby, Orders.awaitPlan(standby, "moves its data aside", "follow"), "follow");
+    Orders.awaitRefusal(standby, "was written to", "takeover");
+    Orders.carryOut(standby, "moves its data aside", "follow");
     primary.put("key", "4");
     awaitValue(standby, "key", "4");
     assertEquals("", standby.get("smuggled"));
@@ -212,6 +217,7 @@ class StandbyTroubleIT {
             List.of(
                 Distribution.etcd("etcdctl"),
                 "--endpoints=" + url.group(1),
+                "--command-timeout=20s",
                 "--cacert=" + keys.resolve("own.crt"),
                 "--cert=" + keys.resolve("own.crt"),
                 "--key=" + keys.resolve("own.key"),

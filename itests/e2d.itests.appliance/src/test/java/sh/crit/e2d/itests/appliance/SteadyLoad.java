@@ -78,6 +78,6 @@ final class SteadyLoad implements AutoCloseable {
   @Override
   public void close() {
     ended.countDown();
-    await().until(() -> !thread.isAlive());
+    await().atMost(Node.PATIENCE).until(() -> !thread.isAlive());
   }
 }

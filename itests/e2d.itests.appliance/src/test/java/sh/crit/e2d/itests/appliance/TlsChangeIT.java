@@ -98,7 +98,10 @@ class TlsChangeIT {
         assertTrue(each.get("peerUrl").getAsString().startsWith("https://"), each.toString());
         assertTrue(each.get("clientUrl").getAsString().startsWith("https://"), each.toString());
       }
-      assertNotEquals(0, node.etcdctl("get", "kept").exit(), "clients without TLS are refused");
+      assertNotEquals(
+          0,
+          node.etcdctl("--command-timeout=5s", "get", "kept").exit(),
+          "clients without TLS are refused");
       assertEquals(cluster.clusterId(), ThreeNodes.clusterId(node));
     }
   }

@@ -91,7 +91,14 @@ final class PlayedSet {
                 volume(
                     dir.resolve("config"), pairs(manifests.object("ConfigMap", "etcd"), "data")));
     Map<String, String> variables =
-        Map.of("KUBERNETES_SERVICE_HOST", GATEWAY, "KUBERNETES_SERVICE_PORT", "" + api.api.port());
+        Map.of(
+            "KUBERNETES_SERVICE_HOST",
+            GATEWAY,
+            "KUBERNETES_SERVICE_PORT",
+            "" + api.api.port(),
+            // A stall of a busy machine must not cause an election, which would cost attempts too.
+            "E2D_ETCD_FLAGS",
+            "election-timeout=4000");
     shared = new PlayedPod.Shared(manifests, home, dir, volumes, variables);
   }
 

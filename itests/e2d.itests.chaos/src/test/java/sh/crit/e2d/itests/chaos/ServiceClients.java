@@ -46,8 +46,8 @@ final class ServiceClients implements AutoCloseable {
   private static final int PORT = 2379;
   private static final int WRITERS = 3;
 
-  /** Longer than etcd's own limit of 7 seconds. */
-  private static final long DEADLINE_SECONDS = 20;
+  /** Longer than etcd's own limit: 5 seconds and twice the election timeout. */
+  private static final long DEADLINE_SECONDS = 26;
 
   /** The addresses of the pods that are ready. */
   final List<String> endpoints = new CopyOnWriteArrayList<>();
