@@ -38,6 +38,11 @@ public final class BenchLock implements EtcdLock {
     return new Answer.Taken(new Held(words));
   }
 
+  @Override
+  public Optional<String> claim(String endpoint, Duration deadline) {
+    return claim;
+  }
+
   private final class Held implements Hold {
     private final String words;
 

@@ -25,6 +25,7 @@ import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -49,6 +50,7 @@ public final class OrderBench {
   public DataDescriptor onDisk = DataDescriptor.absent();
   public boolean unused;
   public boolean running;
+  public boolean securedGossip = true;
 
   /** How etcd ended when it was last started, and when it was started again. */
   public Optional<EtcdExit> lastExit = Optional.empty();
@@ -179,6 +181,11 @@ public final class OrderBench {
   /** An order as typed, with a plan ID. */
   public OrderView confirm(Order order) throws E2dException {
     return orders().order(order, progress::add);
+  }
+
+  /** What the engine decides on. */
+  public Observation observed() {
+    return engine().snapshot().orElseThrow().seen();
   }
 
   private OrderService orders() {
@@ -312,7 +319,7 @@ public final class OrderBench {
 
     @Override
     public State state() {
-      return new State(true, true, "");
+      return new State(true, securedGossip, "");
     }
 
     @Override

@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.etcd;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -25,6 +26,15 @@ public interface EtcdLock {
    */
   Answer take(List<String> endpoints, String claim, Duration life, Duration deadline)
       throws E2dException;
+
+  /**
+   * The claim of the lock's holder, as far as one member knows. That needs no quorum.
+   *
+   * @return empty if the lock is free, or the implementation cannot tell
+   */
+  default Optional<String> claim(String endpoint, Duration deadline) throws E2dException {
+    return Optional.empty();
+  }
 
   /** The result of {@link #take}. */
   sealed interface Answer {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.Rewind;
 
 /**
  * The operator's orders to a cluster of three, at first without backups, then with a backup before
@@ -92,6 +95,35 @@ class OrdersIT {
         .getAsJsonObject("header")
         .get("revision")
         .getAsLong();
+  }
+
+  /** A node tells of an order that it never got, as a stranger in the plain gossip could. */
+  @Test
+  @Order(0)
+  void anOrderThatEtcdDoesNotConfirmStopsNothing() throws IOException {
+    Node liar = nodes.get(0);
+    List<ProcessHandle> etcds = nodes.stream().map(node -> node.etcd().orElseThrow()).toList();
+    Path file = liar.files().state();
+    Node.kill9(liar.appliance().orElseThrow());
+    String honest = Files.readString(file);
+    List<String> members = nodes.stream().map(Node::peerUrl).toList();
+    Rewind order =
+        new Rewind("m", liar.peerUrl(), HexId.parse(cluster.clusterId()), members, "b", false);
+    JsonObject state = JsonParser.parseString(honest).getAsJsonObject();
+    state.add("rewind", new Gson().toJsonTree(order));
+    Files.writeString(file, state.toString());
+
+    liar.run();
+    for (Node other : nodes.subList(1, 3)) {
+      await().atMost(Node.PATIENCE).until(() -> other.output().contains("etcd does not confirm"));
+      other.awaitServing(3);
+    }
+
+    Node.kill9(liar.appliance().orElseThrow());
+    Files.writeString(file, honest);
+    liar.run();
+    cluster.assertWhole();
+    assertTrue(etcds.stream().allMatch(ProcessHandle::isAlive));
   }
 
   @Test

@@ -66,7 +66,7 @@ public final class ClusterChangeLock {
       List<String> endpoints, String node, String what, Duration life, Work<T> work)
       throws E2dException {
     String since = scheduler.wallClock().truncatedTo(ChronoUnit.SECONDS).toString();
-    String claim = "'" + what + "' on " + node + " since " + since;
+    String claim = beginOfClaim(what) + node + " since " + since;
     EtcdLock.Answer answer = lock.take(endpoints, claim, life, DEADLINE);
     if (answer instanceof EtcdLock.Answer.HeldBy other) {
       throw new E2dException(
@@ -83,22 +83,49 @@ public final class ClusterChangeLock {
               + EtcdLock.KEY);
     }
     if (answer instanceof EtcdLock.Answer.Taken taken) {
-      try (EtcdLock.Hold hold = taken.hold()) {
-        return work.run(() -> renew(hold));
+      try (Held held = new Held(taken.hold())) {
+        return work.run(held);
       }
     }
     LOG.warn("'{}' continues without the lock against concurrent changes: {}", what, answer);
     return work.run(NO_LEASE);
   }
 
-  private static void renew(EtcdLock.Hold hold) throws E2dException {
-    try {
-      hold.renew(DEADLINE);
-    } catch (E2dException e) {
-      if (e.code() != ErrorCode.STORAGE_UNUSABLE) {
-        throw e;
+  /** How the claim of a change begins. */
+  static String beginOfClaim(String what) {
+    return "'" + what + "' on ";
+  }
+
+  private static final class Held implements Lease, AutoCloseable {
+    private final EtcdLock.Hold hold;
+    private boolean kept;
+
+    Held(EtcdLock.Hold hold) {
+      this.hold = hold;
+    }
+
+    @Override
+    public void renew() throws E2dException {
+      try {
+        hold.renew(DEADLINE);
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.STORAGE_UNUSABLE) {
+          throw e;
+        }
+        LOG.warn("cannot renew the lock on cluster changes: {}", e.getMessage());
       }
-      LOG.warn("cannot renew the lock on cluster changes: {}", e.getMessage());
+    }
+
+    @Override
+    public void keep() {
+      kept = true;
+    }
+
+    @Override
+    public void close() {
+      if (!kept) {
+        hold.close();
+      }
     }
   }
 
@@ -110,5 +137,8 @@ public final class ClusterChangeLock {
      * @throws E2dException PRECONDITION_FAILED when the lock is lost, or a failure of the cluster
      */
     void renew() throws E2dException;
+
+    /** Lets the lock expire after the work, instead of releasing it. */
+    default void keep() {}
   }
 }

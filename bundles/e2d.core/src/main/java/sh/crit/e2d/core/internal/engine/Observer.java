@@ -8,6 +8,7 @@ import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.brain.NodeState;
@@ -31,6 +32,7 @@ final class Observer {
   private final HeartbeatWatch heartbeat;
   private final FactWatch<List<HostPort>> discovered;
   private final FactWatch<BackupState> backup;
+  private final RestoreOffers offers;
   private final String clientUrl;
   private final DataRefusals refusals;
   private EtcdProcessState process;
@@ -58,6 +60,7 @@ final class Observer {
     this.heartbeat = new HeartbeatWatch(parts);
     this.discovered = new FactWatch<>(parts.scheduler(), "discovery", this::discovered);
     this.backup = new FactWatch<>(parts.scheduler(), "backup store", onNews);
+    this.offers = new RestoreOffers(parts, onNews);
     EtcdProcessState found = parts.process().state();
     this.process = refusals.judge(found, found.sinceNanos());
   }
@@ -128,12 +131,15 @@ final class Observer {
       EngineConfig config,
       NodeState state,
       Optional<Observation.StepReport> lastStep) {
+    List<PeerSighting> heard = parts.gossip().sightings();
     return new Observation(
         self,
         new Observation.LocalEtcd(process, data.fact()),
         state,
         new Observation.Peers(
-            discovered.fact(), parts.gossip().sightings(), heartbeat.heartbeats()),
+            discovered.fact(),
+            process.running() ? offers.believed(heard, state, config) : heard,
+            heartbeat.heartbeats()),
         cluster.fact(),
         backup(config, state),
         lastStep,

@@ -27,6 +27,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.gossip.Gossip;
 
 /**
  * What all orders work with: the node's observations, its steps, and the lock on cluster changes.
@@ -39,6 +40,7 @@ final class NodeControl {
   private final EtcdCluster client;
   private final Scheduler scheduler;
   private final ClusterChangeLock lock;
+  private final Gossip gossip;
   private final Engine engine;
   private final OrderWait wait;
 
@@ -46,6 +48,7 @@ final class NodeControl {
     this.client = parts.cluster();
     this.scheduler = parts.scheduler();
     this.lock = new ClusterChangeLock(parts.lock(), parts.scheduler());
+    this.gossip = parts.gossip();
     this.engine = engine;
     this.wait = wait;
   }
@@ -56,6 +59,10 @@ final class NodeControl {
 
   EtcdCluster client() {
     return client;
+  }
+
+  boolean hasSecuredGossip() {
+    return gossip.state().secured();
   }
 
   /** The monotonic clock. */

@@ -14,6 +14,7 @@ import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
+import sh.crit.e2d.core.internal.engine.RestoreOffers;
 import sh.crit.e2d.core.internal.engine.Restorer;
 
 /** Restores a backup in place of the running cluster, or one that nodes without data refuse. */
@@ -190,6 +191,9 @@ final class RestoreOrder {
             + " is lost (the cluster is at "
             + cluster.reading().revision()
             + " now, and continues until its etcds stop)");
+    if (isCheckedInEtcd(cluster)) {
+      effects.add("gossip is not secured, so the other nodes first check this order in etcd");
+    }
     effects.add("all etcds stop, and no client is served until the restored cluster runs");
     for (Member member : cluster.reading().members()) {
       effects.add(
@@ -213,15 +217,20 @@ final class RestoreOrder {
         backup.id());
     return control.change(
         cluster,
-        "restore " + backup.id(),
+        RestoreOffers.change(backup.id()),
         ClusterChangeLock.A_CHANGE,
-        lease -> offerNow(backup, last));
+        lease -> offerNow(backup, last, lease));
   }
 
-  private List<String> offerNow(Restorer.Known backup, PreparedOrder.Action last)
+  private List<String> offerNow(
+      Restorer.Known backup, PreparedOrder.Action last, ClusterChangeLock.Lease lease)
       throws E2dException {
     CurrentCluster cluster = control.cluster();
     requireWhole(cluster);
+    boolean checked = isCheckedInEtcd(cluster);
+    if (checked) {
+      requireLock(lease);
+    }
     List<String> unused = last.run();
     String mark = control.config().instance() + "-" + control.nanos();
     Rewind rewind =
@@ -233,7 +242,25 @@ final class RestoreOrder {
             backup.id(),
             false);
     control.remember(state -> state.withRewind(state.rewind().or(() -> Optional.of(rewind))));
+    if (checked) {
+      lease.keep();
+    }
     return List.of("backup " + backup.id() + " was verified, and its restore has begun");
+  }
+
+  /** Whether the other nodes will look for the lock, as {@link RestoreOffers} does. */
+  private boolean isCheckedInEtcd(CurrentCluster cluster) {
+    return !control.hasSecuredGossip() && cluster.reading().members().size() > 1;
+  }
+
+  private void requireLock(ClusterChangeLock.Lease lease) throws E2dException {
+    lease.renew();
+    if (lease.equals(ClusterChangeLock.NO_LEASE)
+        && !RestoreOffers.needsNoLock(control.client(), control.config())) {
+      throw NodeControl.refused(
+          "gossip is not secured and etcd takes no writes, so the other nodes cannot check this"
+              + " order; end etcd's alarm first, or set caKey on all nodes");
+    }
   }
 
   /**

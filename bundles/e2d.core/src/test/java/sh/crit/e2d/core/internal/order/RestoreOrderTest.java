@@ -22,6 +22,7 @@ import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /** The conditions for restoring a backup over a running cluster, and what is saved then. */
 class RestoreOrderTest {
@@ -106,6 +107,67 @@ class RestoreOrderTest {
     bench.order(Kind.RESTORE, "b7", true);
 
     assertEquals("b7", bench.state.rewind().orElseThrow().backup());
+  }
+
+  @Test
+  void onPlainGossipTheLockStaysAsProofOfTheOrder() throws Exception {
+    othersAreHeard();
+    bench.securedGossip = false;
+
+    assertTrue(bench.plan(Kind.RESTORE, "b7").toString().contains("gossip is not secured"));
+    bench.order(Kind.RESTORE, "b7", true);
+
+    assertTrue(bench.lock.claim.orElseThrow().startsWith("'restore b7' on n1"));
+  }
+
+  private boolean believesTheOrder() {
+    return bench.observed().peers().sightings().get(0).info().rewind().isPresent();
+  }
+
+  @Test
+  void onPlainGossipAnOrderCountsOnlyWithItsLock() {
+    bench.heard("n2", 2, LATELY, true, member(2), ACCEPTED);
+    assertTrue(believesTheOrder());
+
+    bench.securedGossip = false;
+    assertFalse(believesTheOrder());
+    bench.lock.claim = Optional.of("'restore b77' on n2 since today");
+    assertFalse(believesTheOrder());
+    bench.lock.claim = Optional.of("'restore b7' on n2 since today");
+    assertTrue(believesTheOrder());
+  }
+
+  @Test
+  void withoutALockOnlyAnOpenOrFencedClusterObeysPlainGossip() {
+    bench.heard("n2", 2, LATELY, true, member(2), ACCEPTED);
+    bench.securedGossip = false;
+    bench.etcds.problems = List.of("etcdserver: no leader");
+    assertFalse(believesTheOrder());
+    bench.etcds.problems = List.of("memberID:2 alarm:NOSPACE");
+    assertTrue(believesTheOrder());
+
+    useTls();
+    assertFalse(believesTheOrder());
+    String fence = Long.toUnsignedString(EtcdStandby.FENCE_MARK | 7);
+    bench.etcds.problems = List.of("memberID:" + fence + " alarm:CORRUPT");
+    assertTrue(believesTheOrder());
+  }
+
+  private void useTls() {
+    bench.scheme = "https:";
+    bench.etcds.secured = Set.of(1L, 2L, 3L);
+  }
+
+  @Test
+  void anOrderThatTheOthersCouldNotCheckIsRefused() {
+    othersAreHeard();
+    bench.securedGossip = false;
+    bench.lock.full = true;
+
+    E2dException e = assertThrows(E2dException.class, () -> bench.order(Kind.RESTORE, "b7", true));
+
+    assertTrue(e.getMessage().contains("the other nodes cannot check this order"), e.getMessage());
+    assertEquals(Optional.empty(), bench.state.rewind());
   }
 
   @Test

@@ -100,7 +100,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
 
   /** Returns the client for the lock on changes of the cluster; as {@link #content}. */
   EtcdLock lock() {
-    return new LockClient(any);
+    return new LockClient(channels, any);
   }
 
   /** Returns the client for figures of members; as {@link #content}. */

@@ -1,6 +1,8 @@
 package sh.crit.e2d.etcd.internal.client;
 
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
@@ -26,10 +28,26 @@ final class LockClient implements EtcdLock {
   private static final String OPERATION = "etcd.lock";
   private static final Duration GIVING_BACK = Duration.ofSeconds(5);
 
+  private final ChannelPool channels;
   private final AnyMember any;
 
-  LockClient(AnyMember any) {
+  LockClient(ChannelPool channels, AnyMember any) {
+    this.channels = channels;
     this.any = any;
+  }
+
+  @Override
+  public Optional<String> claim(String endpoint, Duration deadline) throws E2dException {
+    RangeRequest local =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(KEY))
+            .setSerializable(true)
+            .build();
+    return new MemberCalls(OPERATION, endpoint, channels, Deadline.after(deadline))
+        .read(local).getKvsList().stream()
+            .filter(kv -> kv.getLease() != 0)
+            .map(kv -> kv.getValue().toStringUtf8())
+            .findFirst();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -74,8 +75,10 @@ class LockClientTest {
     Hold first = taken("n1: remove n3", LIFE);
 
     assertEquals("n1: remove n3", heldBy(take("n2: remove n1", LIFE)));
+    assertEquals(Optional.of("n1: remove n3"), lock.claim(etcd.clientUrl, TIME));
 
     first.close();
+    assertEquals(Optional.empty(), lock.claim(etcd.clientUrl, TIME));
     Hold second = taken("n2: remove n1", LIFE);
     first.close();
     assertEquals("n2: remove n1", heldBy(take("n3: defrag", LIFE)), "released only once");
