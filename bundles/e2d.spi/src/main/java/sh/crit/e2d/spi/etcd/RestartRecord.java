@@ -1,11 +1,13 @@
 package sh.crit.e2d.spi.etcd;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.CRC32;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
 
@@ -27,6 +29,9 @@ public record RestartRecord(
   private static final String OTHER = "other ";
   private static final String CONDITION = "condition ";
   private static final String WORD = "word ";
+
+  /** The last line, with a checksum of all others. */
+  private static final String SUM = "sum ";
 
   public RestartRecord {
     conditions = Map.copyOf(conditions);
@@ -57,13 +62,22 @@ public record RestartRecord(
                     OTHER + HexId.format(o.memberId()) + ' ' + o.peerUrl() + ' ' + o.gossip()));
     conditions.forEach((name, value) -> lines.add(CONDITION + name + '=' + value));
     commandLine.forEach(word -> lines.add(WORD + word));
-    return String.join("\n", lines) + "\n";
+    return withSum(lines);
   }
 
-  /** Empty if the text is incomplete, as a power failure may leave it, or of another form. */
+  private static String withSum(List<String> lines) {
+    String text = String.join("\n", lines) + "\n";
+    CRC32 sum = new CRC32();
+    sum.update(text.getBytes(StandardCharsets.UTF_8));
+    return text + SUM + sum.getValue() + "\n";
+  }
+
+  /** Empty if the text is incomplete, changed, or of another form. */
   public static Optional<RestartRecord> parse(String text) {
     List<String> lines = text.lines().toList();
-    if (lines.isEmpty() || !lines.get(0).equals(FORM) || !text.endsWith("\n")) {
+    if (lines.isEmpty()
+        || !lines.get(0).equals(FORM)
+        || !text.equals(withSum(lines.subList(0, lines.size() - 1)))) {
       return Optional.empty();
     }
     try {

@@ -36,7 +36,10 @@ class RestartRecordTest {
         List.of("", "\n", "\0\0\0", "restart 2" + text.substring(9), "restart 1\nword a\n")) {
       assertEquals(Optional.empty(), RestartRecord.parse(other), other);
     }
-    assertEquals(Optional.empty(), RestartRecord.parse(text.substring(0, text.length() - 1)));
+    for (int end = 0; end < text.length(); end++) {
+      assertEquals(Optional.empty(), RestartRecord.parse(text.substring(0, end)));
+    }
+    assertEquals(Optional.empty(), RestartRecord.parse(text.replace("word --name=\n", "")));
   }
 
   @Test

@@ -339,7 +339,8 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
 
   private void follow(ChildProcess process, List<String> commandLine) throws IOException {
     ProcessMonitor next =
-        new ProcessMonitor(process, logs, room::exhausted, this::notifyListeners, this::ended);
+        new ProcessMonitor(
+            process, logs, room::exhausted, this::notifyListeners, restart::touch, this::ended);
     readOnly.follow(commandLine);
     state =
         new EtcdProcessState(

@@ -45,6 +45,7 @@ final class ProcessMonitor {
    * @param process the process
    * @param fullDisk returns a message if no space is left on the disk
    * @param begin called once on the thread, first
+   * @param runs called each second while the process runs
    * @param end called once on the thread when the process has ended, not after {@link #abandon}
    */
   ProcessMonitor(
@@ -52,6 +53,7 @@ final class ProcessMonitor {
       LogFiles files,
       Supplier<Optional<String>> fullDisk,
       Runnable begin,
+      Runnable runs,
       Consumer<EtcdExit> end)
       throws IOException {
     this.process = process;
@@ -60,7 +62,7 @@ final class ProcessMonitor {
     this.replaying = process.adopted();
     this.tail =
         process.adopted() ? LogTail.ofLastPart(files.current()) : new LogTail(files.current(), 0);
-    this.thread = new Thread(() -> follow(begin, end), "e2d-etcd-" + process.pid());
+    this.thread = new Thread(() -> follow(begin, runs, end), "e2d-etcd-" + process.pid());
     thread.setDaemon(true);
   }
 
@@ -89,7 +91,7 @@ final class ProcessMonitor {
     thread.join(TICK.multipliedBy(2).toMillis());
   }
 
-  private void follow(Runnable begin, Consumer<EtcdExit> end) {
+  private void follow(Runnable begin, Runnable runs, Consumer<EtcdExit> end) {
     begin.run();
     if (replaying) {
       // An earlier appliance has forwarded these lines; they are only read to explain the end.
@@ -102,6 +104,7 @@ final class ProcessMonitor {
           return;
         }
         look();
+        runs.run();
       }
     } catch (InterruptedException e) {
       LOGGER.atWarn().addKeyValue("pid", process.pid()).log("no longer monitoring etcd");

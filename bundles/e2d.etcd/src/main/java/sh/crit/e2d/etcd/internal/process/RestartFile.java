@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.process;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,8 @@ final class RestartFile {
   /** Flags of a founder, of a member that joined, and of one that continued alone. */
   private static final Set<String> OF_FIRST_START =
       Set.of("--initial-cluster", "--initial-cluster-token", "--force-new-cluster");
+
+  private static final long TOUCH_MILLIS = 30_000;
 
   private final NodeFiles files;
   private final Path home;
@@ -90,6 +93,18 @@ final class RestartFile {
       }
     }
     return line;
+  }
+
+  /**
+   * Dates the file, if there is one, because the log of a quiet etcd does not show that it runs.
+   */
+  void touch() {
+    File file = files.etcdRestart().toFile();
+    long dated = file.lastModified();
+    long now = System.currentTimeMillis();
+    if (dated != 0 && Math.abs(now - dated) > TOUCH_MILLIS && !file.setLastModified(now)) {
+      LOGGER.debug("{} cannot be dated", file);
+    }
   }
 
   /** Deletes the file, if there is one. */

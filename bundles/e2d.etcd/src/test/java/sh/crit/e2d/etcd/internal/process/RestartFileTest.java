@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -39,6 +40,10 @@ class RestartFileTest {
     node = new TestNode("a", dir.resolve("data"));
     EtcdSupervisor supervisor = node.serving();
     supervisor.permitRestart(permit());
+    File file = node.files.etcdRestart().toFile();
+    long written = file.lastModified();
+    assertTrue(file.setLastModified(written - 3_600_000));
+    await("a sign of life").atMost(TestNode.TIMEOUT).until(() -> file.lastModified() >= written);
     supervisor.stop(TestNode.TIMEOUT);
 
     RestartRecord record =

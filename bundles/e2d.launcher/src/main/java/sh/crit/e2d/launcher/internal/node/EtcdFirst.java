@@ -30,6 +30,7 @@ import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.NumberedFiles;
 import sh.crit.e2d.files.SearchPath;
 import sh.crit.e2d.files.StartConditions;
+import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartRecord;
 
@@ -94,6 +95,8 @@ public final class EtcdFirst {
       if (Files.exists(files.etcdRestart())) {
         StartChecks.require(files);
         start(files, configuration);
+      } else if (Files.isDirectory(files.member()) && NodeProcesses.recordedEtcd(files).isEmpty()) {
+        result = "etcd is not started first: the last run has left no record for that";
       }
     } catch (IOException | E2dException | RuntimeException e) {
       // The appliance reports what is wrong, if it matters to it.
@@ -122,7 +125,9 @@ public final class EtcdFirst {
   @SuppressWarnings("try") // The lock only has to be held.
   private void start(NodeFiles files, byte[] configuration) throws IOException, E2dException {
     try (ApplianceLock lock = ApplianceLock.acquire(files)) {
-      Optional<RestartRecord> record = RestartRecord.parse(Files.readString(files.etcdRestart()));
+      Optional<RestartRecord> record =
+          RestartRecord.parse(
+              new String(Files.readAllBytes(files.etcdRestart()), StandardCharsets.UTF_8));
       EtcdHeadStart head =
           new EtcdHeadStart(files, record.flatMap(EtcdFirst::plainClient), HEAD_START);
       if (head.isOver()) {
@@ -130,7 +135,7 @@ public final class EtcdFirst {
       }
       Optional<String> doubt =
           record.isEmpty()
-              ? Optional.of("its record is incomplete")
+              ? Optional.of("its record is damaged")
               : doubt(record.get(), files, configuration);
       if (doubt.isEmpty()) {
         run(record.get().commandLine(), files, head);
@@ -174,9 +179,9 @@ public final class EtcdFirst {
     if (changed.isPresent()) {
       return changed.map(name -> "the " + name + " has changed");
     }
-    Duration outage = Duration.between(lastWrite(files), Instant.now());
+    Duration outage = Duration.between(lastSignOfLife(files), Instant.now());
     if (outage.isNegative() || outage.compareTo(LONGEST_OUTAGE) > 0) {
-      return Optional.of("its log ends " + outage.toMinutes() + " minutes ago");
+      return Optional.of("it last ran " + outage.toMinutes() + " minutes ago");
     }
     List<MemberListCheck> questions =
         record.permit().others().stream().map(other -> new MemberListCheck(record, other)).toList();
@@ -203,10 +208,11 @@ public final class EtcdFirst {
         .findFirst();
   }
 
-  /** etcd writes its log until it ends. */
-  private static Instant lastWrite(NodeFiles files) throws IOException {
+  /** etcd writes its log with each change, and an appliance touches the record while etcd runs. */
+  private static Instant lastSignOfLife(NodeFiles files) throws IOException {
     try (Stream<Path> log = Files.list(files.member().resolve("wal"))) {
-      return log.map(file -> file.toFile().lastModified())
+      long touched = files.etcdRestart().toFile().lastModified();
+      return log.map(file -> Math.max(touched, file.toFile().lastModified()))
           .max(Comparator.naturalOrder())
           .map(Instant::ofEpochMilli)
           .orElseThrow(() -> new IOException("there is no log"));

@@ -165,15 +165,28 @@ class EtcdFirstTest {
     permit();
     Files.writeString(files.etcdRestart(), "restart 1\n");
     assertEquals(false, starts());
+    Files.write(files.etcdRestart(), new byte[] {-1, -2});
+    assertEquals(false, starts());
   }
 
   @Test
   void waitsAfterALongOutageOrWithAWrongClock() throws Exception {
     for (int minutes : List.of(-6, 10)) {
       permit();
-      Files.setLastModifiedTime(
-          log, FileTime.from(Instant.now().plus(minutes, ChronoUnit.MINUTES)));
+      date(log, minutes);
+      date(files.etcdRestart(), minutes);
       assertEquals(false, starts(), minutes + " minutes");
     }
+  }
+
+  @Test
+  void startsAMemberThatRanLatelyWithoutWriting() throws Exception {
+    permit();
+    date(log, -600);
+    assertTrue(starts());
+  }
+
+  private static void date(Path file, int minutes) throws IOException {
+    Files.setLastModifiedTime(file, FileTime.from(Instant.now().plus(minutes, ChronoUnit.MINUTES)));
   }
 }
