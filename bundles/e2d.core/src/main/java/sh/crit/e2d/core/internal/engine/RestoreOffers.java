@@ -44,8 +44,8 @@ public final class RestoreOffers {
   }
 
   /**
-   * Whether an order needs no lock, in a cluster that can write none. A fenced cluster counts no
-   * more, and without TLS the ports of etcd are as open as the gossip.
+   * Whether an order needs no lock, in a cluster that can write none. A fenced cluster must be able
+   * to follow its successor, and without TLS the ports of etcd are as open as the gossip.
    */
   public static boolean needsNoLock(EtcdCluster cluster, EngineConfig config) throws E2dException {
     List<String> problems = cluster.status(config.clientUrl(), DEADLINE).problems();
@@ -87,14 +87,19 @@ public final class RestoreOffers {
         .toList();
   }
 
-  private List<Rewind> confirm(List<Rewind> offers, EngineConfig config) throws E2dException {
-    if (needsNoLock(parts.cluster(), config)) {
-      return offers;
+  private List<Rewind> confirm(List<Rewind> offers, EngineConfig config) {
+    try {
+      if (needsNoLock(parts.cluster(), config)) {
+        return offers;
+      }
+      String claim = parts.lock().claim(config.clientUrl(), DEADLINE).orElse("");
+      return offers.stream()
+          .filter(offer -> claim.startsWith(ClusterChangeLock.beginOfClaim(change(offer.backup()))))
+          .toList();
+    } catch (E2dException e) {
+      LOG.debug("etcd does not tell who has the lock", e);
+      return List.of();
     }
-    String claim = parts.lock().claim(config.clientUrl(), DEADLINE).orElse("");
-    return offers.stream()
-        .filter(offer -> claim.startsWith(ClusterChangeLock.beginOfClaim(change(offer.backup()))))
-        .toList();
   }
 
   private static PeerSighting withoutOrder(PeerSighting peer) {

@@ -99,16 +99,22 @@ final class NodeControl {
   }
 
   /**
-   * What the data directory holds. After each start or end of etcd the node reads that anew, which
-   * is waited for.
-   *
-   * @throws E2dException PRECONDITION_FAILED when it stays unknown
+   * The observation, after a short wait for the data, which is read anew when etcd starts or ends.
    */
-  DataDescriptor data() throws E2dException {
+  Observation seenWithData() throws E2dException {
     for (int look = 1; look < LOOKS && seen().etcd().data().value().isEmpty(); look++) {
       pause(PAUSE_MILLIS, "nothing was done");
     }
-    Fact<DataDescriptor> fact = seen().etcd().data();
+    return seen();
+  }
+
+  /**
+   * What the data directory holds.
+   *
+   * @throws E2dException PRECONDITION_FAILED when that is unknown
+   */
+  static DataDescriptor data(Observation seen) throws E2dException {
+    Fact<DataDescriptor> fact = seen.etcd().data();
     DataDescriptor data = fact.value().orElseGet(() -> DataDescriptor.unknown(fact.problem()));
     if (data.state() == DataDescriptor.State.UNKNOWN) {
       throw refused(

@@ -150,7 +150,7 @@ final class NodeOrders {
 
   /** Data that names no member of this cluster cannot show when the node has left. */
   private void requireOwnData(CurrentCluster cluster, Member own) throws E2dException {
-    DataDescriptor data = control.data();
+    DataDescriptor data = NodeControl.data(control.seenWithData());
     if (data.isAbsent()) {
       requireNoOtherHolder(cluster, own);
     }
@@ -193,9 +193,9 @@ final class NodeOrders {
    * forgets that cluster: with it, there may be enough nodes for a restore.
    */
   PreparedOrder bootstrap() throws E2dException {
-    Observation seen = control.seen();
+    Observation seen = control.seenWithData();
     control.requireNoCluster(seen);
-    if (!control.data().isAbsent()) {
+    if (!NodeControl.data(seen).isAbsent()) {
       throw NodeControl.refused("this node has data; bootstrap needs an empty data directory");
     }
     boolean disregards = mayHaveBackup(seen);

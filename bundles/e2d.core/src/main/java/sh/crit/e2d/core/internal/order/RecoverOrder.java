@@ -27,18 +27,18 @@ final class RecoverOrder {
   }
 
   PreparedOrder prepare(String subject) throws E2dException {
-    Observation seen = control.seen();
-    if (!subject.equals(seen.self().name())) {
-      throw NodeControl.refused(
-          "this node is " + seen.self().name() + "; run the command on " + subject);
+    String name = control.seen().self().name();
+    if (!subject.equals(name)) {
+      throw NodeControl.refused("this node is " + name + "; run the command on " + subject);
     }
+    Observation seen = control.seenWithData();
     control.requireNoCluster(seen);
     if (seen.state().stance() == Stance.PAUSED && seen.etcd().running()) {
       throw NodeControl.refused(
           "this node is paused, so it would not start etcd again if the recovery were refused; use"
               + " e2d resume first");
     }
-    DataDescriptor own = usableData();
+    DataDescriptor own = usableData(seen);
     requireBest(seen, own);
     List<String> effects = effects(seen, own);
     return new PreparedOrder(
@@ -59,8 +59,8 @@ final class RecoverOrder {
    *
    * @throws E2dException PRECONDITION_FAILED when etcd cannot continue alone with it
    */
-  private DataDescriptor usableData() throws E2dException {
-    DataDescriptor own = control.data();
+  private static DataDescriptor usableData(Observation seen) throws E2dException {
+    DataDescriptor own = NodeControl.data(seen);
     if (!own.isIntact()) {
       throw NodeControl.refused("there is no intact data on this node");
     }

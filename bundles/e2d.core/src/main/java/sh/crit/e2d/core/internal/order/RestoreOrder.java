@@ -96,12 +96,12 @@ final class RestoreOrder {
               + size
               + " to be voters");
     }
-    DataDescriptor own = control.data();
+    Observation seen = control.seenWithData();
+    DataDescriptor own = NodeControl.data(seen);
     if (!own.isIntact() || own.clusterId() != cluster.reading().clusterId()) {
       throw NodeControl.refused(
           "this node is not a member of the cluster; run the command on one that is");
     }
-    Observation seen = control.seen();
     List<NodeInfo> present = control.present();
     requireAllActive(cluster, seen, present);
     if (seen.state().rewind().isPresent()
@@ -248,9 +248,15 @@ final class RestoreOrder {
     return List.of("backup " + backup.id() + " was verified, and its restore has begun");
   }
 
-  /** Whether the other nodes will look for the lock, as {@link RestoreOffers} does. */
+  /**
+   * Whether other nodes will look for the lock, as {@link RestoreOffers} does. During a change to
+   * TLS, those of members without it may do so although this node's gossip is secured.
+   */
   private boolean isCheckedInEtcd(CurrentCluster cluster) {
-    return !control.hasSecuredGossip() && cluster.reading().members().size() > 1;
+    List<Member> members = cluster.reading().members();
+    Stream<String> urls = members.stream().flatMap(member -> member.peerUrls().stream());
+    boolean mixed = urls.map(url -> url.startsWith("https:")).distinct().count() > 1;
+    return members.size() > 1 && (mixed || !control.hasSecuredGossip());
   }
 
   private void requireLock(ClusterChangeLock.Lease lease) throws E2dException {
