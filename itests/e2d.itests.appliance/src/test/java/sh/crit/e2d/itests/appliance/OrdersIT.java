@@ -97,35 +97,6 @@ class OrdersIT {
         .getAsLong();
   }
 
-  /** A node tells of an order that it never got, as a stranger in the plain gossip could. */
-  @Test
-  @Order(0)
-  void anOrderThatEtcdDoesNotConfirmStopsNothing() throws IOException {
-    Node liar = nodes.get(0);
-    List<ProcessHandle> etcds = nodes.stream().map(node -> node.etcd().orElseThrow()).toList();
-    Path file = liar.files().state();
-    Node.kill9(liar.appliance().orElseThrow());
-    String honest = Files.readString(file);
-    List<String> members = nodes.stream().map(Node::peerUrl).toList();
-    Rewind order =
-        new Rewind("m", liar.peerUrl(), HexId.parse(cluster.clusterId()), members, "b", false);
-    JsonObject state = JsonParser.parseString(honest).getAsJsonObject();
-    state.add("rewind", new Gson().toJsonTree(order));
-    Files.writeString(file, state.toString());
-
-    liar.run();
-    for (Node other : nodes.subList(1, 3)) {
-      await().atMost(Node.PATIENCE).until(() -> other.output().contains("etcd does not confirm"));
-      other.awaitServing(3);
-    }
-
-    Node.kill9(liar.appliance().orElseThrow());
-    Files.writeString(file, honest);
-    liar.run();
-    cluster.assertWhole();
-    assertTrue(etcds.stream().allMatch(ProcessHandle::isAlive));
-  }
-
   @Test
   @Order(1)
   void aPausedNodeOnlyObserves() {
@@ -376,5 +347,31 @@ class OrdersIT {
     assertEquals("through all changes", survivor.get("kept"));
     others.forEach(Node::run);
     cluster.assertWhole();
+  }
+
+  /** A node tells of an order that it never got, as a stranger in the plain gossip could. */
+  @Test
+  @Order(13)
+  void anOrderThatEtcdDoesNotConfirmStopsNothing() throws IOException {
+    Node liar = follower();
+    List<Node> others = nodes.stream().filter(n -> n != liar).toList();
+    List<ProcessHandle> etcds = others.stream().map(n -> n.etcd().orElseThrow()).toList();
+    liar.powerOff();
+    List<String> members = nodes.stream().map(Node::peerUrl).toList();
+    Rewind order =
+        new Rewind("m", liar.peerUrl(), HexId.parse(cluster.clusterId()), members, "b", false);
+    Path file = liar.files().state();
+    JsonObject state = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
+    state.add("rewind", new Gson().toJsonTree(order));
+    Files.writeString(file, state.toString());
+    Files.deleteIfExists(liar.files().etcdRestart());
+
+    liar.run();
+
+    for (Node other : others) {
+      await().atMost(Node.PATIENCE).until(() -> other.output().contains("etcd does not confirm"));
+      assertEquals("through all changes", other.get("kept"));
+    }
+    assertTrue(etcds.stream().allMatch(ProcessHandle::isAlive));
   }
 }
