@@ -56,6 +56,7 @@ class KilledBackupIT {
     node.run();
     node.awaitServing(1);
     node.put("kept", "through all faults");
+    node.awaitFirstBackup();
   }
 
   /** Random data, which cannot be compressed, so that writing it takes a while. */
@@ -143,6 +144,11 @@ class KilledBackupIT {
       putLarge("large" + i);
     }
     node.bin("e2d", "snapshot").orFail();
+    // Remains in the chain of an older backup would stay until that is deleted.
+    String newest = backups().get(0).getAsJsonObject().get("id").getAsString();
+    await("changes to follow the new backup")
+        .atMost(Node.PATIENCE)
+        .until(() -> node.ask("snapshot", "status").out().contains("after backup " + newest));
     killWhileWriting(() -> putLarge("in-a-chunk"));
     node.run();
     node.awaitServing(1);
