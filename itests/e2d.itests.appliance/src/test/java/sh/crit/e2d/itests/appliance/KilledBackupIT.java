@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -108,13 +109,38 @@ class KilledBackupIT {
       if (!parts().isEmpty() && completed().equals(before)) {
         return;
       }
-      node.run();
-      node.awaitServing(1);
-      // Without a change, no second backup would be made.
-      node.put("attempt", Integer.toString(attempt));
-      awaitRecorded();
+      restart();
     }
     throw new AssertionError("each of " + ATTEMPTS + " writes was over before the kill");
+  }
+
+  /** Each start brings a scheduled backup, which must not be taken for the test's own write. */
+  private void restart() {
+    node.run();
+    node.awaitServing(1);
+    awaitRecorded();
+    await("the scheduled backup").atMost(Node.PATIENCE).until(this::isNextBackupFar);
+    awaitNewestChain();
+    // Without a change, no further backup would be made.
+    node.put("restarted", "again");
+    awaitRecorded();
+  }
+
+  private boolean isNextBackupFar() {
+    String said = node.ask("snapshot", "status").out();
+    String next =
+        said.startsWith("{")
+            ? JsonParser.parseString(said).getAsJsonObject().get("nextTime").getAsString()
+            : "";
+    return !next.isEmpty() && Instant.parse(next).isAfter(Instant.now().plusSeconds(1800));
+  }
+
+  /** Remains in the chain of an older backup would stay until that is deleted. */
+  private void awaitNewestChain() {
+    String newest = backups().get(0).getAsJsonObject().get("id").getAsString();
+    await("changes to follow the newest backup")
+        .atMost(Node.PATIENCE)
+        .until(() -> node.ask("snapshot", "status").out().contains("after backup " + newest));
   }
 
   /** Waits until all changes are stored. */
@@ -144,15 +170,9 @@ class KilledBackupIT {
       putLarge("large" + i);
     }
     node.bin("e2d", "snapshot").orFail();
-    // Remains in the chain of an older backup would stay until that is deleted.
-    String newest = backups().get(0).getAsJsonObject().get("id").getAsString();
-    await("changes to follow the new backup")
-        .atMost(Node.PATIENCE)
-        .until(() -> node.ask("snapshot", "status").out().contains("after backup " + newest));
+    awaitNewestChain();
     killWhileWriting(() -> putLarge("in-a-chunk"));
-    node.run();
-    node.awaitServing(1);
-    awaitRecorded();
+    restart();
     assertEquals(List.of(), parts(), "remains of the chunk");
     AtomicReference<JsonArray> stored = new AtomicReference<>();
 
