@@ -10,6 +10,15 @@ import java.util.function.Consumer;
  */
 final class StartWatch {
   /**
+   * How long the appliance may be silent, and how long the start may take after its first answer.
+   * Reading and restoring backups take as long as these are large, so the time begins after them.
+   */
+  static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(25);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+
+  /**
    * A node may refuse to start for a moment while a peer restarts. After this time the refusal is
    * reported.
    */
@@ -54,6 +63,8 @@ final class StartWatch {
   private long etcd;
   private long etcdSince;
   private long livedAt;
+  private long answeredAt;
+  private long timedSince;
 
   /**
    * @param say receives messages for the operator while the start is in progress, one line each
@@ -64,17 +75,28 @@ final class StartWatch {
     this.saidAt = now;
     this.livedAt = now;
     this.etcdSince = now;
+    this.answeredAt = now;
   }
 
-  /** The appliance does not answer yet. */
-  void silent(String what, long now) {
+  /**
+   * The time until the next question: a fiftieth of the start so far, because answers take
+   * processor time from a start that is slow already.
+   */
+  Duration pause(long now) {
+    long nanos = Math.max(SHORTEST_PAUSE.toNanos(), (now - begin) / 50);
+    return Duration.ofNanos(Math.min(nanos, LONGEST_PAUSE.toNanos()));
+  }
+
+  /** Called when the appliance does not answer. */
+  boolean isSilentTooLong(String what, long now) {
     if (longer(SLOW, begin, now)) {
       tell(what, now);
     }
+    return longer(TIMEOUT, answeredAt, now);
   }
 
   /** Whether the start is over: the node serves, or cannot continue by itself. */
-  boolean hasChanged(Readiness latest, long now) {
+  boolean isOver(Readiness latest, long now) {
     Readiness status = before.filter(latest::repeats).orElse(latest);
     before = Optional.of(status);
     note(status, now);
@@ -83,27 +105,31 @@ final class StartWatch {
     }
     if (status.restores() || status.readsBackups()) {
       livedAt = now;
+      timedSince = now;
       tell(status.line(), now);
       return false;
     }
     Duration timeout = status.progresses() ? PROGRESS : STUCK;
     Duration failing = status.progresses() ? PROGRESS : FAILURE_TIMEOUT;
-    boolean news =
+    boolean over =
         (status.refuses() && longer(REFUSED, stateSince, now))
             || (status.waits() && longer(WAITING, textSince, now))
             || (status.degraded() && longer(DEGRADED, stateSince, now))
             || (status.etcdPid() == 0 && longer(timeout, textSince, now))
-            || longer(failing, livedAt, now);
-    if (!news) {
+            || longer(failing, livedAt, now)
+            || longer(TIMEOUT, timedSince, now);
+    if (!over) {
       tell(status.line(), now);
     }
-    return news;
+    return over;
   }
 
   private void note(Readiness status, long now) {
+    answeredAt = now;
     if (state.isEmpty()) {
       // On a busy machine the appliance may need long for its first answer.
       livedAt = now;
+      timedSince = now;
     }
     if (!status.state().equals(state)) {
       state = status.state();

@@ -4,7 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +21,6 @@ import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
  * Starts the appliance in the background, and waits until it serves or reports what it waits for.
  */
 public final class Starter {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
-
   private final ApplianceLayout layout;
   private final NodeFiles files;
   private final Consumer<String> say;
@@ -58,39 +53,24 @@ public final class Starter {
    */
   public Outcome start(ConfigurationChoice choice) throws E2dException, InterruptedException {
     Process process = launch(choice);
-    long begin = System.nanoTime();
-    StartWatch watch = new StartWatch(say, begin);
-    long waitingSince = begin;
-    while (System.nanoTime() - waitingSince < TIMEOUT.toNanos()) {
-      if (process.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw ended(process.exitValue());
-      }
+    String appliance = "the appliance (process " + process.pid() + ")";
+    StartWatch watch = new StartWatch(say, System.nanoTime());
+    while (!process.waitFor(watch.pause(System.nanoTime()).toNanos(), TimeUnit.NANOSECONDS)) {
       Optional<Readiness> now = Readiness.ask(client);
-      if (now.filter(Readiness::restores).isPresent()) {
-        // etcd gets the usual time after the restore.
-        waitingSince = System.nanoTime();
-      }
-      if (now.isEmpty()) {
-        watch.silent(
-            "the appliance (process " + process.pid() + ") is starting", System.nanoTime());
-      } else if (watch.hasChanged(now.get(), System.nanoTime())) {
-        return Outcome.of(now.get());
+      if (now.isPresent()) {
+        if (watch.isOver(now.get(), System.nanoTime())) {
+          return Outcome.of(now.get());
+        }
+      } else if (watch.isSilentTooLong(appliance + " is starting", System.nanoTime())) {
+        throw new E2dException(
+            ErrorCode.UNREACHABLE,
+            "launcher.start",
+            files.dataDir().toString(),
+            "%s runs but has not answered for %d s; see %s"
+                .formatted(appliance, StartWatch.TIMEOUT.toSeconds(), files.logs()));
       }
     }
-    return Readiness.ask(client)
-        .map(Outcome::of)
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.UNREACHABLE,
-                    "launcher.start",
-                    files.dataDir().toString(),
-                    "the appliance (process "
-                        + process.pid()
-                        + ") runs but has not answered for "
-                        + TIMEOUT.toSeconds()
-                        + " s; see "
-                        + files.logs()));
+    throw ended(process.exitValue());
   }
 
   /** The output of the process before it had a log, and why it exited if it did not start. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StartWatchTest {
@@ -15,15 +16,15 @@ class StartWatchTest {
 
   @Test
   void endsAtOnceAndSilentlyWhenTheNodeServes() {
-    assertFalse(watch.hasChanged(status("joining", 0, "a"), seconds(1)));
-    assertTrue(watch.hasChanged(status("running", 5, ""), seconds(2)));
+    assertFalse(watch.isOver(status("joining", 0, "a"), seconds(1)));
+    assertTrue(watch.isOver(status("running", 5, ""), seconds(2)));
     assertEquals(List.of(), said);
   }
 
   @Test
   void reportsAwaitedConditionsOnceAndNotTooOften() {
     for (int second = 0; second <= 8; second++) {
-      watch.hasChanged(
+      watch.isOver(
           status("starting", 0, second < 5 ? "reading" : "still reading"), seconds(second));
     }
     assertEquals(List.of("starting: reading", "starting: still reading"), said);
@@ -31,9 +32,9 @@ class StartWatchTest {
 
   @Test
   void endsIfTheStatusWithoutEtcdStaysTheSame() {
-    assertFalse(watch.hasChanged(status("starting", 0, "state.json is broken"), seconds(1)));
-    assertFalse(watch.hasChanged(status("starting", 0, "state.json is broken"), seconds(10)));
-    assertTrue(watch.hasChanged(status("starting", 0, "state.json is broken"), seconds(12)));
+    assertFalse(watch.isOver(status("starting", 0, "state.json is broken"), seconds(1)));
+    assertFalse(watch.isOver(status("starting", 0, "state.json is broken"), seconds(10)));
+    assertTrue(watch.isOver(status("starting", 0, "state.json is broken"), seconds(12)));
   }
 
   @Test
@@ -43,7 +44,7 @@ class StartWatchTest {
     for (; second < 90 && !news; second++) {
       List<String> waitingFor = second % 3 == 0 ? List.of() : List.of("a name that resolves");
       news =
-          watch.hasChanged(
+          watch.isOver(
               new Readiness("{}", "a", "founding", "all founders agree", 0, waitingFor, List.of()),
               seconds(second));
     }
@@ -53,9 +54,31 @@ class StartWatchTest {
 
   @Test
   void aLateFirstAnswerIsNoFailure() {
-    watch.silent("the appliance starts", seconds(25));
-    assertFalse(watch.hasChanged(status("starting", 5, "etcd is starting"), seconds(30)));
-    assertTrue(watch.hasChanged(status("running", 5, ""), seconds(32)));
+    assertFalse(watch.isSilentTooLong("the appliance starts", seconds(85)));
+    assertFalse(watch.isOver(status("starting", 5, "etcd is starting"), seconds(95)));
+    assertFalse(watch.isSilentTooLong("the appliance starts", seconds(96)));
+    assertTrue(watch.isOver(status("running", 5, ""), seconds(97)));
+  }
+
+  @Test
+  void givesUpOnAnApplianceThatStaysSilent() {
+    assertTrue(watch.isSilentTooLong("the appliance starts", seconds(91)));
+  }
+
+  @Test
+  void givesEtcdItsTimeAfterTheStoreWasRead() {
+    assertFalse(watch.isOver(waiting("the backup store: it is still being read"), seconds(1)));
+    assertFalse(watch.isOver(waiting("the backup store: it is still being read"), seconds(200)));
+    assertFalse(watch.isOver(status("learner", 7, "catching up"), seconds(201)));
+    assertFalse(watch.isOver(status("learner", 7, "catching up"), seconds(290)));
+    assertTrue(watch.isOver(status("learner", 7, "catching up"), seconds(291)));
+  }
+
+  @Test
+  void asksASlowStartLessOften() {
+    assertEquals(
+        List.of(25L, 200L, 500L),
+        Stream.of(1, 10, 1000).map(second -> watch.pause(seconds(second)).toMillis()).toList());
   }
 
   @Test
@@ -75,7 +98,7 @@ class StartWatchTest {
                   0,
                   List.of("the next attempt after failure " + second),
                   List.of());
-      news = watch.hasChanged(status, seconds(second));
+      news = watch.isOver(status, seconds(second));
     }
     assertTrue(second > 15 && second < 30, "after " + second + " s");
     assertTrue(said.stream().anyMatch(line -> line.contains("after failure")), said.toString());
@@ -84,18 +107,17 @@ class StartWatchTest {
   @Test
   void waitsForAnEtcdThatStaysAlive() {
     for (int second = 0; second < 80; second++) {
-      assertFalse(watch.hasChanged(status("learner", 7, "catching up"), seconds(second)));
+      assertFalse(watch.isOver(status("learner", 7, "catching up"), seconds(second)));
     }
   }
 
   @Test
   void waitsForARestoreHoweverLongItTakes() {
     for (int second = 0; second < 1000; second++) {
-      assertFalse(
-          watch.hasChanged(status("restoring", 0, "backup b7 is restored"), seconds(second)));
+      assertFalse(watch.isOver(status("restoring", 0, "backup b7 is restored"), seconds(second)));
     }
     assertEquals(List.of("restoring: backup b7 is restored"), said);
-    assertTrue(watch.hasChanged(status("running", 5, ""), seconds(1001)));
+    assertTrue(watch.isOver(status("running", 5, ""), seconds(1001)));
   }
 
   @Test
@@ -103,11 +125,11 @@ class StartWatchTest {
     String own = "the backup store: it is still being read";
     for (int second = 0; second < 1000; second++) {
       String line = second < 500 ? own : "n2 to finish reading its backup store, for up to 30";
-      assertFalse(watch.hasChanged(waiting(line), seconds(second)));
+      assertFalse(watch.isOver(waiting(line), seconds(second)));
     }
     Readiness hangs = waiting(own + " (to found an empty cluster anyway: e2d bootstrap --new)");
-    assertFalse(watch.hasChanged(hangs, seconds(1000)));
-    assertTrue(watch.hasChanged(hangs, seconds(1016)));
+    assertFalse(watch.isOver(hangs, seconds(1000)));
+    assertTrue(watch.isOver(hangs, seconds(1016)));
   }
 
   private static Readiness waiting(String line) {
@@ -116,9 +138,9 @@ class StartWatchTest {
 
   @Test
   void givesNodesThatFoundAClusterMoreTime() {
-    assertFalse(watch.hasChanged(status("founding", 0, "n2 has agreed"), seconds(1)));
-    assertFalse(watch.hasChanged(status("founding", 0, "n2 has agreed"), seconds(50)));
-    assertTrue(watch.hasChanged(status("founding", 0, "n2 has agreed"), seconds(62)));
+    assertFalse(watch.isOver(status("founding", 0, "n2 has agreed"), seconds(1)));
+    assertFalse(watch.isOver(status("founding", 0, "n2 has agreed"), seconds(50)));
+    assertTrue(watch.isOver(status("founding", 0, "n2 has agreed"), seconds(62)));
   }
 
   /** Java itself may need half a minute where all nodes of a cluster start on one machine. */
@@ -128,17 +150,17 @@ class StartWatchTest {
       Readiness status =
           new Readiness(
               "{}", "a", "founding", "", 0, List.of("n" + second % 3 + " to agree"), List.of());
-      assertFalse(watch.hasChanged(status, seconds(second)));
+      assertFalse(watch.isOver(status, seconds(second)));
     }
   }
 
   @Test
   void namesAnApplianceThatDoesNotAnswer() {
-    watch.silent("process 9 is starting", seconds(1));
-    watch.silent("process 9 is starting", seconds(14));
+    watch.isSilentTooLong("process 9 is starting", seconds(1));
+    watch.isSilentTooLong("process 9 is starting", seconds(14));
     assertEquals(List.of(), said, "a busy machine");
-    watch.silent("process 9 is starting", seconds(16));
-    watch.silent("process 9 is starting", seconds(20));
+    watch.isSilentTooLong("process 9 is starting", seconds(16));
+    watch.isSilentTooLong("process 9 is starting", seconds(20));
     assertEquals(List.of("process 9 is starting"), said);
   }
 
