@@ -19,6 +19,7 @@ public final class HandScheduler implements Scheduler, OrderWait {
 
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private long now = NOW;
+  private long busyUntil;
 
   /** What happens while an order waits. */
   Runnable duringPause = () -> {};
@@ -26,6 +27,11 @@ public final class HandScheduler implements Scheduler, OrderWait {
   /** Advances the time. Delayed tasks still do not run. */
   public void pass(Duration time) {
     now += time.toNanos();
+  }
+
+  /** What an order waits for is not done before this time has passed. */
+  public void beBusyFor(Duration time) {
+    busyUntil = now + time.toNanos();
   }
 
   /** Runs tasks until only delayed ones are left. */
@@ -71,12 +77,17 @@ public final class HandScheduler implements Scheduler, OrderWait {
   @Override
   public void await(CompletableFuture<Void> done, long seconds)
       throws InterruptedException, ExecutionException, TimeoutException {
+    if (now < busyUntil) {
+      pass(Duration.ofSeconds(seconds));
+      throw new TimeoutException();
+    }
     run();
     done.get(0, TimeUnit.SECONDS);
   }
 
   @Override
   public void pause(long millis) {
+    pass(Duration.ofMillis(millis));
     duringPause.run();
     run();
   }

@@ -139,7 +139,7 @@ public final class OrderBench {
                 List.of(),
                 stance,
                 rewind),
-            NOW - ago.toNanos()));
+            scheduler.nanos() - ago.toNanos()));
   }
 
   /** Makes a change whenever an order waits, and lets the engine observe it. */

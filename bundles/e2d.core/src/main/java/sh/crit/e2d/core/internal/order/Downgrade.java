@@ -52,9 +52,8 @@ final class Downgrade {
     boolean enabled = false;
     List<Member> missing = cluster.reading().members();
     long since = control.nanos();
-    long mostPolls = TIMEOUT.toMillis() / POLL_MILLIS;
     // A member that does not answer delays a poll, and the lock must not expire meanwhile.
-    for (long i = 0; i < mostPolls && control.nanos() - since < TIMEOUT.toNanos(); i++) {
+    while (!control.isOver(since, TIMEOUT)) {
       if (enabled) {
         missing = missing.stream().filter(m -> !isConverted(m, minor)).toList();
         if (missing.isEmpty()) {

@@ -34,6 +34,7 @@ import sh.crit.e2d.spi.gossip.Gossip;
  */
 final class NodeControl {
   private static final long TIMEOUT_SECONDS = 60;
+  private static final long SLICE_SECONDS = 5;
   private static final int LOOKS = 25;
   private static final long PAUSE_MILLIS = 200;
 
@@ -68,6 +69,11 @@ final class NodeControl {
   /** The monotonic clock. */
   long nanos() {
     return scheduler.nanos();
+  }
+
+  /** Whether this time has passed since a reading of {@link #nanos}. */
+  boolean isOver(long sinceNanos, Duration time) {
+    return nanos() - sinceNanos >= time.toNanos();
   }
 
   /** Reads the cluster now, like {@link CurrentCluster#read}. */
@@ -195,34 +201,47 @@ final class NodeControl {
 
   /** Changes the saved state. Returns when it is on disk. */
   void remember(UnaryOperator<NodeState> change) throws E2dException {
-    await(engine.remember(change), TIMEOUT_SECONDS);
+    await(engine.remember(change), TIMEOUT_SECONDS, () -> {});
   }
 
   /** Makes the node carry out a step. Returns when it is done. */
   void perform(Step step) throws E2dException {
-    perform(step, TIMEOUT_SECONDS);
+    await(engine.perform(step), TIMEOUT_SECONDS, () -> {});
   }
 
-  void perform(Step step, long seconds) throws E2dException {
-    await(engine.perform(step), seconds);
+  /**
+   * The same for a step that may take long.
+   *
+   * @param meanwhile runs every few seconds until then
+   */
+  void perform(Step step, Duration timeout, Runnable meanwhile) throws E2dException {
+    await(engine.perform(step), timeout.toSeconds(), meanwhile);
   }
 
-  private void await(CompletableFuture<Void> done, long seconds) throws E2dException {
+  private void await(CompletableFuture<Void> done, long seconds, Runnable meanwhile)
+      throws E2dException {
+    for (long waited = 0; waited < seconds; waited += SLICE_SECONDS) {
+      if (endsSoon(done)) {
+        return;
+      }
+      meanwhile.run();
+    }
+    throw new E2dException(
+        ErrorCode.UNREACHABLE, "order", "", "not done within " + seconds + " s; see e2d explain");
+  }
+
+  private boolean endsSoon(CompletableFuture<Void> done) throws E2dException {
     try {
-      wait.await(done, seconds);
+      wait.await(done, SLICE_SECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
     } catch (ExecutionException e) {
       if (e.getCause() instanceof E2dException known) {
         throw known;
       }
       throw new E2dException(
           ErrorCode.FAILED, "order", "", "failed: " + e.getCause(), e.getCause());
-    } catch (TimeoutException e) {
-      throw new E2dException(
-          ErrorCode.UNREACHABLE,
-          "order",
-          "",
-          "not done within " + seconds + " s; see e2d explain",
-          e);
     } catch (InterruptedException e) {
       throw interrupted("see e2d explain", e);
     }

@@ -29,19 +29,16 @@ import sh.crit.e2d.spi.etcd.EtcdProgram;
 final class RollingChange {
   private static final Logger LOG = LoggerFactory.getLogger(RollingChange.class);
 
-  /** Enough to stop one etcd and to try the next. */
-  private static final long RESTART_SECONDS = 120;
-
   private static final Duration MOVE_LEADER = Duration.ofSeconds(10);
   private static final Duration READ = Duration.ofSeconds(3);
   private static final long POLL_MILLIS = 200;
-  private static final long POLLS_PER_RENEWAL = 25;
+  private static final Duration RENEWAL = Duration.ofSeconds(5);
 
   /** Loading a database of gigabytes takes minutes. */
-  private static final long MOST_POLLS = Duration.ofMinutes(15).toMillis() / POLL_MILLIS;
+  private static final Duration LOADING = Duration.ofMinutes(15);
 
   /** The decision loop restarts an etcd that stopped again, after a pause of seconds. */
-  private static final long MOST_POLLS_DOWN = Duration.ofSeconds(40).toMillis() / POLL_MILLIS;
+  private static final Duration DOWN = Duration.ofSeconds(40);
 
   private final EtcdProcess process;
   private final NodeControl control;
@@ -201,7 +198,8 @@ final class RollingChange {
     boolean same = program.difference().equals(EtcdProgram.Difference.NONE);
     String former = same ? "" : program.keep().toString();
     try {
-      control.perform(new Step.RestartEtcd(former, control.config().clientUrl()), RESTART_SECONDS);
+      Step step = new Step.RestartEtcd(former, control.config().clientUrl());
+      control.perform(step, LOADING, () -> renew(lease));
     } catch (E2dException e) {
       if (e.code() == ErrorCode.FAILED && process.state().running()) {
         // The previous version runs again, and must serve before another node gets the lock.
@@ -222,15 +220,18 @@ final class RollingChange {
   }
 
   private void awaitServing(Lease lease) throws E2dException {
-    long down = 0;
-    for (long poll = 1; poll <= MOST_POLLS && down <= MOST_POLLS_DOWN; poll++) {
+    long begin = control.nanos();
+    long ran = begin;
+    long renewed = begin;
+    while (!control.isOver(begin, LOADING) && !control.isOver(ran, DOWN)) {
       boolean running = process.state().running();
       // It answers such a read only when it has caught up with the leader.
       if (running && control.serves(control.config().clientUrl(), READ)) {
         return;
       }
-      down = running ? 0 : down + 1;
-      if (poll % POLLS_PER_RENEWAL == 0) {
+      ran = running ? control.nanos() : ran;
+      if (control.isOver(renewed, RENEWAL)) {
+        renewed = control.nanos();
         renew(lease);
       }
       control.pause(POLL_MILLIS, "etcd was restarted, see e2d status");

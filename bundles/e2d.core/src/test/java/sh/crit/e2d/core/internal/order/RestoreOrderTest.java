@@ -103,6 +103,8 @@ class RestoreOrderTest {
     bench.etcds.answering = Set.of(2L, 3L);
     assertTrue(refusal().contains("could not be read (no answer); try again later"));
 
+    bench.sightings.clear();
+    othersAreHeard();
     bench.duringPause(() -> bench.etcds.answering = Set.of(1L, 2L, 3L));
     bench.order(Kind.RESTORE, "b7", true);
 

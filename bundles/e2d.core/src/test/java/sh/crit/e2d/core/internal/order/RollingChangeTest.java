@@ -17,6 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order.Kind;
+import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
@@ -55,6 +56,28 @@ class RollingChangeTest {
     assertEquals(List.of("'restart' on n1 since 1970-01-01T00:00:00Z"), bench.lock.claims);
     assertEquals(Optional.empty(), bench.lock.claim);
     assertEquals(List.of(), bench.etcds.led);
+  }
+
+  @Test
+  void keepsTheLockWhileALargeDatabaseIsLoaded() throws Exception {
+    bench.scheduler.beBusyFor(Duration.ofMinutes(5));
+
+    String done = bench.order(Kind.RESTART, "").effects().toString();
+
+    assertTrue(done.contains("serves again after 300000 ms"), done);
+    assertEquals(60, bench.lock.renewals);
+  }
+
+  @Test
+  void givesUpAfterAQuarterOfAnHourHoweverLongEachQuestionTakes() {
+    bench.etcds.blocked = Set.of(1L);
+    bench.duringPause(() -> bench.scheduler.pass(Duration.ofSeconds(4)));
+
+    E2dException e = assertThrows(E2dException.class, () -> bench.order(Kind.RESTART, ""));
+
+    assertTrue(e.getMessage().contains("has not served since; it runs"), e.getMessage());
+    assertEquals(15, Duration.ofNanos(bench.scheduler.nanos() - HandScheduler.NOW).toMinutes());
+    assertTrue(bench.lock.renewals > 150, "renewals: " + bench.lock.renewals);
   }
 
   @Test
