@@ -30,7 +30,6 @@ import sh.crit.e2d.spi.etcd.Lineage;
  */
 final class CurrentCluster {
   private static final Duration READ = Duration.ofSeconds(5);
-  private static final Duration ANSWER = Duration.ofSeconds(2);
 
   private final EtcdCluster client;
   private final ClusterReading reading;
@@ -214,7 +213,7 @@ final class CurrentCluster {
 
   private boolean answersAt(String url, long id) {
     try {
-      return client.status(url, ANSWER).memberId() == id;
+      return client.status(url, READ).memberId() == id;
     } catch (E2dException e) {
       return false;
     }
@@ -244,7 +243,7 @@ final class CurrentCluster {
 
   private boolean runs(String url, String minor) {
     try {
-      return Lineage.line(client.status(url, ANSWER).version()).equals(minor);
+      return Lineage.line(client.status(url, READ).version()).equals(minor);
     } catch (E2dException e) {
       return false;
     }

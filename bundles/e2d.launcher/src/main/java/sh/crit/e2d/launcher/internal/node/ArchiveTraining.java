@@ -32,7 +32,10 @@ import sh.crit.e2d.spi.etcd.RestartRecord;
  */
 public final class ArchiveTraining {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveTraining.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** Only a broken start takes this long: without class archives, a busy machine needs a minute. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
   private static final Duration FOR_ETCD = Duration.ofSeconds(10);
   private static final long BETWEEN_LOOKS_MILLIS = 100;
   private static final HostPort NOBODY = new HostPort("127.0.0.1", 1);
