@@ -53,6 +53,8 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- ChaosIT mostly waits, so it comes first: beside the heaviest tests of the appliance. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <e2d.distribution.dir>${maven.multiModuleProjectDirectory}/distribution/target/e2d-${project.version}</e2d.distribution.dir>
             <e2d.manifests>${maven.multiModuleProjectDirectory}/docs/kubernetes/etcd.yaml</e2d.manifests>
