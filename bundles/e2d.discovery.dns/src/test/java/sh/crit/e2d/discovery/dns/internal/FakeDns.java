@@ -10,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,7 +28,8 @@ final class FakeDns implements AutoCloseable {
 
   private final DatagramSocket udp;
   private final ServerSocket tcp;
-  private final List<Thread> threads = new ArrayList<>();
+  private final Thread udpThread;
+  private final Thread tcpThread;
   final List<Record> records = new CopyOnWriteArrayList<>();
   volatile int code = Rcode.NOERROR;
 
@@ -67,8 +67,8 @@ final class FakeDns implements AutoCloseable {
     }
     tcp = listening;
     udp = datagrams;
-    run(this::serveUdp);
-    run(this::serveTcp);
+    udpThread = run(this::serveUdp);
+    tcpThread = run(this::serveTcp);
   }
 
   /** Returns its address for the configuration. */
@@ -80,7 +80,7 @@ final class FakeDns implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private void run(Loop loop) {
+  private Thread run(Loop loop) {
     Thread thread =
         new Thread(
             () -> {
@@ -92,8 +92,8 @@ final class FakeDns implements AutoCloseable {
                 }
               }
             });
-    threads.add(thread);
     thread.start();
+    return thread;
   }
 
   private void serveUdp() throws IOException {
@@ -150,22 +150,24 @@ final class FakeDns implements AutoCloseable {
     return answer;
   }
 
-  /** Ignores the failure and continues. */
+  /** A closed socket takes connections until the thread that waits on it has run. */
   void closeTcp() throws IOException {
     tcp.close();
+    join(tcpThread);
   }
 
   @Override
   public void close() throws IOException {
     udp.close();
-    tcp.close();
-    for (Thread thread : threads) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
+    closeTcp();
+    join(udpThread);
+  }
+
+  private static void join(Thread thread) {
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }
