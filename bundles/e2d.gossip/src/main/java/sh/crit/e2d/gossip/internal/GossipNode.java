@@ -159,7 +159,8 @@ final class GossipNode implements Gossip, AutoCloseable {
 
     @Override
     public void send(Group.Peer peer, byte[] bytes) throws IOException {
-      Optional<Group> group = membership.group();
+      // A question may arrive while this node is still joining, and its reply must not be lost.
+      Optional<Group> group = membership.listening();
       if (group.isEmpty()) {
         throw new IOException("this node is not in the gossip group");
       }
