@@ -356,6 +356,12 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   private void ended(EtcdExit exit) {
     long pid = state.pid();
     readOnly.close();
+    // Before the state allows the next start, which writes a new record.
+    try {
+      record.delete();
+    } catch (IOException e) {
+      LOGGER.atWarn().addKeyValue("error", e).log("cannot delete the record of etcd's process");
+    }
     state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.of(exit));
     LOGGER
         .atInfo()
@@ -364,11 +370,6 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
         .addKeyValue("exitCode", exit.exitCode())
         .addKeyValue("detail", exit.detail())
         .log("etcd has ended");
-    try {
-      record.delete();
-    } catch (IOException e) {
-      LOGGER.atWarn().addKeyValue("error", e).log("cannot delete the record of etcd's process");
-    }
     notifyListeners();
   }
 
