@@ -36,11 +36,12 @@ public record ProgramOutput(String text, boolean ended, int exitCode) {
     StringBuilder text = new StringBuilder();
     try (InputStream output = process.getInputStream()) {
       while (true) {
+        // Before the last look, because this thread may stand still while the program answers.
+        boolean late = System.nanoTime() - begin > timeout.toNanos();
         boolean ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
         // Reads only what is there: a grandchild may keep the pipe open forever.
         int there = Math.min(output.available(), mostBytes - text.length());
         text.append(new String(output.readNBytes(there), StandardCharsets.ISO_8859_1));
-        boolean late = System.nanoTime() - begin > timeout.toNanos();
         if (ended || text.length() >= mostBytes || late || (there > 0 && enough.test(text))) {
           return new ProgramOutput(text.toString(), ended, ended ? process.exitValue() : -1);
         }

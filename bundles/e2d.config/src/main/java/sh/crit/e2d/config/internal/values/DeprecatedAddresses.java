@@ -19,7 +19,7 @@ import sh.crit.e2d.files.SearchPath;
  */
 final class DeprecatedAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(DeprecatedAddresses.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MOST_BYTES = 1 << 18;
   private static final Pattern LINE = Pattern.compile("inet ([0-9.]+)\\S* .*\\bdeprecated\\b.*");
 

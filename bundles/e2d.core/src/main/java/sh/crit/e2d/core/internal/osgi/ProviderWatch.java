@@ -14,7 +14,7 @@ final class ProviderWatch implements Watching {
   private static final Logger LOG = LoggerFactory.getLogger(ProviderWatch.class);
 
   /** The provider may be about to disappear, and should have ended its watch before. */
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final String type;
   private Watching watching;

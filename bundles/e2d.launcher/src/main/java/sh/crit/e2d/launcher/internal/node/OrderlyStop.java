@@ -40,8 +40,12 @@ final class OrderlyStop {
    * Starts to stop and returns at once. A second call ends the process without waiting any longer.
    * Called by signal handlers.
    */
-  synchronized void request(String why) {
-    long now = System.nanoTime();
+  void request(String why) {
+    // The time at which the signal came, not the one at which the first handler made room.
+    request(why, System.nanoTime());
+  }
+
+  private synchronized void request(String why, long now) {
     if (!requested) {
       requested = true;
       requestedAt = now;
