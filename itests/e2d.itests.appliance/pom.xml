@@ -12,8 +12,8 @@
   <name>e2d.itests.appliance</name>
   <description>Whole appliances as a user unpacks them, on several loopback addresses, with real etcd</description>
 
-  <!-- A class starts nodes and waits for timers. Beside the chaos tests, a third makes two processors so slow that nodes miss deadlines. -->
-  <properties><e2d.test.forks>2</e2d.test.forks></properties>
+  <!-- A class waits for timers and elections, and needs less than half a processor. -->
+  <properties><e2d.test.forks>3</e2d.test.forks></properties>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId><scope>test</scope></dependency>
@@ -50,8 +50,8 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The longest classes begin with the last letters: begun last, they would run alone at the end. -->
-          <runOrder>reversealphabetical</runOrder>
+          <!-- The classes with the most nodes begin with the last letters. Beside the chaos tests, they make nodes miss deadlines. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <e2d.distribution.dir>${maven.multiModuleProjectDirectory}/distribution/target/e2d-${project.version}</e2d.distribution.dir>
           </systemPropertyVariables>

@@ -53,7 +53,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- ChaosIT mostly waits, so it comes first: beside the heaviest tests of the appliance. -->
+          <!-- The heaviest comes first, beside the lightest tests of the appliance. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <e2d.distribution.dir>${maven.multiModuleProjectDirectory}/distribution/target/e2d-${project.version}</e2d.distribution.dir>
