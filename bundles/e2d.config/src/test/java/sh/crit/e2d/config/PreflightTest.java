@@ -26,6 +26,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.config.Preflight.Report;
+import sh.crit.e2d.testkit.net.FreePorts;
 
 class PreflightTest {
   private static final String IN = "standard input:";
@@ -42,17 +43,9 @@ class PreflightTest {
     home = Files.createDirectories(directory.resolve("home"));
     executable(Files.createDirectories(home.resolve("etcd")).resolve("etcd"));
     dataDir = directory.resolve("data");
-    try (ServerSocket a = listen();
-        ServerSocket b = listen();
-        ServerSocket c = listen()) {
-      client = a.getLocalPort();
-      peer = b.getLocalPort();
-      gossip = c.getLocalPort();
-    }
-  }
-
-  private static ServerSocket listen() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    client = FreePorts.next();
+    peer = FreePorts.next();
+    gossip = FreePorts.next();
   }
 
   private static Path executable(Path file) throws IOException {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.cache.Cache;
 import sh.crit.e2d.db.codec.DocumentCodec;
@@ -200,12 +202,17 @@ class EdgeCasesTest {
   }
 
   @Test
-  void writesContinueAfterLeasesAreLost(RealEtcd etcd) {
-    people.insert(new Person(0, "ann@example.org", "Ann"));
-    leases(etcd).forEach(lease -> etcd.etcdctl("lease", "revoke", lease));
-    assertEquals(2, people.insert(new Person(0, "bob@example.org", "Bob")).id());
-    db.close();
-    assertEquals(List.of(), leases(etcd));
+  void writesContinueAfterLeasesAreLost(@TempDir Path dir) {
+    // The shared etcd has leases of other tests, which may expire at any moment.
+    try (RealEtcd etcd = SharedEtcd.alone(dir)) {
+      try (E2db own = E2db.connect(E2dbConfig.of(etcd.clientUrl))) {
+        E2dbTable<Person> table = own.table(Person.class);
+        table.insert(new Person(0, "ann@example.org", "Ann"));
+        leases(etcd).forEach(lease -> etcd.etcdctl("lease", "revoke", lease));
+        assertEquals(2, table.insert(new Person(0, "bob@example.org", "Bob")).id());
+      }
+      assertEquals(List.of(), leases(etcd));
+    }
   }
 
   private static List<String> leases(RealEtcd etcd) {

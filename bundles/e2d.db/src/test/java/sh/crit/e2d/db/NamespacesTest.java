@@ -41,7 +41,7 @@ class NamespacesTest {
       gone.insert(new Host(0, "a"));
       CompletableFuture<String> loss = new CompletableFuture<>();
       passing
-          .locks(Duration.ofSeconds(2))
+          .locks(Duration.ofSeconds(7))
           .acquire("host", Duration.ofSeconds(30))
           .orElseThrow()
           .onLoss(loss::complete);

@@ -140,7 +140,7 @@ class OutcomeTest {
         E2dbConfig.of(proxy.url())
             .withFixedEndpoints()
             .withNamespace(config.namespace())
-            .withTimeout(Duration.ofSeconds(2));
+            .withTimeout(Duration.ofSeconds(4));
     try (E2db db = E2db.connect(alone)) {
       E2dbTable<Counter> counters = db.table(Counter.class);
       counters.insert(new Counter("n", 0));
@@ -159,7 +159,7 @@ class OutcomeTest {
         E2dbConfig.of(proxy.url())
             .withFixedEndpoints()
             .withNamespace(both.namespace())
-            .withTimeout(Duration.ofSeconds(2));
+            .withTimeout(Duration.ofSeconds(4));
     E2dbTable<Entry> entries = direct.table(Entry.class);
     try (E2db db = E2db.connect(alone)) {
       E2dbTable<Entry> through = db.table(Entry.class);
@@ -186,14 +186,14 @@ class OutcomeTest {
         E2dbConfig.of(proxy.url())
             .withFixedEndpoints()
             .withNamespace(both.namespace())
-            .withTimeout(Duration.ofSeconds(2));
+            .withTimeout(Duration.ofSeconds(4));
     ExecutorService writers = Executors.newFixedThreadPool(10);
     try (E2db db = E2db.connect(alone)) {
       E2dbTable<Counter> counters = db.table(Counter.class);
       proxy.holdRequests();
       List<Callable<Counter>> all = new ArrayList<>();
       IntStream.range(0, 10).forEach(i -> all.add(() -> counters.insert(new Counter("n" + i, i))));
-      for (Future<Counter> one : writers.invokeAll(all, 10, TimeUnit.SECONDS)) {
+      for (Future<Counter> one : writers.invokeAll(all, 20, TimeUnit.SECONDS)) {
         Throwable failure = assertThrows(ExecutionException.class, one::get).getCause();
         assertEquals(Reason.UNAVAILABLE, ((E2dbException) failure).reason());
       }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -225,8 +226,14 @@ public abstract class DiscoveryContract {
   private DiscoveryProvider askingSilence() throws Exception {
     InetAddress here = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
     // The system accepts connections and packets, but nothing answers them.
-    silence = new ServerSocket(0, 50, here);
-    silentPackets = new DatagramSocket(silence.getLocalPort(), here);
+    while (silence == null || silence.isClosed()) {
+      silence = new ServerSocket(0, 50, here);
+      try {
+        silentPackets = new DatagramSocket(silence.getLocalPort(), here);
+      } catch (BindException takenForPackets) {
+        silence.close();
+      }
+    }
     Optional<DiscoveryProvider> silent = silent("127.0.0.1:" + silence.getLocalPort());
     assumeTrue(silent.isPresent(), "this provider uses no network");
     return silent.orElseThrow();

@@ -98,7 +98,9 @@ class LiveTest {
       Cache<Setting> cache = settings.cache();
       etcd.freeze();
 
-      await().atMost(Duration.ofMinutes(1)).until(() -> live.problem().isPresent());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> live.problem().isPresent() && cache.problem().isPresent());
 
       assertTrue(live.problem().get().contains("no member of etcd has answered for"));
       assertTrue(live.age().compareTo(Duration.ofSeconds(10)) > 0);

@@ -121,7 +121,7 @@ class LocksTest {
 
   @Test
   void aTransactionCommitsOnlyWhileTheLockIsHeld() {
-    try (HeldLock lock = take(db, "guard")) {
+    try (HeldLock lock = db.locks(Duration.ofMinutes(10)).acquire("guard", LONG).orElseThrow()) {
       db.execute(
           tx -> {
             tx.holding(lock);
@@ -157,7 +157,7 @@ class LocksTest {
                 E2dbConfig.of(proxy.url())
                     .withFixedEndpoints()
                     .withNamespace(config.namespace()))) {
-      HeldLock lost = far.locks(Duration.ofMillis(2900)).acquire("far", LONG).orElseThrow();
+      HeldLock lost = far.locks(Duration.ofMillis(5900)).acquire("far", LONG).orElseThrow();
       CompletableFuture<String> notice = new CompletableFuture<>();
       lost.onLoss(notice::complete);
       assertTrue(lost.isHeld());
@@ -172,8 +172,8 @@ class LocksTest {
 
   @Test
   void theLeaseOfALockIsRenewed() {
-    HeldLock lock = db.locks(Duration.ofSeconds(2)).acquire("kept", LONG).orElseThrow();
-    assertEquals(Optional.empty(), other.locks().acquire("kept", Duration.ofMillis(4500)));
+    HeldLock lock = db.locks(Duration.ofSeconds(7)).acquire("kept", LONG).orElseThrow();
+    assertEquals(Optional.empty(), other.locks().acquire("kept", Duration.ofSeconds(10)));
     assertTrue(lock.isHeld());
     CompletableFuture<String> notice = new CompletableFuture<>();
     lock.onLoss(notice::complete);

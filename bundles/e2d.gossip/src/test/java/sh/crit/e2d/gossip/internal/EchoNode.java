@@ -28,12 +28,17 @@ final class EchoNode {
             System::nanoTime)) {
       NodeInfo self = node("echo", address);
       gossip.publish(self);
-      gossip.onChange(() -> gossip.publish(because(self, heard(gossip))));
+      gossip.onChange(() -> echo(gossip, self));
       // What arrived before that is no change any more.
-      gossip.publish(because(self, heard(gossip)));
+      echo(gossip, self);
       gossip.seeds(List.of(seed));
       System.in.transferTo(OutputStream.nullOutputStream());
     }
+  }
+
+  /** Peers' messages arrive on several threads, and an older echo must not replace a newer one. */
+  private static synchronized void echo(GossipNode gossip, NodeInfo self) {
+    gossip.publish(because(self, heard(gossip)));
   }
 
   private static String heard(GossipNode gossip) {

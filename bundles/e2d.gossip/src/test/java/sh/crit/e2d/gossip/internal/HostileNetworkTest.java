@@ -134,7 +134,7 @@ class HostileNetworkTest {
       // A message comes every second; threads that hang in seeds would miss some.
       for (int i = 0; i < 4; i++) {
         long last = a.sightings().get(0).heardNanos();
-        await().atMost(Duration.ofSeconds(3)).until(() -> a.sightings().get(0).heardNanos() > last);
+        await().atMost(Duration.ofSeconds(6)).until(() -> a.sightings().get(0).heardNanos() > last);
       }
     }
   }
@@ -147,6 +147,7 @@ class HostileNetworkTest {
     GossipNode b = launch("b", second, false);
     a.seeds(List.of(second));
     await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> heard(b), List.of("a")::equals);
 
     ByteBuffer frame = ByteBuffer.allocate(64);
     frame.put(PLAIN_COOKIE).putShort(Version.version).putShort((short) 7);

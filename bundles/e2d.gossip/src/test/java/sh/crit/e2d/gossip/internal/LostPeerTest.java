@@ -87,7 +87,7 @@ class LostPeerTest {
   @Test
   void aKilledPeerIsSilentUntilItIsReplaced() throws Exception {
     Process child = spawn();
-    await().atMost(PATIENCE).until(() -> echo().equals("[bee, one]"));
+    await().atMost(PATIENCE).until(this::echo, "[bee, one]"::equals);
     child.destroyForcibly().waitFor();
     PeerSighting last = sightingOfEcho(a);
     long other = a.sightings().get(0).heardNanos();
@@ -99,7 +99,7 @@ class LostPeerTest {
     await()
         .atMost(PATIENCE)
         .until(() -> !sightingOfEcho(a).info().instance().equals(last.info().instance()));
-    await().atMost(PATIENCE).until(() -> echo().equals("[bee, one]"));
+    await().atMost(PATIENCE).until(this::echo, "[bee, one]"::equals);
     assertEquals(List.of("b", "echo"), heard(a));
   }
 
@@ -107,7 +107,7 @@ class LostPeerTest {
   @Test
   void aPeerThatWasStoppedComesBackInBothDirections() throws Exception {
     Process child = spawn();
-    await().atMost(PATIENCE).until(() -> echo().equals("[bee, one]"));
+    await().atMost(PATIENCE).until(this::echo, "[bee, one]"::equals);
 
     signal(child, "STOP");
     long stopped = sightingOfEcho(a).heardNanos();
@@ -116,7 +116,7 @@ class LostPeerTest {
     signal(child, "CONT");
 
     a.publish(because(selfOfA, "two"));
-    await().atMost(PATIENCE).until(() -> echo().equals("[bee, two]"));
+    await().atMost(PATIENCE).until(this::echo, "[bee, two]"::equals);
     long heard = sightingOfEcho(b).heardNanos();
     await().atMost(PATIENCE).until(() -> renewedBy(b, "echo", heard, Duration.ofSeconds(2)));
   }

@@ -141,6 +141,22 @@ class GogoModesTest {
     seen = shown().indexOf(text, seen) + text.length();
   }
 
+  /** A prompt whose state is not known within a moment is shown without it. */
+  private void awaitPrompt(Client client, String text) {
+    await()
+        .atMost(LONG)
+        .pollInterval(Duration.ofMillis(500))
+        .until(
+            () -> {
+              if (shown().indexOf(text, seen) >= 0) {
+                return true;
+              }
+              client.keys("\r");
+              return false;
+            });
+    awaitShown(text);
+  }
+
   private Client shell() throws IOException {
     Client client = new Client(files.controlSocket());
     client.header("shell", "xterm", 120, 40);
@@ -169,7 +185,7 @@ class GogoModesTest {
       awaitShown("son");
       client.keys("\r");
       awaitShown("\"role\": \"leader\"");
-      awaitShown("alpha:running");
+      awaitPrompt(client, "alpha:running");
       awaitShown(PROMPT);
       client.keys("exit\r");
       assertEquals(0, exit.get(30, TimeUnit.SECONDS));
@@ -289,10 +305,11 @@ class GogoModesTest {
     try (Client client = shell()) {
       CompletableFuture<Integer> exit = watch(client);
       awaitShown(PROMPT);
-      client.keys("cat\r");
+      client.keys("cat -n\r");
       awaitShown("\r\r\n");
       client.keys("typed\r");
-      awaitShown("typed\r\n");
+      // The number tells the output of the command from the echo of the terminal.
+      awaitShown("1  typed\r\n");
       client.keys("\u0003");
       awaitShown(PROMPT);
       client.keys("exit\r");
@@ -337,7 +354,7 @@ class GogoModesTest {
       awaitShown(PROMPT);
       client.keys("status\r");
       awaitShown("e2d: the appliance is not ready");
-      awaitShown("e2d:starting> ");
+      awaitPrompt(client, "e2d:starting> ");
       client.keys("\u0004");
       assertEquals(0, exit.get(30, TimeUnit.SECONDS));
     }

@@ -20,7 +20,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -115,7 +117,7 @@ class HttpApiTest {
     HttpRequest request =
         HttpApi.authorized(get().uri().toString(), "TOKEN", "a-very-secret-token").build();
 
-    assertEquals("no: Bearer …", api.ask(request, LONG).body());
+    assertEquals("no: Bearer …", patient.ask(request, LONG).body());
   }
 
   @Test
@@ -168,7 +170,8 @@ class HttpApiTest {
         };
 
     // The first byte has to arrive in time, also on a busy machine.
-    E2dException e = assertThrows(E2dException.class, () -> api.ask(get(), Duration.ofSeconds(2)));
+    E2dException e =
+        assertThrows(E2dException.class, () -> patient.ask(get(), Duration.ofSeconds(4)));
 
     assertTrue(e.getMessage().contains("no more data arrived in time"), e.getMessage());
   }
@@ -248,12 +251,12 @@ class HttpApiTest {
         };
     CompletableFuture<ErrorCode> ended =
         CompletableFuture.supplyAsync(
-            () -> assertThrows(E2dException.class, () -> api.ask(get(), LONG)).code());
+            () -> assertThrows(E2dException.class, () -> patient.ask(get(), LONG)).code());
     assertTrue(begun.await(30, TimeUnit.SECONDS));
-    api.close();
+    patient.close();
 
     assertEquals(ErrorCode.FAILED, ended.get(20, TimeUnit.SECONDS));
-    assertThrows(E2dException.class, () -> api.call(get()));
+    assertThrows(E2dException.class, () -> patient.call(get()));
   }
 
   @Test
@@ -266,7 +269,7 @@ class HttpApiTest {
           }
         };
 
-    E2dException e = assertThrows(E2dException.class, () -> api.ask(get(), LONG));
+    E2dException e = assertThrows(E2dException.class, () -> patient.ask(get(), LONG));
 
     assertTrue(e.getMessage().contains("larger than"), e.getMessage());
   }
@@ -277,21 +280,24 @@ class HttpApiTest {
     for (int i = 0; i < all.length; i++) {
       all[i] = (byte) i;
     }
+    // A request is repeated if its answer breaks off before it is handed over.
+    Set<Integer> starts = ConcurrentHashMap.newKeySet();
     handler =
         exchange -> {
           int from =
               Integer.parseInt(
                   exchange.getRequestHeaders().getFirst("Range").replaceAll("[^0-9]", ""));
+          starts.add(from);
           exchange.sendResponseHeaders(206, all.length - from);
           exchange.getResponseBody().write(all, from, Math.min(300, all.length - from));
           exchange.getResponseBody().flush();
         };
 
-    try (InputStream in = api.read(this::get, 50, 1000, reply -> null)) {
+    try (InputStream in = patient.read(this::get, 50, 1000, reply -> null)) {
       byte[] read = in.readAllBytes();
       assertArrayEquals(Arrays.copyOfRange(all, 50, 1000), read);
     }
-    assertEquals(4, asked.get());
+    assertEquals(Set.of(50, 350, 650, 950), starts);
   }
 
   @Test
@@ -301,7 +307,7 @@ class HttpApiTest {
 
     E2dException e =
         assertThrows(
-            E2dException.class, () -> api.read(this::get, 50, 1000, reply -> refusal).close());
+            E2dException.class, () -> patient.read(this::get, 50, 1000, reply -> refusal).close());
 
     assertEquals("no ranges", e.getMessage());
   }

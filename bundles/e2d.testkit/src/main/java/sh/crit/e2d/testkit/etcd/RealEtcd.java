@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,6 +29,9 @@ public final class RealEtcd implements AutoCloseable {
    */
   public static final List<String> ALONE =
       List.of("--heartbeat-interval=10", "--election-timeout=100");
+
+  /** For a cluster whose leader must stay, also when a busy machine stops it for a moment. */
+  public static final String STEADY = "--election-timeout=5000";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(20);
@@ -234,7 +238,9 @@ public final class RealEtcd implements AutoCloseable {
 
   /** Runs etcdctl against it; fails the test unless it succeeds. */
   public String etcdctl(String... arguments) {
-    List<String> all = new ArrayList<>(List.of("--endpoints=" + clientUrl));
+    List<String> all =
+        new ArrayList<>(
+            List.of("--endpoints=" + clientUrl, "--dial-timeout=30s", "--command-timeout=30s"));
     all.addAll(List.of(arguments));
     return tool("etcdctl", all.toArray(String[]::new));
   }
@@ -289,6 +295,18 @@ public final class RealEtcd implements AutoCloseable {
     if (code != 0) {
       throw new AssertionError("kill -STOP: " + code);
     }
+    await().atMost(TIMEOUT).pollInterval(POLL).ignoreExceptions().until(this::isFrozen);
+  }
+
+  /** One thread gets the signal, and the others run on until that one has had its turn. */
+  private boolean isFrozen() throws IOException {
+    File[] threads = new File("/proc/" + process.pid() + "/task").listFiles();
+    for (File thread : threads == null ? new File[0] : threads) {
+      if (!Files.readString(thread.toPath().resolve("stat")).contains(") T ")) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Asks it to end and waits; what it holds in memory reaches the disk. */

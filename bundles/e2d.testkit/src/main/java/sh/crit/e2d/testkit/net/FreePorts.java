@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -52,7 +53,7 @@ public final class FreePorts {
   public static int next(List<String> hosts) {
     for (int tries = FIRST; tries < END; tries++) {
       int candidate = FIRST + Math.floorMod(NEXT.getAndIncrement(), END - FIRST);
-      if (hosts.stream().allMatch(host -> isFree(host, candidate)) && claim(candidate)) {
+      if (claim(candidate, hosts)) {
         return candidate;
       }
     }
@@ -69,10 +70,18 @@ public final class FreePorts {
     }
   }
 
-  /** The lock is never released, so that nobody else gets the port while a test runs. */
-  private static boolean claim(int port) {
+  /**
+   * The lock comes first, because the check listens for a moment, which would trouble the port's
+   * owner. That of a free port is never released, so that nobody else gets it while a test runs.
+   */
+  private static boolean claim(int port, List<String> hosts) {
     try {
-      return CLAIMS.tryLock(port, 1, false) != null;
+      FileLock lock = CLAIMS.tryLock(port, 1, false);
+      if (lock != null && !hosts.stream().allMatch(host -> isFree(host, port))) {
+        lock.release();
+        return false;
+      }
+      return lock != null;
     } catch (OverlappingFileLockException e) {
       return false;
     } catch (IOException e) {

@@ -72,6 +72,7 @@ class StatusPageTest {
     browser.driver.get(service.page().url());
     browser.awaitText("#calendar", "2×");
     browser.awaitText("#events", "restart");
+    browser.awaitText("#backups", "Newest verified");
   }
 
   @AfterEach

@@ -11,7 +11,6 @@ import static org.ops4j.pax.exam.CoreOptions.options;
 import static org.ops4j.pax.exam.CoreOptions.systemPackages;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import java.util.Arrays;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.inject.Inject;
@@ -44,6 +42,7 @@ import sh.crit.e2d.spi.etcd.DataDirectory;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.testkit.net.FreePorts;
 
 /** Runs all bundles of the distribution in a real Felix with a real etcd. */
 @RunWith(PaxExam.class)
@@ -89,26 +88,9 @@ public class BundlesOSGiTest {
         "\n",
         "dataDir: " + dataDir,
         "host: 127.0.0.1",
-        "clientAddr: 127.0.0.1:" + freePort(),
-        "peerAddr: 127.0.0.1:" + freePort(),
-        "gossipAddr: 127.0.0.1:" + freePort());
-  }
-
-  /** Below the ports that the system uses for outgoing connections of other tests. */
-  private static int freePort() {
-    int port;
-    do {
-      port = ThreadLocalRandom.current().nextInt(10_240, 32_768);
-    } while (!isFree(port));
-    return port;
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port)) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
+        "clientAddr: 127.0.0.1:" + FreePorts.next(),
+        "peerAddr: 127.0.0.1:" + FreePorts.next(),
+        "gossipAddr: 127.0.0.1:" + FreePorts.next());
   }
 
   private static Option bundles(Path directory, Pattern name) throws IOException {

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,18 +24,18 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
   /** The snapshot bundle makes backups as long as it has a configuration. */
   @Test
   void backupsEndWithTheirConfiguration() throws Exception {
-    Files.writeString(file, "snapshot: {file: file:///b/s}\n");
+    write("snapshot: {file: file:///b/s}\n");
     publish();
     assertEquals("file:///b/s", property("sh.crit.e2d.snapshot", "url"));
 
-    Files.writeString(file, "snapshot: {interval: 1m}\n");
+    write("snapshot: {interval: 1m}\n");
     await().atMost(PATIENCE).until(() -> property("sh.crit.e2d.snapshot", "url") == null);
     await().atMost(PATIENCE).until(() -> "".equals(property("sh.crit.e2d.core", "backupUrl")));
   }
 
   @Test
   void publishesBeforeTheConstructorReturns() throws Exception {
-    Files.writeString(file, "name: node-1\ndiscovery: {initialPeers: [\"a:1\"]}\n");
+    write("name: node-1\ndiscovery: {initialPeers: [\"a:1\"]}\n");
     publish();
     assertEquals("node-1", property(CORE, "name"));
     assertEquals(300_000L, property(CORE, "healthCheckTimeoutMillis"));
@@ -47,10 +49,10 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
 
   @Test
   void liveChangeUpdatesOnlyTheAffectedPids() throws Exception {
-    Files.writeString(file, "name: node-1\n");
+    write("name: node-1\n");
     publish();
     long etcdBefore = changes(ETCD);
-    Files.writeString(file, "name: node-1\nhealthCheckTimeout: 9m\n");
+    write("name: node-1\nhealthCheckTimeout: 9m\n");
     await()
         .atMost(PATIENCE)
         .until(() -> property(CORE, "healthCheckTimeoutMillis").equals(540_000L));
@@ -62,9 +64,9 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
   @ValueSource(strings = {"", "requiredClusterSize:\n"})
   void aDeletedClusterSizeIsRejected(String line) throws Exception {
     String peers = "discovery: {initialPeers: [\"a:1\"]}\n";
-    Files.writeString(file, "requiredClusterSize: 3\n" + peers);
+    write("requiredClusterSize: 3\n" + peers);
     publish();
-    Files.writeString(file, line + peers + "healthCheckTimeout: 9m\n");
+    write(line + peers + "healthCheckTimeout: 9m\n");
     await().atMost(PATIENCE).until(() -> !publisher.warnings().isEmpty());
     assertEquals(3, property(CORE, "requiredClusterSize"));
     assertEquals(300_000L, property(CORE, "healthCheckTimeoutMillis"));
@@ -77,7 +79,7 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
                     + " if the cluster should have that size; rejected"),
         publisher.warnings().toString());
 
-    Files.writeString(file, "requiredClusterSize: 1\n" + peers);
+    write("requiredClusterSize: 1\n" + peers);
     await().atMost(PATIENCE).until(() -> property(CORE, "requiredClusterSize").equals(1));
   }
 
@@ -90,29 +92,29 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
       sparse.setLength(3L << 30);
     }
     String data = "dataDir: " + directory.resolve("data") + "\n";
-    Files.writeString(file, data + "etcd: {flags: {quota-backend-bytes: 8GB}}\n");
+    write(data + "etcd: {flags: {quota-backend-bytes: 8GB}}\n");
     publish();
     long before = changes(ETCD);
 
-    Files.writeString(file, data + line);
+    write(data + line);
     await().atMost(PATIENCE).until(() -> !publisher.warnings().isEmpty());
     String warning = publisher.warnings().get(0);
     assertTrue(warning.contains("the database has 3221.2 MB already"), warning);
     assertEquals(before, changes(ETCD));
 
-    Files.writeString(file, data + "etcd: {flags: {quota-backend-bytes: 4GB}}\n");
+    write(data + "etcd: {flags: {quota-backend-bytes: 4GB}}\n");
     await().atMost(PATIENCE).until(() -> changes(ETCD) > before);
   }
 
   @Test
   void reportsAChangeThatNeedsARestartWithoutPublishingIt() throws Exception {
-    Files.writeString(file, "name: node-1\n");
+    write("name: node-1\n");
     publish();
-    Files.writeString(file, "name: node-2\nclientAddr: :3379\nhealthCheckTimeout: 9m\n");
+    write("name: node-2\nclientAddr: :3379\nhealthCheckTimeout: 9m\n");
     await()
         .atMost(PATIENCE)
         .until(() -> property(CORE, "healthCheckTimeoutMillis").equals(540_000L));
-    await().atMost(PATIENCE).until(() -> !logged(Level.WARN).isEmpty());
+    await().atMost(PATIENCE).until(() -> publisher.warnings().size() == 2);
     assertEquals(
         List.of(
             file
@@ -123,15 +125,15 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
     assertEquals(logged(Level.WARN), publisher.warnings());
     assertEquals("node-1", property(CORE, "name"));
     assertEquals("http://0.0.0.0:2379", property(ETCD, "listenClientUrl"));
-    Files.writeString(file, "name: node-1\nhealthCheckTimeout: 9m\n");
+    write("name: node-1\nhealthCheckTimeout: 9m\n");
     await().atMost(PATIENCE).until(publisher::warnings, List.of()::equals);
   }
 
   @Test
   void hidesTheToken() throws Exception {
-    Files.writeString(file, "clusterToken: hush\n");
+    write("clusterToken: hush\n");
     publish();
-    Files.writeString(file, "clusterToken: quiet\n");
+    write("clusterToken: quiet\n");
     await().atMost(PATIENCE).until(() -> !publisher.warnings().isEmpty());
     assertEquals(
         List.of(
@@ -142,7 +144,7 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
 
   @Test
   void reportsAMissingFileUntilItIsBack() throws Exception {
-    Files.writeString(file, "name: node-1\n");
+    write("name: node-1\n");
     publish();
     assertEquals(List.of(), publisher.warnings());
     String stays =
@@ -158,24 +160,24 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
             publisher::warnings,
             List.of(file + " cannot be read any more: Is a directory" + stays)::equals);
     Files.delete(file);
-    Files.writeString(file, "");
+    write("");
     await()
         .atMost(PATIENCE)
         .until(publisher::warnings, List.of(file + " is empty" + stays)::equals);
-    Files.writeString(file, "name: node-1\n");
+    write("name: node-1\n");
     await().atMost(PATIENCE).until(publisher::warnings, List.of()::equals);
     assertEquals("node-1", property(CORE, "name"));
   }
 
   @Test
   void limitsTheNumberOfReportedMistakes() throws Exception {
-    Files.writeString(file, "name: node-1\n");
+    write("name: node-1\n");
     publish();
     StringBuilder wrong = new StringBuilder();
     for (int i = 0; i < 30; i++) {
       wrong.append("k").append(i).append(": x\n");
     }
-    Files.writeString(file, wrong);
+    write(wrong);
     await().atMost(PATIENCE).until(() -> !publisher.warnings().isEmpty());
     assertEquals(11, publisher.warnings().size());
     assertEquals(
@@ -185,9 +187,9 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
 
   @Test
   void logsAnInvalidFileOnceAndChangesNothing() throws Exception {
-    Files.writeString(file, "name: node-1\n");
+    write("name: node-1\n");
     publish();
-    Files.writeString(file, "name: node-1\nhealthCheckTimeout: 9\nnmae: x\n");
+    write("name: node-1\nhealthCheckTimeout: 9\nnmae: x\n");
     await().atMost(PATIENCE).until(() -> !publisher.warnings().isEmpty());
     List<String> expected =
         List.of(
@@ -197,7 +199,7 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
                 + ":2: healthCheckTimeout: 9 has no unit; write a duration such as 30s, 5m or 1h30m; rejected, the previous configuration stays active");
     assertEquals(expected, publisher.warnings());
     assertEquals(300_000L, property(CORE, "healthCheckTimeoutMillis"));
-    Files.writeString(file, "name: node-1\nhealthCheckTimeout: 9m\n");
+    write("name: node-1\nhealthCheckTimeout: 9m\n");
     await()
         .atMost(PATIENCE)
         .until(() -> property(CORE, "healthCheckTimeoutMillis").equals(540_000L));
@@ -207,13 +209,13 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
 
   @Test
   void overwritesTheStateOfAnEarlierRun() throws Exception {
-    Files.writeString(file, "name: node-1\ndataDir: /old\nhealthCheckTimeout: 9m\n");
+    write("name: node-1\ndataDir: /old\nhealthCheckTimeout: 9m\n");
     publish();
     Configuration other = admin.getConfiguration("somebody.else", "?");
     other.update(org.osgi.framework.FrameworkUtil.asDictionary(Map.of("kept", "yes")));
     publisher.deactivate();
     stopFramework();
-    Files.writeString(file, "dataDir: /new\n");
+    write("dataDir: /new\n");
     startFramework(Map.of("e2d.config.file", file.toString()));
     assertEquals("/old", property(CORE, "dataDir"), "Config Admin has kept it");
     publish();
@@ -226,7 +228,7 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
 
   @Test
   void doesNotWriteTheSameConfigurationAgain() throws Exception {
-    Files.writeString(file, "name: node-1\ndiscovery: {initialPeers: [\"a:1\"]}\n");
+    write("name: node-1\ndiscovery: {initialPeers: [\"a:1\"]}\n");
     publish();
     long before = changes("sh.crit.e2d.discovery.static");
     publisher.deactivate();
@@ -258,5 +260,11 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
     publish();
     assertNull(property(CORE, "name"));
     assertTrue(logged(Level.ERROR).get(0).contains("known: a/b, c, static"));
+  }
+
+  /** In one step, so that the publisher never sees an empty file in between. */
+  private void write(CharSequence text) throws IOException {
+    Path next = Files.writeString(file.resolveSibling("next"), text);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

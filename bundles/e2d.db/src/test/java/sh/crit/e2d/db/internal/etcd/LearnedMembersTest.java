@@ -1,5 +1,6 @@
 package sh.crit.e2d.db.internal.etcd;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,8 +30,7 @@ class LearnedMembersTest {
     try (RealCluster cluster = new RealCluster(dir)) {
       RealEtcd leader = cluster.leader();
       try (Etcd etcd = connect(leader)) {
-        new LearnedMembers(etcd, etcd.channels(), true).look();
-        assertEquals(3, etcd.channels().count());
+        awaitLearned(etcd, 3);
 
         leader.kill();
 
@@ -73,9 +73,7 @@ class LearnedMembersTest {
               .withTls(new E2dbConfig.Tls(pki.caCert, Optional.empty(), Optional.empty()))
               .withUser("program", "secret");
       try (Etcd etcd = new Etcd(config)) {
-        new LearnedMembers(etcd, etcd.channels(), true).look();
-
-        assertEquals(2, etcd.channels().count());
+        awaitLearned(etcd, 2);
       }
     }
   }
@@ -109,5 +107,16 @@ class LearnedMembersTest {
         assertEquals(1, etcd.channels().count());
       }
     }
+  }
+
+  /** Looks again, as a client does: on a busy machine a member may answer too late. */
+  private static void awaitLearned(Etcd etcd, int members) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () -> {
+              new LearnedMembers(etcd, etcd.channels(), true).look();
+              assertEquals(members, etcd.channels().count());
+            });
   }
 }

@@ -42,6 +42,7 @@ class DiscoveryCredentialsTest {
     cloud.add("10.0.0.1", Map.of("Name", "etcd"));
     properties = new Properties(dir);
     properties.set("aws.ec2MetadataServiceEndpoint", cloud.url().toString());
+    properties.set("aws.ec2MetadataServiceTimeout", "30");
     properties.set("aws.endpointUrlSts", cloud.url().toString());
     properties.set("aws.region", cloud.region);
   }

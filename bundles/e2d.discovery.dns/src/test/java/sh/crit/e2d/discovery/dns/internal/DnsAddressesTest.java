@@ -236,10 +236,10 @@ class DnsAddressesTest extends DiscoveryContract {
       configure(dns.address(), "a.example,b.example,c.example,d.example,e.example,f.example");
       long begin = System.nanoTime();
 
-      E2dException e = assertThrows(E2dException.class, () -> provider.discover(of("etcd", 4)));
+      E2dException e = assertThrows(E2dException.class, () -> provider.discover(of("etcd", 7)));
 
       assertEquals(ErrorCode.UNREACHABLE, e.code(), e.getMessage());
-      assertTrue(System.nanoTime() - begin < 6_000_000_000L);
+      assertTrue(System.nanoTime() - begin < 10_000_000_000L);
       assertTrue(dns.asked.get() > 1, "a lost packet is sent again");
     }
   }

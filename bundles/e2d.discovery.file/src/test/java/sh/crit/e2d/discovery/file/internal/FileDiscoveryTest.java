@@ -121,11 +121,13 @@ class FileDiscoveryTest extends DiscoveryContract {
   @Test
   void waitsForAnIncompleteFile() throws Exception {
     Files.writeString(file(), "10.0.0.1\n10.0.0.2:79");
+    DiscoveryProvider patient =
+        new FileDiscovery(Duration.ofMillis(1), Duration.ofDays(1), Duration.ofMillis(20));
     CompletableFuture<List<HostPort>> peers =
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return provider.discover(query()).peers();
+                return patient.discover(query()).peers();
               } catch (E2dException e) {
                 throw new IllegalStateException(e);
               }

@@ -1,8 +1,8 @@
 package sh.crit.e2d.discovery.file.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,9 +117,12 @@ class PeerFileWatchTest {
     Files.writeString(file, "10.0.0.2\n", StandardOpenOption.APPEND);
 
     assertNull(told.poll(300, TimeUnit.MILLISECONDS));
-    assertTrue(
-        Thread.getAllStackTraces().keySet().stream()
-            .noneMatch(t -> t.getName().equals("e2d-peers-file") && t.isAlive()));
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().equals("e2d-peers-file")) {
+        thread.join(30_000);
+        assertFalse(thread.isAlive());
+      }
+    }
   }
 
   @Test

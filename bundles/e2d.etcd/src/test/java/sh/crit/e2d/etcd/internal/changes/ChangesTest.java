@@ -166,15 +166,15 @@ class ChangesTest {
   @Test
   void aReplayKeepsLeasesAlive() throws Exception {
     try (Replay first = client.replay(etcd.clientUrl, DEADLINE)) {
-      first.grant(77, 2);
+      first.grant(77, 6);
       first.apply(revision(2, List.of(put("key", "v", 77, 2, 1))));
     }
-    assertEquals(OptionalLong.of(2), client.grantedTtl(etcd.clientUrl, 77, DEADLINE));
+    assertEquals(OptionalLong.of(6), client.grantedTtl(etcd.clientUrl, 77, DEADLINE));
     try (Replay replay = client.replay(etcd.clientUrl, DEADLINE)) {
-      replay.grant(77, 2);
-      replay.grant(78, 2);
+      replay.grant(77, 6);
+      replay.grant(78, 6);
       await()
-          .during(Duration.ofSeconds(7))
+          .during(Duration.ofSeconds(10))
           .atMost(Duration.ofMinutes(2))
           .until(
               () ->

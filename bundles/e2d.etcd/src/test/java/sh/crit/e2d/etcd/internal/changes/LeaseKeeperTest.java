@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.internal.changes;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
@@ -27,9 +28,11 @@ class LeaseKeeperTest {
   @Test
   void leasesAreRenewedInTime() {
     try (LeaseKeeper keeper = new LeaseKeeper(line)) {
+      long begin = System.nanoTime();
       keeper.add(LONG);
       keeper.add(SHORT);
-      await().until(() -> Collections.frequency(line.asked, SHORT) == 4);
+      await().until(() -> Collections.frequency(line.asked, SHORT) >= 4);
+      assertTrue(System.nanoTime() - begin > 1_500_000_000L, "not more often than needed");
       assertEquals(1, Collections.frequency(line.asked, LONG));
     }
   }

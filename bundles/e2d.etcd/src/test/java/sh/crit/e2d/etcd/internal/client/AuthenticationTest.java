@@ -87,8 +87,8 @@ class AuthenticationTest {
         gone;
         EtcdClient client = client("root", "secret")) {
       String both = cutOff.founder() + "," + gone.founder();
-      cutOff.start("new", both);
-      gone.start("new", both).awaitServing();
+      cutOff.start("new", both, RealEtcd.STEADY);
+      gone.start("new", both, RealEtcd.STEADY).awaitServing();
       cutOff.awaitServing();
       cutOff.etcdctl("user", "add", "root:secret");
       cutOff.etcdctl("auth", "enable");
@@ -96,7 +96,8 @@ class AuthenticationTest {
 
       List<String> endpoints = List.of(cutOff.clientUrl, etcd.clientUrl);
       await().atMost(TIME).until(() -> !answers(client, cutOff));
-      assertEquals(etcd.clientUrl, client.read(endpoints, Duration.ofSeconds(3)).endpoint());
+      // Less than the 15 s after which etcd itself would give up the login.
+      assertEquals(etcd.clientUrl, client.read(endpoints, Duration.ofSeconds(10)).endpoint());
     }
   }
 

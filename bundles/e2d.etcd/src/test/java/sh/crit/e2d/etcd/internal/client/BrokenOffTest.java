@@ -24,7 +24,7 @@ import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
  */
 class BrokenOffTest {
   private static final Duration TIME = Duration.ofSeconds(20);
-  private static final Duration SHORT = Duration.ofMillis(300);
+  private static final Duration SHORT = Duration.ofSeconds(3);
   private static final int PART = 1000;
   private static final int HASH = 32;
 

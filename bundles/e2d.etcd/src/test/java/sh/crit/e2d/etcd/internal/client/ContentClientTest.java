@@ -45,7 +45,7 @@ class ContentClientTest {
       started.add(new RealEtcd(name, dir, "http"));
     }
     String all = started.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
-    started.forEach(etcd -> etcd.start("new", all));
+    started.forEach(etcd -> etcd.start("new", all, RealEtcd.STEADY));
     started.forEach(RealEtcd::awaitServing);
     await()
         .atMost(Duration.ofMinutes(2))

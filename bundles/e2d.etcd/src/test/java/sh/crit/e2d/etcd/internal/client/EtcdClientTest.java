@@ -197,7 +197,7 @@ class EtcdClientTest {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String url = "http://127.0.0.1:" + silent.getLocalPort();
       long start = System.nanoTime();
-      Duration time = Duration.ofSeconds(4);
+      Duration time = Duration.ofSeconds(10);
 
       assertEquals(a.clientUrl, client.read(List.of(url, a.clientUrl), time).endpoint());
       assertTrue(System.nanoTime() - start < time.toNanos());

@@ -109,7 +109,7 @@ class LockClientTest {
   @Test
   void isFreeAfterItsHolderFellSilent() throws Exception {
     start();
-    Hold dead = taken("n1: defrag", Duration.ofSeconds(2));
+    Hold dead = taken("n1: defrag", Duration.ofSeconds(5));
 
     await().atMost(PATIENCE).until(() -> take("n2: defrag", LIFE) instanceof Answer.Taken);
 
@@ -121,9 +121,9 @@ class LockClientTest {
   @Test
   void aRenewedLockLasts() throws Exception {
     start();
-    Duration life = Duration.ofSeconds(3);
+    Duration life = Duration.ofSeconds(6);
     Hold hold = taken("n1: defrag", life);
-    long end = System.nanoTime() + life.multipliedBy(3).toNanos();
+    long end = System.nanoTime() + life.multipliedBy(2).toNanos();
 
     await()
         .pollInterval(Duration.ofSeconds(1))

@@ -177,7 +177,7 @@ class SnapshotStreamTest {
 
   @Test
   void aMemberThatFallsSilentFailsTheStream() throws Exception {
-    try (Snapshot snapshot = client.snapshot(etcd.clientUrl, Duration.ofSeconds(1))) {
+    try (Snapshot snapshot = client.snapshot(etcd.clientUrl, Duration.ofSeconds(4))) {
       assertEquals(100, snapshot.stream().readNBytes(100).length);
       etcd.freeze();
       IOException broken = assertThrows(IOException.class, () -> snapshot.stream().readAllBytes());

@@ -58,8 +58,8 @@ class RealClusterTest {
     RealEtcd first = member(binaries, "first");
     RealEtcd second = member(binaries, "second");
     String founders = first.founder() + "," + second.founder();
-    first.start("new", founders);
-    second.start("new", founders);
+    first.start("new", founders, RealEtcd.STEADY);
+    second.start("new", founders, RealEtcd.STEADY);
     first.awaitSettled();
     second.awaitSettled();
     return List.of(first, second);

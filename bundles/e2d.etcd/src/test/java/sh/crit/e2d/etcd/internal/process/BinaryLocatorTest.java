@@ -98,7 +98,7 @@ class BinaryLocatorTest {
     Path pid = dir.resolve("pid");
     Path script = script("echo $$ > " + pid, "echo hello", "exec sleep 600");
 
-    VersionQuery.Answer answer = VersionQuery.ask(script, Duration.ofSeconds(1));
+    VersionQuery.Answer answer = VersionQuery.ask(script, Duration.ofSeconds(4));
 
     assertFalse(answer.ended());
     assertEquals("hello\n", answer.text());

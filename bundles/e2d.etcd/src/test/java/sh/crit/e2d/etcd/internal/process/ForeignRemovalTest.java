@@ -37,14 +37,9 @@ class ForeignRemovalTest {
     ofA.start(a.launch(Mode.FOUND, b));
     ofB.start(b.launch(Mode.FOUND, a));
     a.awaitServing();
-    String gone =
-        a.etcdctl("member", "list")
-            .lines()
-            .filter(line -> line.contains(b.peerUrl))
-            .map(line -> line.substring(0, line.indexOf(',')))
-            .findFirst()
-            .orElseThrow();
-    await().atMost(TIMEOUT).until(() -> isRemoved(gone));
+    String own = id(a);
+    String gone = id(b);
+    await().atMost(TIMEOUT).until(() -> isRemoved(gone, own));
     kill(ofA);
     kill(ofB);
   }
@@ -55,9 +50,20 @@ class ForeignRemovalTest {
     b.close();
   }
 
+  private String id(TestNode node) throws Exception {
+    return a.etcdctl("member", "list")
+        .lines()
+        .filter(line -> line.contains(node.peerUrl))
+        .map(line -> line.substring(0, line.indexOf(',')))
+        .findFirst()
+        .orElseThrow();
+  }
+
   /** etcd refuses a removal before the members have been connected for five seconds. */
-  private boolean isRemoved(String member) throws Exception {
+  private boolean isRemoved(String member, String leader) throws Exception {
     try {
+      // An election after the removal would write to the disk that the removal was committed.
+      TestNode.etcdctlAt(a.clientUrl + "," + b.clientUrl, "move-leader", leader);
       a.etcdctl("member", "remove", member);
       return true;
     } catch (AssertionError e) {

@@ -72,7 +72,7 @@ class RestoreTest {
       assertEquals(List.of(), RestoreBench.names(prepared.getParent()));
     }
     String all = members.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
-    members.forEach(member -> member.start("new", all));
+    members.forEach(member -> member.start("new", all, RealEtcd.STEADY));
     members.forEach(RealEtcd::awaitServing);
   }
 

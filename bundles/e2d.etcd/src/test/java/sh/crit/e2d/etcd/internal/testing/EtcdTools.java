@@ -30,7 +30,7 @@ public final class EtcdTools {
     List<String> line = new ArrayList<>();
     line.add(EtcdBinaries.provided().directory().resolve("etcdctl").toString());
     line.add("--endpoints=" + endpoint);
-    line.add("--command-timeout=60s");
+    line.addAll(List.of("--dial-timeout=60s", "--command-timeout=60s"));
     PemFiles own = OwnEtcds.at(endpoint, PemFiles.NONE);
     if (!own.equals(PemFiles.NONE)) {
       line.addAll(

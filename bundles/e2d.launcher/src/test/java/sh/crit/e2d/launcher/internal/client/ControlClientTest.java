@@ -125,7 +125,8 @@ class ControlClientTest {
     CountDownLatch asked = new CountDownLatch(1);
     try (FakeControlSocket appliance =
         new FakeControlSocket(files().controlSocket(), (request, to) -> hold(asked))) {
-      E2dException wrong = assertThrows(E2dException.class, () -> impatient(BRIEF, "status"));
+      E2dException wrong =
+          assertThrows(E2dException.class, () -> impatient(Duration.ofSeconds(3), "status"));
       asked.countDown();
       await().untilAsserted(() -> assertEquals(1, appliance.requests().size()));
       assertEquals(ErrorCode.UNREACHABLE, wrong.code());

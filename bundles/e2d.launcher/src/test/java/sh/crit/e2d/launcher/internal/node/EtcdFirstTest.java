@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.HostPort;
@@ -90,12 +90,15 @@ class EtcdFirstTest {
     Thread thread =
         new Thread(
             () -> {
-              try (Socket client = server.accept()) {
-                client.getInputStream().readNBytes(4);
-                client.getOutputStream().write(answer.getBytes(US_ASCII));
-                client.getInputStream().readAllBytes();
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
+              while (!server.isClosed()) {
+                try (Socket client = server.accept()) {
+                  client.getInputStream().readNBytes(4);
+                  client.getOutputStream().write(answer.getBytes(US_ASCII));
+                  client.getInputStream().readAllBytes();
+                } catch (IOException e) {
+                  LoggerFactory.getLogger(EtcdFirstTest.class)
+                      .debug("nobody waits for the answer", e);
+                }
               }
             });
     thread.setDaemon(true);

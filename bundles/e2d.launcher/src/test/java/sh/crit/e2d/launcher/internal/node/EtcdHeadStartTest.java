@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -22,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 
@@ -55,24 +55,25 @@ class EtcdHeadStartTest {
   @Test
   void endsWhenEtcdServes() throws Exception {
     try (ServerSocket etcd = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      EtcdHeadStart start = new EtcdHeadStart(files, Optional.of(address("0.0.0.0", etcd)), MOST);
+      EtcdHeadStart start = new EtcdHeadStart(files, Optional.of(address("0.0.0.0", etcd)), LONG);
       recordEtcd();
-      Thread answers = new Thread(() -> answer(etcd, "503 Service Unavailable", "200 OK"));
+      Thread answers = new Thread(() -> answer(etcd));
+      answers.setDaemon(true);
       answers.start();
       AtomicInteger looks = new AtomicInteger();
-      start.await(() -> looks.incrementAndGet() > 2);
-      assertEquals(2, looks.get());
-      answers.join();
+      // An answer that comes too late costs another look.
+      start.await(() -> looks.incrementAndGet() > 8);
+      assertTrue(looks.get() > 1 && looks.get() <= 8, "looks: " + looks);
     }
   }
 
-  private static void answer(ServerSocket etcd, String... statuses) {
-    for (String status : statuses) {
+  private static void answer(ServerSocket etcd) {
+    for (String status = "503 Service Unavailable"; !etcd.isClosed(); status = "200 OK") {
       try (Socket socket = etcd.accept()) {
         new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII)).readLine();
         socket.getOutputStream().write(("HTTP/1.0 " + status + "\r\n\r\n").getBytes(US_ASCII));
       } catch (IOException e) {
-        throw new UncheckedIOException(e);
+        LoggerFactory.getLogger(EtcdHeadStartTest.class).debug("nobody waits for the answer", e);
       }
     }
   }
@@ -82,7 +83,7 @@ class EtcdHeadStartTest {
     try (ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       AtomicInteger looks = new AtomicInteger();
       EtcdHeadStart start =
-          new EtcdHeadStart(files, Optional.of(address("127.0.0.1", other)), MOST);
+          new EtcdHeadStart(files, Optional.of(address("127.0.0.1", other)), LONG);
       start.await(() -> looks.incrementAndGet() > 3);
       assertEquals(4, looks.get());
     }

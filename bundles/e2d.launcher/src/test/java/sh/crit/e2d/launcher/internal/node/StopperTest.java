@@ -49,7 +49,7 @@ class StopperTest {
   void stopsAnOrphanedEtcdByItsProcessId() throws Exception {
     Process etcd = process(files.etcdPid(), "exec sleep 600");
     assertEquals(OptionalLong.of(etcd.pid()), new Stopper(files).stop().etcd());
-    assertFalse(etcd.isAlive());
+    assertFalse(etcd.toHandle().isAlive());
   }
 
   @Test
@@ -57,7 +57,7 @@ class StopperTest {
     Process etcd = process(files.etcdPid(), "trap '' TERM; echo ready; while :; do sleep 1; done");
     assertEquals('r', etcd.getInputStream().read());
     assertTrue(new OrphanedEtcd(files).stop(Duration.ofMillis(50)));
-    assertFalse(etcd.isAlive());
+    assertFalse(etcd.toHandle().isAlive());
   }
 
   @Test
@@ -103,7 +103,7 @@ class StopperTest {
         new FakeControlSocket(
             files.controlSocket(), (request, out) -> FakeControlSocket.exit(out, 1))) {
       new Stopper(files).stop();
-      assertFalse(appliance.isAlive());
+      assertFalse(appliance.toHandle().isAlive());
       assertEquals(1, fake.requests().size());
     }
   }
@@ -125,7 +125,7 @@ class StopperTest {
 
       assertEquals(OptionalLong.of(appliance.pid()), stopped.appliance());
       assertEquals(OptionalLong.of(etcd.pid()), stopped.etcd());
-      assertFalse(appliance.isAlive() || etcd.isAlive());
+      assertFalse(appliance.toHandle().isAlive() || etcd.toHandle().isAlive());
     }
   }
 

@@ -30,7 +30,7 @@ import sh.crit.e2d.shell.internal.gogo.ServicesRef;
 
 @Timeout(60)
 class ControlServerTest {
-  private static final Limits LIMITS = new Limits(3, 300, 2_000);
+  private static final Limits LIMITS = new Limits(16, 120_000, 2_000);
 
   @TempDir private Path dataDir;
   private final FakeAppliance appliance = new FakeAppliance();
@@ -177,7 +177,17 @@ class ControlServerTest {
   }
 
   @Test
-  void dropsSilentClientsAndLimitsTheirNumber() throws IOException {
+  void dropsSilentClients() throws Exception {
+    server.close();
+    server = ControlServer.open(files, this::conversation, new Limits(1, 300, 2_000));
+    try (Client silent = new Client(path)) {
+      assertEquals(-1, silent.reply().exitCode());
+    }
+    await().ignoreExceptions().until(() -> Client.run(path, false, "status").exitCode() == 0);
+  }
+
+  @Test
+  void limitsTheNumberOfClients() throws IOException {
     List<Client> idle = new ArrayList<>();
     for (int i = 0; i < LIMITS.connections(); i++) {
       idle.add(new Client(path));
@@ -188,10 +198,9 @@ class ControlServerTest {
       assertTrue(reply.err().contains("too many clients"), reply.err());
     }
     for (Client client : idle) {
-      assertEquals(-1, client.reply().exitCode());
       client.close();
     }
-    await().until(() -> Client.run(path, false, "status").exitCode() == 0);
+    await().ignoreExceptions().until(() -> Client.run(path, false, "status").exitCode() == 0);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -47,7 +48,7 @@ final class DeltaBench implements AutoCloseable {
   final Path dir;
   final Path caKey;
   final BackupNode node;
-  final List<String> told = new ArrayList<>();
+  final List<String> told = Collections.synchronizedList(new ArrayList<>());
   private final BackupFormat form;
   int backupsWanted;
   private int files;

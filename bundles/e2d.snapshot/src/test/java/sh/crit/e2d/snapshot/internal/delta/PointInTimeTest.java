@@ -132,7 +132,7 @@ class PointInTimeTest {
       }
       etcd.transact(puts, "k3" + random.nextInt(10));
     } else if (what < 18) {
-      long lease = etcd.grant(1 + random.nextInt(4));
+      long lease = etcd.grant(7 + random.nextInt(4));
       etcd.put(key(), value(), lease);
       leases.add(lease);
     } else if (what < 19 && leases.size() > 3) {
@@ -163,7 +163,7 @@ class PointInTimeTest {
 
   /** Waits until the keys of a lease have expired. */
   private void awaitLeaseEnd() {
-    bench.etcd.put("short", "lived", bench.etcd.grant(1));
+    bench.etcd.put("short", "lived", bench.etcd.grant(7));
     await()
         .atMost(Duration.ofMinutes(2))
         .until(

@@ -164,7 +164,8 @@ class SnapshotOSGiTest {
     assertEquals("zstd", snapshots.list().get(0).compression());
     assertEquals(7, backups.newest().orElseThrow().revision());
     await().atMost(PATIENCE).until(() -> snapshots.state().newest() != null);
-    assertEquals(List.of(), service(WarningSource.class).warnings());
+    // A first backup that takes longer than its interval is overdue until it has ended.
+    await().atMost(PATIENCE).until(service(WarningSource.class)::warnings, List::isEmpty);
 
     storage.stop();
     assertThrows(E2dException.class, backups::newest);

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -26,7 +27,7 @@ public final class FaultyStore implements Store {
 
   /** The faults, with a count of calls over all stores that share it. */
   public static final class Plan {
-    public final List<String> calls = new ArrayList<>();
+    public final List<String> calls = Collections.synchronizedList(new ArrayList<>());
 
     /** The number of the first call that fails, from 1 on. */
     public int failsAt = Integer.MAX_VALUE;

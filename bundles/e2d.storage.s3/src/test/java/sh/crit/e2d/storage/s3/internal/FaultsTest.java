@@ -40,11 +40,13 @@ class FaultsTest {
   @BeforeEach
   void open() throws Exception {
     line = new FaultyLine(server.port());
-    S3Settings settings =
-        S3Settings.of("", S3Server.endpoint(line.port()).toString(), true)
-            .withTimeout(Duration.ofSeconds(1));
-    store = server.open("s3://" + bucket, settings);
+    store = open(Duration.ofSeconds(30));
     straight = server.open("s3://" + bucket, server.settings());
+  }
+
+  private S3Store open(Duration timeout) throws Exception {
+    String endpoint = S3Server.endpoint(line.port()).toString();
+    return server.open("s3://" + bucket, S3Settings.of("", endpoint, true).withTimeout(timeout));
   }
 
   @AfterEach
@@ -123,7 +125,8 @@ class FaultsTest {
 
   @Test
   void aRequestThatMakesNoProgressEnds() throws Exception {
-    try (Upload upload = store.write("a")) {
+    try (S3Store impatient = open(Duration.ofSeconds(1));
+        Upload upload = impatient.write("a")) {
       upload.stream().write(bytes, 0, 8 << 20);
       line.hangs = true;
       IOException e =

@@ -48,6 +48,7 @@ class S3CredentialsTest {
     property("aws.sharedCredentialsFile", dir.resolve("none").toString());
     property("aws.configFile", dir.resolve("none").toString());
     property("aws.ec2MetadataServiceEndpoint", cloud.url());
+    property("aws.ec2MetadataServiceTimeout", "30");
     property("aws.endpointUrlSts", cloud.url());
   }
 
