@@ -77,11 +77,12 @@ public final class HandScheduler implements Scheduler, OrderWait {
   @Override
   public void await(CompletableFuture<Void> done, long seconds)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (now < busyUntil) {
-      pass(Duration.ofSeconds(seconds));
-      throw new TimeoutException();
+    if (now >= busyUntil) {
+      run();
     }
-    run();
+    if (!done.isDone()) {
+      pass(Duration.ofSeconds(seconds));
+    }
     done.get(0, TimeUnit.SECONDS);
   }
 

@@ -220,7 +220,8 @@ final class NodeControl {
 
   private void await(CompletableFuture<Void> done, long seconds, Runnable meanwhile)
       throws E2dException {
-    for (long waited = 0; waited < seconds; waited += SLICE_SECONDS) {
+    long begin = nanos();
+    while (!isOver(begin, Duration.ofSeconds(seconds))) {
       if (endsSoon(done)) {
         return;
       }

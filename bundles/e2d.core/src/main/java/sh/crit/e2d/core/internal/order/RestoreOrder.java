@@ -1,5 +1,6 @@
 package sh.crit.e2d.core.internal.order;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import sh.crit.e2d.core.internal.engine.Restorer;
 
 /** Restores a backup in place of the running cluster, or one that nodes without data refuse. */
 final class RestoreOrder {
-  private static final int LOOKS = 7;
+  private static final Duration ABSENCE = Duration.ofSeconds(6);
   private static final long PAUSE_MILLIS = 500;
 
   private final NodeControl control;
@@ -118,8 +119,9 @@ final class RestoreOrder {
 
   /** Right after a start, a member answers before its node has told the others of it. */
   private void requirePresent(CurrentCluster cluster, long self) throws E2dException {
+    long begin = control.nanos();
     List<Member> missing = missing(cluster, self);
-    for (int look = 1; look < LOOKS && !missing.isEmpty(); look++) {
+    while (!missing.isEmpty() && !control.isOver(begin, ABSENCE)) {
       control.pause(PAUSE_MILLIS, "nothing was done");
       missing = missing(control.cluster(), self);
     }

@@ -15,6 +15,11 @@ final class StartWatch {
    */
   static final Duration TIMEOUT = Duration.ofSeconds(90);
 
+  /**
+   * After half an hour the node itself takes a store that is still being read for a hanging one.
+   */
+  private static final Duration READING = Duration.ofMinutes(35);
+
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(25);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
@@ -103,7 +108,7 @@ final class StartWatch {
     if (status.serves()) {
       return true;
     }
-    if (status.restores() || status.readsBackups()) {
+    if (status.restores() || (status.readsBackups() && !longer(READING, begin, now))) {
       livedAt = now;
       timedSince = now;
       tell(status.line(), now);

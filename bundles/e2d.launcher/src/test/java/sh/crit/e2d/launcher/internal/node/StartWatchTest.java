@@ -75,6 +75,12 @@ class StartWatchTest {
   }
 
   @Test
+  void givesUpOnAStoreThatIsNeverRead() {
+    assertFalse(watch.isOver(waiting("the backup store: it is still being read"), seconds(2000)));
+    assertTrue(watch.isOver(waiting("the backup store: it is still being read"), seconds(2200)));
+  }
+
+  @Test
   void asksASlowStartLessOften() {
     assertEquals(
         List.of(25L, 200L, 500L),
