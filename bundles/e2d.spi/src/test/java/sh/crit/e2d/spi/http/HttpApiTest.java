@@ -298,6 +298,7 @@ class HttpApiTest {
       assertArrayEquals(Arrays.copyOfRange(all, 50, 1000), read);
     }
     assertEquals(Set.of(50, 350, 650, 950), starts);
+    assertTrue(asked.get() < 2 * starts.size(), "requests: " + asked);
   }
 
   @Test

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.db.E2dbConfig;
@@ -29,9 +30,7 @@ class LearnedMembersTest {
   void oneMemberIsEnoughToFindTheOthers() {
     try (RealCluster cluster = new RealCluster(dir)) {
       RealEtcd leader = cluster.leader();
-      try (Etcd etcd = connect(leader)) {
-        awaitLearned(etcd, 3);
-
+      try (Etcd etcd = learned(() -> connect(leader), 3)) {
         leader.kill();
 
         assertTrue(etcd.revision(KEY) > 0);
@@ -72,8 +71,8 @@ class LearnedMembersTest {
           E2dbConfig.of(member.clientUrl)
               .withTls(new E2dbConfig.Tls(pki.caCert, Optional.empty(), Optional.empty()))
               .withUser("program", "secret");
-      try (Etcd etcd = new Etcd(config)) {
-        awaitLearned(etcd, 2);
+      try (Etcd etcd = learned(() -> new Etcd(config), 2)) {
+        assertEquals(2, etcd.channels().count());
       }
     }
   }
@@ -109,14 +108,19 @@ class LearnedMembersTest {
     }
   }
 
-  /** Looks again, as a client does: on a busy machine a member may answer too late. */
-  private static void awaitLearned(Etcd etcd, int members) {
-    await()
+  /** A client whose first look found all; on a busy machine a member may answer one too late. */
+  private static Etcd learned(Supplier<Etcd> clients, int members) {
+    return await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
+        .until(
+            clients::get,
+            etcd -> {
               new LearnedMembers(etcd, etcd.channels(), true).look();
-              assertEquals(members, etcd.channels().count());
+              boolean all = etcd.channels().count() == members;
+              if (!all) {
+                etcd.close();
+              }
+              return all;
             });
   }
 }
