@@ -2,19 +2,24 @@ package sh.crit.e2d.files;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Operations on whole directories. Links are never followed. */
 public final class FileTree {
+  private static final long STEP = 32 << 20;
+
   private FileTree() {}
 
   /**
@@ -36,6 +41,39 @@ public final class FileTree {
     if (exists(root)) {
       for (Path path : deepestFirst(root)) {
         Files.deleteIfExists(path);
+      }
+    }
+  }
+
+  /**
+   * Deletes like {@link #delete}, but shortens large files step by step. A disk that is told of a
+   * gigabyte of free blocks at once holds etcd's writes meanwhile. No process may use the files.
+   */
+  public static void deleteGradually(Path root) throws IOException {
+    if (exists(root)) {
+      for (Path path : deepestFirst(root)) {
+        try {
+          shorten(path);
+          Files.deleteIfExists(path);
+        } catch (IOException e) {
+          // Neither a read-only file nor an interrupt may keep it from being deleted.
+          Files.deleteIfExists(path);
+        }
+      }
+    }
+  }
+
+  private static void shorten(Path path) throws IOException {
+    Map<String, Object> file =
+        Files.readAttributes(path, "unix:size,nlink,isRegularFile", LinkOption.NOFOLLOW_LINKS);
+    long size = (Long) file.get("size");
+    // The content of a file with a second name must stay.
+    if (size > STEP && file.get("nlink").equals(1) && file.get("isRegularFile").equals(true)) {
+      try (FileChannel channel =
+          FileChannel.open(path, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+        for (size -= STEP; size > 0; size -= STEP) {
+          channel.truncate(size).force(true);
+        }
       }
     }
   }

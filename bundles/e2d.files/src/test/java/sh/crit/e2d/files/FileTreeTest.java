@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -28,6 +29,24 @@ class FileTreeTest {
     Files.writeString(tree.resolve("a-b"), "12");
     Files.createSymbolicLink(tree.resolve("a/link"), kept);
     Files.createSymbolicLink(tree.resolve("dead"), dir.resolve("nowhere"));
+  }
+
+  @Test
+  void shortensOnlyLargeFilesThatHaveNoOtherName() throws Exception {
+    long size = 70 << 20;
+    try (RandomAccessFile alone = new RandomAccessFile(tree.resolve("alone").toFile(), "rw");
+        RandomAccessFile shared = new RandomAccessFile(kept.resolve("shared").toFile(), "rw")) {
+      alone.setLength(size);
+      shared.setLength(size);
+      Files.createSymbolicLink(tree.resolve("soft"), kept.resolve("shared"));
+      Files.createLink(tree.resolve("hard"), kept.resolve("shared"));
+
+      FileTree.deleteGradually(tree);
+
+      assertFalse(FileTree.exists(tree));
+      assertEquals(6 << 20, alone.length());
+      assertEquals(size, shared.length());
+    }
   }
 
   @Test

@@ -39,7 +39,7 @@ final class AsideRetention {
       List<Path> old = new ArrayList<>(oldestFirst(reason(newest)));
       old.remove(newest);
       for (Path victim : old.subList(0, Math.max(0, old.size() - (KEPT - 1)))) {
-        FileTree.delete(victim);
+        FileTree.deleteGradually(victim);
         LOG.atInfo()
             .addKeyValue("path", victim)
             .addKeyValue("kept", KEPT)

@@ -89,7 +89,7 @@ record ScratchFiles(Path workDir) {
     // The marker is deleted last, so that an interrupted removal can be finished later.
     for (Path name : names()) {
       if (!name.equals(mark())) {
-        FileTree.delete(name);
+        FileTree.deleteGradually(name);
       }
     }
     FileTree.delete(workDir);

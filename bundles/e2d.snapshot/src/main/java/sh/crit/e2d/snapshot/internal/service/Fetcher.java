@@ -21,6 +21,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.files.SyncingOutput;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.delta.Point;
@@ -39,8 +40,10 @@ import sh.crit.e2d.spi.storage.StoredObject;
 /**
  * Writes a state to a file. If changes follow the backup, they are replayed in a scratch etcd, and
  * the file is a snapshot of that etcd. Safe for several threads.
+ *
+ * @param gentle whether files are written only as fast as the disk takes them
  */
-record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
+record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, boolean gentle) {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
   private static final String OPERATION = "snapshot.fetch";
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -48,6 +51,15 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
       new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
 
   private static final int ATTEMPTS = 3;
+
+  Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
+    this(reader, parts, replayer, false);
+  }
+
+  /** Returns one for work that nobody waits for, on a disk that a serving etcd needs. */
+  Fetcher gently() {
+    return new Fetcher(reader, parts, replayer, true);
+  }
 
   /**
    * Creates a file with a state, deleted after a failure. The file is not synced: it only serves to
@@ -192,7 +204,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
     Report into(OutputStream sink) throws E2dException;
   }
 
-  private static Report write(Path to, Source source) throws E2dException {
+  private Report write(Path to, Source source) throws E2dException {
     OutputStream sink = create(to);
     boolean whole = false;
     try (sink) {
@@ -209,10 +221,11 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
     }
   }
 
-  private static OutputStream create(Path to) throws E2dException {
+  private OutputStream create(Path to) throws E2dException {
     try {
       Set<OpenOption> anew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-      return Channels.newOutputStream(FileChannel.open(to, anew, Permissions.OWNER_FILE));
+      FileChannel file = FileChannel.open(to, anew, Permissions.OWNER_FILE);
+      return gentle ? new SyncingOutput(file) : Channels.newOutputStream(file);
     } catch (FileAlreadyExistsException e) {
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
@@ -228,7 +241,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
   /** Deletes a file or a directory; a failure is only logged. */
   static void remove(Path leftover) {
     try {
-      FileTree.delete(leftover);
+      FileTree.deleteGradually(leftover);
     } catch (IOException e) {
       LOG.warn("{} cannot be deleted: {}", leftover, e.getMessage());
     }

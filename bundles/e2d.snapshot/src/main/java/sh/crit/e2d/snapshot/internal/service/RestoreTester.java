@@ -91,7 +91,8 @@ record RestoreTester(
     try {
       make();
       Path database = directory.resolve("database");
-      Report report = fetcher.fetch(catalog.store(), point, database, SPARE, false, progress);
+      Report report =
+          fetcher.gently().fetch(catalog.store(), point, database, SPARE, false, progress);
       progress.accept("backup " + point.id() + " is unpacked; starting a scratch etcd on it");
       boolean hashed = report.database().proven();
       try (EtcdRestore.Scratch etcd =

@@ -2,7 +2,6 @@ package sh.crit.e2d.storage.file.internal;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.files.DurableFile;
 import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.files.SyncingOutput;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
@@ -22,7 +22,6 @@ import sh.crit.e2d.spi.storage.Upload;
 /** Writes to a hidden file, which gets the object's name when it is complete. */
 final class FileUpload implements Upload {
   private static final Logger LOG = LoggerFactory.getLogger(FileUpload.class);
-  private static final long SYNC_BYTES = 32 << 20;
 
   private final FileStore store;
   private final Path root;
@@ -44,9 +43,7 @@ final class FileUpload implements Upload {
     this.target = target;
     this.part = part;
     this.channel = channel;
-    this.stream =
-        new SyncingOutput(
-            Channels.newOutputStream(channel), () -> channel.force(false), SYNC_BYTES);
+    this.stream = new SyncingOutput(channel);
     this.ended = ended;
   }
 

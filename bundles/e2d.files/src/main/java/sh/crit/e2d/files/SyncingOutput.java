@@ -1,21 +1,25 @@
-package sh.crit.e2d.storage.file.internal;
+package sh.crit.e2d.files;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
  * Syncs data to the disk continuously. The kernel would only start when a tenth of the memory is
- * full, and then the end of the backup, and all other durable writes such as etcd's, would have to
- * wait for all of it.
+ * full, and then all other durable writes, such as etcd's, would have to wait for all of it. A
+ * writer that is faster than the disk waits, so no sync has more than one step to write.
  *
  * <p>One thread writes. Another, which exists only while the disk works, waits for the disk.
  */
-final class SyncingOutput extends FilterOutputStream {
+public final class SyncingOutput extends FilterOutputStream {
+  private static final long STEP = 16 << 20;
+
   private final Sync sync;
   private final long step;
   private long since;
@@ -26,6 +30,11 @@ final class SyncingOutput extends FilterOutputStream {
   /** Returns when everything written until now is on the disk. Any thread. */
   interface Sync {
     void run() throws IOException;
+  }
+
+  /** Writes to a file, and closes it at the end. */
+  public SyncingOutput(FileChannel file) {
+    this(Channels.newOutputStream(file), () -> file.force(false), STEP);
   }
 
   /**
@@ -48,7 +57,7 @@ final class SyncingOutput extends FilterOutputStream {
   public void write(byte[] bytes, int offset, int length) throws IOException {
     out.write(bytes, offset, length);
     since += length;
-    if (since >= step && (running.isEmpty() || running.get().isDone())) {
+    if (since >= step) {
       settle();
       since = 0;
       begin();
@@ -63,9 +72,7 @@ final class SyncingOutput extends FilterOutputStream {
               return null;
             });
     running = Optional.of(task);
-    Thread thread = new Thread(task, "e2d-storage-file-sync");
-    thread.setDaemon(true);
-    thread.start();
+    DaemonThreads.named("e2d-file-sync").newThread(task).start();
   }
 
   /**
@@ -73,7 +80,7 @@ final class SyncingOutput extends FilterOutputStream {
    *
    * @throws IOException when writing to the disk has failed, at this and all later calls
    */
-  void settle() throws IOException {
+  public void settle() throws IOException {
     if (running.isEmpty()) {
       return;
     }

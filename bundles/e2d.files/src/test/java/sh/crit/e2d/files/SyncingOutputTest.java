@@ -1,4 +1,4 @@
-package sh.crit.e2d.storage.file.internal;
+package sh.crit.e2d.files;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,16 +37,17 @@ class SyncingOutputTest {
 
     out.write(STEP);
     assertTrue(begun.await(1, TimeUnit.MINUTES));
-    out.write(STEP);
-    out.write(STEP);
+    out.write(9);
+    Thread.currentThread().interrupt();
+    assertThrows(InterruptedIOException.class, () -> out.write(STEP), "a second step waits");
+    assertTrue(Thread.interrupted());
     assertEquals(1, syncs.get(), "one at a time");
     goOn.countDown();
-    out.settle();
-    out.write(9);
+    out.write(8);
     out.settle();
 
     assertEquals(2, syncs.get(), "later data is synced next");
-    assertArrayEquals(new byte[] {1, 2, 3, 4, 1, 2, 3, 4, 1, 2, 3, 4, 9}, written.toByteArray());
+    assertArrayEquals(new byte[] {1, 2, 3, 4, 9, 1, 2, 3, 4, 8}, written.toByteArray());
   }
 
   private static void awaitQuietly(CountDownLatch latch) throws IOException {
