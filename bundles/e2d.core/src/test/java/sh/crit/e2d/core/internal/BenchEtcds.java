@@ -55,6 +55,9 @@ public final class BenchEtcds implements EtcdCluster {
   /** The IDs of the members that were defragmented. */
   public final List<Long> defragmented = new ArrayList<>();
 
+  /** Those of them that ran meanwhile. */
+  public final List<Long> online = new ArrayList<>();
+
   /** The leases of clients by their IDs. */
   public final Map<Long, Duration> leases = new HashMap<>();
 
@@ -182,8 +185,10 @@ public final class BenchEtcds implements EtcdCluster {
   }
 
   @Override
-  public void defragment(String endpoint, Duration deadline) {
-    throw new UnsupportedOperationException("no member is defragmented while it runs");
+  public void defragment(String endpoint, Duration deadline) throws E2dException {
+    long member = status(endpoint, deadline).memberId();
+    online.add(member);
+    shrink(member);
   }
 
   void shrink(long member) {

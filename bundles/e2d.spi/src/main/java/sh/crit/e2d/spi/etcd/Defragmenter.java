@@ -15,7 +15,8 @@ public interface Defragmenter {
    * Checks, while etcd may still run, that {@link #run} has all that it needs. Changes nothing.
    *
    * @param inUse the bytes of the database that will remain
-   * @throws E2dException ETCD_MISSING without etcd's tool, STORAGE_UNUSABLE without room for a copy
+   * @throws E2dException STORAGE_UNUSABLE without room for a copy, else ETCD_MISSING without the
+   *     tool
    */
   void check(long inUse) throws E2dException;
 

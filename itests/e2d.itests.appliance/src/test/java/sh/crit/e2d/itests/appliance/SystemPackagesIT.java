@@ -116,11 +116,12 @@ class SystemPackagesIT {
   }
 
   @Test
-  void prometheusAcceptsTheAlertRules() {
+  void prometheusAcceptsTheAlertRules() throws IOException {
     assumeTrue(there("promtool"), "promtool is not installed");
     Path rules = TOP.resolve("docs/alerts.yml");
     String said = Commands.run(List.of("promtool", "check", "rules", rules.toString())).orFail();
-    assertTrue(said.contains("SUCCESS: 12 rules found"), said);
+    long count = Files.readAllLines(rules).stream().filter(l -> l.contains("- alert:")).count();
+    assertTrue(said.contains("SUCCESS: " + count + " rules found"), said);
   }
 
   @Test

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -24,7 +25,8 @@ import sh.crit.e2d.spi.gossip.Questions.Reply;
  * The order to defragment this node's member, or all members with the leader last, so that
  * leadership moves once. Each node defragments its own. The node that got the order holds the
  * cluster's lock in that member's name meanwhile. On gossip that is not secured, this lock shows
- * that the request comes from somebody who may write to etcd.
+ * that the request comes from somebody who may write to etcd. A member that cannot be stopped is
+ * defragmented while it runs.
  */
 final class DefragOrder implements AutoCloseable {
   private static final String TOPIC = "defrag";
@@ -38,12 +40,15 @@ final class DefragOrder implements AutoCloseable {
 
   private final NodeControl control;
   private final Defragmentation own;
+  private final OnlineDefragmentation online;
   private final EtcdLock lock;
   private final Gossip.Subscription answering;
 
-  DefragOrder(EngineParts parts, NodeControl control, Defragmentation own) {
+  DefragOrder(
+      EngineParts parts, NodeControl control, Defragmentation own, OnlineDefragmentation online) {
     this.control = control;
     this.own = own;
+    this.online = online;
     this.lock = parts.lock();
     this.answering = parts.questions().answer(TOPIC, Questions.Asker.ANYBODY, this::answer);
   }
@@ -66,30 +71,41 @@ final class DefragOrder implements AutoCloseable {
     if (members.stream().allMatch(Member::learner)) {
       throw NodeControl.refused("this node is a learner; wait until it is a voter");
     }
+    List<Member> voters = online.voters(cluster);
     for (Member member : members) {
-      if (!member.learner()) {
-        requireReady(member);
+      if (voters.contains(member)) {
+        Optional<String> unused = obstacle(member);
+      } else if (!member.learner() && subject.isEmpty()) {
+        throw NodeControl.refused("the etcd of this node does not answer; see e2d status");
       }
     }
     String effect =
-        "the etcds of " + CurrentCluster.labels(members) + " stop and are defragmented, one by one";
+        "the databases of " + CurrentCluster.labels(members) + " are defragmented, one by one";
     return new PreparedOrder(
-        cluster.basis(), List.of(effect), () -> each(cluster, members, progress));
+        cluster.basis(), List.of(effect), () -> each(cluster, members, voters, progress));
   }
 
   private boolean isOwn(Member member) {
     return member.isAt(control.config().peerUrl());
   }
 
-  private void requireReady(Member member) throws E2dException {
+  /** What keeps the member from being stopped, like {@link Defragmentation#obstacle}. */
+  private Optional<String> obstacle(Member member) throws E2dException {
     if (isOwn(member)) {
-      RollingChange.Others unused = own.check();
-    } else {
-      String unused = ask(member, CHECK, CHECK_TIMEOUT, () -> {});
+      return own.obstacle();
     }
+    Optional<NodeInfo> node = node(member);
+    if (node.isEmpty()) {
+      return Optional.of("e2d does not answer there");
+    }
+    Reply reply = control.reply(control.ask(node.get(), TOPIC, CHECK, CHECK_TIMEOUT), () -> {});
+    return reply.outcome() == Outcome.UNKNOWN
+        ? Optional.of("an earlier version of e2d runs there")
+        : Optional.of(text(member, reply)).filter(why -> !why.isEmpty());
   }
 
-  private List<String> each(CurrentCluster cluster, List<Member> members, Consumer<String> progress)
+  private List<String> each(
+      CurrentCluster cluster, List<Member> members, List<Member> voters, Consumer<String> progress)
       throws E2dException {
     List<String> done = new ArrayList<>();
     for (Member member : members) {
@@ -97,8 +113,8 @@ final class DefragOrder implements AutoCloseable {
       boolean last = done.size() == members.size() - 1;
       try {
         String result =
-            member.learner()
-                ? "left out, because it is a learner"
+            !voters.contains(member)
+                ? "left out, because it " + (member.learner() ? "is a learner" : "does not answer")
                 : control.change(
                     cluster,
                     change(member.id()),
@@ -119,6 +135,10 @@ final class DefragOrder implements AutoCloseable {
 
   private String one(Member member, boolean last, Lease lease, Consumer<String> progress)
       throws E2dException {
+    Optional<String> obstacle = obstacle(member);
+    if (obstacle.isPresent()) {
+      return online.run(member, obstacle.get(), lease, progress);
+    }
     long begin = control.nanos();
     Runnable renewal = control.renewal(lease);
     String result;
@@ -126,7 +146,9 @@ final class DefragOrder implements AutoCloseable {
       result = own.locked(lease, progress);
     } else {
       progress.accept("etcd stops to be defragmented: the other members serve meanwhile");
-      result = ask(member, RUN, RUN_TIMEOUT, renewal);
+      NodeInfo node =
+          node(member).orElseThrow(() -> NodeControl.refused("e2d there has just fallen silent"));
+      result = text(member, control.reply(control.ask(node, TOPIC, RUN, RUN_TIMEOUT), renewal));
     }
     // The longer a member was away, the later clients try it again. They must have found it before
     // they lose the last member that they are connected to.
@@ -153,21 +175,12 @@ final class DefragOrder implements AutoCloseable {
         e);
   }
 
-  private String ask(Member member, String text, Duration timeout, Runnable meanwhile)
-      throws E2dException {
+  private Optional<NodeInfo> node(Member member) throws E2dException {
+    return control.present().stream().filter(peer -> member.isAt(peer.peerUrl())).findFirst();
+  }
+
+  private static String text(Member member, Reply reply) throws E2dException {
     String label = CurrentCluster.label(member);
-    NodeInfo node =
-        control.present().stream()
-            .filter(peer -> member.isAt(peer.peerUrl()))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    NodeControl.refused(
-                        "e2d on "
-                            + label
-                            + " does not answer, and each node defragments its own member; start"
-                            + " it there, and wait until all are healthy"));
-    Reply reply = control.reply(control.ask(node, TOPIC, text, timeout), meanwhile);
     if (reply.outcome() == Outcome.ANSWERED) {
       return reply.text();
     }
@@ -175,16 +188,17 @@ final class DefragOrder implements AutoCloseable {
         reply.outcome() == Outcome.SILENT ? ErrorCode.UNREACHABLE : ErrorCode.PRECONDITION_FAILED,
         "order",
         label,
-        label
-            + " "
-            + reply.text()
-            + (reply.outcome() == Outcome.UNKNOWN ? "; update e2d there first" : ""));
+        label + " " + reply.text());
   }
 
   private String answer(String text) throws E2dException {
     if (!text.equals(RUN)) {
-      RollingChange.Others unused = own.check();
-      return "";
+      Optional<String> obstacle = own.obstacle();
+      boolean unproven =
+          !control.hasSecuredGossip()
+              && NodeControl.isFull(control.client().status(control.config().clientUrl(), DEADLINE))
+              && !isOrdered();
+      return obstacle.orElse(unproven ? "a full database cannot confirm the order to stop" : "");
     }
     if (!control.hasSecuredGossip() && !isOrdered()) {
       throw NodeControl.refused(

@@ -36,34 +36,59 @@ final class Defragmentation {
   private final NodeControl control;
   private final RollingChange rolling;
   private final EtcdProgram program;
+  private final OnlineDefragmentation online;
   private final Lock running = new ReentrantLock();
   private volatile boolean closed;
 
-  Defragmentation(NodeControl control, RollingChange rolling, EtcdProgram program) {
+  Defragmentation(
+      NodeControl control,
+      RollingChange rolling,
+      EtcdProgram program,
+      OnlineDefragmentation online) {
     this.control = control;
     this.rolling = rolling;
     this.program = program;
+    this.online = online;
   }
 
   /**
-   * Checks that the member can be defragmented now, and changes nothing.
+   * Tells what keeps the member from being stopped and defragmented now, and changes nothing.
    *
-   * @throws E2dException why not; REFUSED_FOR_NOW while a backup is read from it
+   * @return empty if nothing does
+   * @throws E2dException if it cannot be defragmented while it runs either; REFUSED_FOR_NOW while a
+   *     backup is read from it
    */
-  RollingChange.Others check() throws E2dException {
-    RollingChange.Others others = rolling.check();
-    requireReady();
-    return others;
+  Optional<String> obstacle() throws E2dException {
+    if (control.seen().state().rewind().isPresent()) {
+      throw NodeControl.refused("a restore of the cluster is in progress");
+    }
+    try {
+      RollingChange.Others unused = check();
+      return Optional.empty();
+    } catch (E2dException e) {
+      return switch (e.code()) {
+        case REFUSED_FOR_NOW, STORAGE_UNUSABLE, UNREACHABLE, NO_QUORUM -> throw e;
+        // What follows the cause is a remedy, which nobody needs here.
+        default -> Optional.of(e.getMessage().replaceFirst(";.*", ""));
+      };
+    }
   }
 
-  private void requireReady() throws E2dException {
+  /** What rules out both ways to defragment comes first. */
+  private RollingChange.Others check() throws E2dException {
+    requireNoBackup();
+    program.defragmenter().check(file().inUse());
+    RollingChange.Others others = rolling.check();
     if (!program.difference().wanted().isEmpty()) {
       throw NodeControl.refused(
           "etcd must first restart for its new configuration; e2d status shows what that waits"
               + " for");
     }
     program.check();
-    program.defragmenter().check(file().inUse());
+    return others;
+  }
+
+  private void requireNoBackup() throws E2dException {
     if (control.client().isSendingSnapshot(control.config().clientUrl())) {
       throw new E2dException(
           ErrorCode.REFUSED_FOR_NOW,
@@ -109,18 +134,29 @@ final class Defragmentation {
   /**
    * Takes the cluster's lock and defragments.
    *
-   * @param progress is told just before etcd is stopped
+   * @param full whether etcd takes no writes, which is worse than to be defragmented while it runs
+   * @param progress is told just before it begins
    * @return what was gained, when the member serves again
    */
-  String run(Consumer<String> progress) throws E2dException {
+  String run(boolean full, Consumer<String> progress) throws E2dException {
+    CurrentCluster cluster = control.cluster();
+    Optional<String> why = full ? obstacle() : Optional.empty();
+    Optional<Member> own = cluster.own(control.seen());
+    if (why.isPresent() && own.isPresent()) {
+      return change(cluster, lease -> online.run(own.get(), why.get(), lease, progress));
+    }
     // Before the lock too, which is a write.
     RollingChange.Others unused = check();
-    return control.change(
-        control.cluster(), "defrag", ClusterChangeLock.A_RESTART, lease -> locked(lease, progress));
+    return change(cluster, lease -> locked(lease, progress));
+  }
+
+  private String change(CurrentCluster cluster, ClusterChangeLock.Work<String> work)
+      throws E2dException {
+    return control.change(cluster, "defrag", ClusterChangeLock.A_RESTART, work);
   }
 
   /**
-   * The same when the lock is taken already.
+   * Stops etcd and defragments, when the lock is taken already.
    *
    * @param lease {@link ClusterChangeLock#NO_LEASE} unless this node holds it
    */

@@ -51,8 +51,9 @@ public final class OrderService {
     this.turn = new RestartTurn(control, parts.questions());
     RollingChange rolling = new RollingChange(parts, control, turn);
     this.etcd = new EtcdOrders(parts, control, rolling);
-    this.defragmentation = new Defragmentation(control, rolling, parts.process().program());
-    this.defrag = new DefragOrder(parts, control, defragmentation);
+    OnlineDefragmentation online = new OnlineDefragmentation(control, rolling, turn);
+    this.defragmentation = new Defragmentation(control, rolling, parts.process().program(), online);
+    this.defrag = new DefragOrder(parts, control, defragmentation, online);
     this.space = new SpaceMaintenance(parts, control, defragmentation);
     this.recovery = new RecoverOrder(control);
     this.restore = new RestoreOrder(parts, control);

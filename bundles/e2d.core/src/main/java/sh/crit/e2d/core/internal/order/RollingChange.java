@@ -151,7 +151,7 @@ final class RollingChange {
   }
 
   /** A member that is about to be defragmented would have to hand over again, so it comes last. */
-  private List<Member> successors(List<Member> voters) throws E2dException {
+  List<Member> successors(List<Member> voters) throws E2dException {
     Set<Member> fragmented = new HashSet<>();
     for (Member voter : voters) {
       if (NodeControl.file(control.client().status(voter.clientUrls().get(0), READ))

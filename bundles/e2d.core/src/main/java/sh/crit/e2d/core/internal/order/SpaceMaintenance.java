@@ -141,15 +141,16 @@ public final class SpaceMaintenance {
     }
     CurrentCluster cluster = control.cluster();
     Map<Member, MemberStatus> healthy = healthy(cluster);
-    if (healthy.size() < cluster.reading().members().size()) {
+    // A full database cannot wait for a member that is missing, or for a learner.
+    if (own.learner() || (!full && healthy.size() < cluster.reading().members().size())) {
       return;
     }
-    boolean alone = healthy.size() == 1;
+    boolean alone = cluster.reading().voters() == 1;
     boolean leads = cluster.reading().leaderId() == memberId;
     boolean turn = due && (alone ? isBearable(file, full) : isTurn(cluster, healthy, now));
     boolean early =
         leads && !full && fragmentedNanos.filter(at -> now - at < NOTICE_NANOS).isPresent();
-    if (turn && !early && defragment()) {
+    if (turn && !early && defragment(full)) {
       return;
     }
     if (full && leads) {
@@ -213,13 +214,13 @@ public final class SpaceMaintenance {
     return lease.isEmpty();
   }
 
-  /** Returns whether etcd was stopped for it. */
-  private boolean defragment() {
+  /** Returns whether it was begun. */
+  private boolean defragment(boolean full) {
     Optional<Long> before = attemptNanos;
     try {
       // Only an attempt that got as far as to announce itself is followed by a pause.
       String done =
-          defragmentation.run(line -> attemptNanos = Optional.of(parts.scheduler().nanos()));
+          defragmentation.run(full, line -> attemptNanos = Optional.of(parts.scheduler().nanos()));
       LOG.info("defragmented the database of this member: {}", done);
       obstacle = Optional.empty();
     } catch (E2dException e) {
@@ -241,7 +242,8 @@ public final class SpaceMaintenance {
       CurrentCluster cluster, Map<Member, MemberStatus> healthy, List<String> problems)
       throws E2dException {
     long now = parts.scheduler().nanos();
-    if (healthy.values().stream().allMatch(status -> NodeControl.file(status).hasRoom())) {
+    if (!healthy.isEmpty()
+        && healthy.values().stream().allMatch(status -> NodeControl.file(status).hasRoom())) {
       lowerQuota = isLiftedLately(now) ? lowerQuota(cluster, problems) : "";
       parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
       liftedNanos = Optional.of(now);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.brain.DatabaseFile;
@@ -88,9 +89,51 @@ class DefragOrderTest {
     bench.etcds.answering = Set.of(1L, 2L);
     assertRefused("", "no answer from n3");
     assertRefused("all", "no answer from n3");
+  }
 
+  @Test
+  void twoVotersKeepRunningAndTheLeaderHandsOver() throws Exception {
     members(voter(1), voter(2));
-    assertRefused("all", "no quorum without this one");
+    OrderService unused = bench.orders();
+    String why = bench.questions.responders.get("defrag").answer("check");
+    bench.questions.answers.put("n2 defrag check", why);
+
+    bench.order(Kind.DEFRAG, "all");
+
+    assertEquals(List.of(2L, 1L), bench.etcds.online);
+    assertEquals(List.of(2L), bench.etcds.led);
+    assertEquals(List.of(), bench.stops);
+    assertEquals(
+        "n2: etcd is defragmented while it runs (the cluster has 2 voters and no quorum without"
+            + " this one): its clients wait for about 2 s, and the other members serve meanwhile",
+        bench.progress.get(0));
+  }
+
+  @Test
+  void aPausedNodeAndOneOfAnEarlierVersionKeepTheirEtcdsRunning() throws Exception {
+    bench.state = bench.state.withStance(Stance.PAUSED);
+    bench.program.room = false;
+    assertRefused("", "no room for a copy");
+
+    bench.program.room = true;
+    bench.questions.answers.remove("n3 defrag check");
+    assertEquals("n2: done", bench.order(Kind.DEFRAG, "all").effects().get(0));
+    assertEquals(List.of(3L, 1L), bench.etcds.online);
+    assertEquals(List.of(), bench.stops);
+  }
+
+  @Test
+  void aFullDatabaseDoesNotWaitForAMissingMemberUnlessThatRestarts() throws Exception {
+    bench.lock.full = true;
+    bench.etcds.problems = List.of("memberID:2 alarm:NOSPACE ");
+    bench.etcds.answering = Set.of(1L, 2L);
+    bench.questions.answers.put("n3 restarting ", "true");
+    assertRefused("", "n3 is restarting its etcd");
+
+    bench.questions.answers.put("n3 restarting ", "false");
+    List<String> done = bench.order(Kind.DEFRAG, "all").effects();
+    assertEquals("n3: left out, because it does not answer", done.get(1));
+    assertEquals(List.of(1L), bench.etcds.online);
   }
 
   @Test
@@ -105,10 +148,6 @@ class DefragOrderTest {
     bench.etcds.backedUp = false;
     bench.lock.claim = Optional.of("'remove n2' on n3");
     assertRefused("all", "'remove n2' on n3; nothing was changed");
-
-    bench.lock.claim = Optional.empty();
-    bench.questions.answers.remove("n3 defrag check");
-    assertRefused("all", "update e2d there first");
   }
 
   @Test

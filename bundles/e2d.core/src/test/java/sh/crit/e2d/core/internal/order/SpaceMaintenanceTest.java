@@ -185,6 +185,35 @@ class SpaceMaintenanceTest {
   }
 
   @Test
+  void twoVotersAreDefragmentedOnlyWhenTheyAreFull() {
+    bench.etcds.reading = Optional.of(cluster(voter(1), voter(2)));
+    SpaceMaintenance keeper = bench.spaceKeeper();
+    keeper.look();
+    bench.scheduler.pass(Duration.ofMinutes(1));
+    keeper.look();
+    assertEquals(List.of(), bench.etcds.defragmented);
+
+    bench.etcds.problems = FULL;
+    keeper.look();
+    assertEquals(List.of(1L), bench.etcds.online);
+    assertEquals(List.of(2L), bench.etcds.led);
+    assertEquals(List.of(), bench.stops);
+  }
+
+  @Test
+  void aFullDatabaseDoesNotWaitForAMissingMember() {
+    leads(1);
+    bench.etcds.answering = Set.of(1L, 2L);
+    bench.etcds.blocked = Set.of(3L);
+    bench.etcds.problems = FULL;
+
+    assertEquals(List.of(1L), defragmented());
+    assertEquals(List.of(), bench.stops);
+    bench.spaceKeeper().look();
+    assertEquals(1, bench.etcds.accepted);
+  }
+
+  @Test
   void doesNotRepeatWhatGainsNothing() {
     SpaceMaintenance keeper = bench.spaceKeeper();
     keeper.look();

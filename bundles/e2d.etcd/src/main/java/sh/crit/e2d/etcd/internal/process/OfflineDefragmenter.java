@@ -84,10 +84,10 @@ final class OfflineDefragmenter implements Defragmenter {
 
   @Override
   public void check(long inUse) throws E2dException {
-    Path unused = tool();
     // The tool fills its pages to nine tenths.
     long size = inUse + inUse / 8 + STEP;
     room.mustSufficeForCopy("a defragmented copy of the database", database().getParent(), size);
+    Path unused = tool();
   }
 
   private Path database() {
@@ -109,8 +109,8 @@ final class OfflineDefragmenter implements Defragmenter {
                     configured.path().toString(),
                     "no etcdutl beside "
                         + configured.path()
-                        + ", which defragmentation needs; install it there (etcdctl for etcd"
-                        + " 3.4)"));
+                        + "; install it there (etcdctl for etcd 3.4), so that etcd can be"
+                        + " defragmented without holding requests"));
   }
 
   @Override

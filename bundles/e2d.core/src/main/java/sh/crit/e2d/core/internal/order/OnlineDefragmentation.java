@@ -1,0 +1,101 @@
+package sh.crit.e2d.core.internal.order;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.brain.DatabaseFile;
+import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
+import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
+
+/**
+ * Has a member that cannot be stopped defragment itself. It holds the requests of its own clients
+ * meanwhile, but goes on voting. It hands over first, because a leader would let leases run out.
+ */
+final class OnlineDefragmentation {
+  private static final Logger LOG = LoggerFactory.getLogger(OnlineDefragmentation.class);
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  private final NodeControl control;
+  private final RollingChange rolling;
+  private final RestartTurn turn;
+
+  OnlineDefragmentation(NodeControl control, RollingChange rolling, RestartTurn turn) {
+    this.control = control;
+    this.rolling = rolling;
+    this.turn = turn;
+  }
+
+  /** The voters that answer. Refuses unless all do, or the database is full and cannot wait. */
+  List<Member> voters(CurrentCluster cluster) throws E2dException {
+    List<Member> all = cluster.reading().members().stream().filter(m -> !m.learner()).toList();
+    List<Member> answering = all.stream().filter(cluster::answers).toList();
+    List<Member> silent = all.stream().filter(m -> !answering.contains(m)).toList();
+    if (silent.isEmpty() || (!answering.isEmpty() && isFull(answering.get(0)))) {
+      return answering;
+    }
+    throw NodeControl.refused(
+        "no answer from " + CurrentCluster.labels(silent) + "; wait until all voters are healthy");
+  }
+
+  private boolean isFull(Member member) throws E2dException {
+    return NodeControl.isFull(control.client().status(url(member), DEADLINE));
+  }
+
+  /**
+   * Defragments any member of the cluster. The caller has taken the lock.
+   *
+   * @param why what keeps the member from being stopped
+   * @param progress is told the cost beforehand
+   * @return what was gained
+   */
+  String run(Member member, String why, Lease lease, Consumer<String> progress)
+      throws E2dException {
+    return turn.during(() -> List.of(inTurn(member, why, lease, progress))).get(0);
+  }
+
+  private String inTurn(Member member, String why, Lease lease, Consumer<String> progress)
+      throws E2dException {
+    CurrentCluster cluster = control.cluster();
+    List<Member> others = voters(cluster).stream().filter(m -> m.id() != member.id()).toList();
+    turn.requireFree(
+        cluster.reading().members().stream()
+            .filter(m -> !m.isAt(control.config().peerUrl()))
+            .toList(),
+        !lease.equals(ClusterChangeLock.NO_LEASE));
+    DatabaseFile before = file(member);
+    String plan =
+        "etcd is defragmented while it runs (" + why + "): " + cost(before, others.isEmpty());
+    LOG.info("{}: {}", CurrentCluster.label(member), plan);
+    progress.accept(plan);
+    if (cluster.reading().leaderId() == member.id() && !others.isEmpty()) {
+      long next = rolling.successors(others).get(0).id();
+      control.client().moveLeader(cluster.endpoints(), next, DEADLINE);
+    }
+    // etcd tells no progress, and goes on after this time.
+    Duration longest = before.outage().multipliedBy(20).plusMinutes(15);
+    control.client().defragment(url(member), longest);
+    // It answers such a read only when it has caught up.
+    var unused = control.client().read(List.of(url(member)), longest);
+    return before.size() + " bytes before, " + file(member).size() + " after";
+  }
+
+  /** What the clients will notice, in one line. */
+  static String cost(DatabaseFile file, boolean alone) {
+    return "its clients wait for about "
+        + file.outage().toSeconds()
+        + " s"
+        + (alone ? ", and shorter leases may run out" : ", and the other members serve meanwhile");
+  }
+
+  private DatabaseFile file(Member member) throws E2dException {
+    return NodeControl.file(control.client().status(url(member), DEADLINE));
+  }
+
+  private static String url(Member member) {
+    return member.clientUrls().get(0);
+  }
+}
