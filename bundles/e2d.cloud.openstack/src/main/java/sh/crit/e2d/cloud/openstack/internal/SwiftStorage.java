@@ -31,7 +31,8 @@ public final class SwiftStorage implements StorageProvider {
    * @param timeout how long a request may make no progress
    */
   record Limits(int segment, int manifest, Duration timeout) {
-    static final Limits USUAL = new Limits(8 << 20, 1000, Duration.ofSeconds(45));
+    /** Ceph takes one manifest of 1,000 segments, which must hold a database of over 8 GiB. */
+    static final Limits USUAL = new Limits(12 << 20, 1000, Duration.ofSeconds(45));
   }
 
   /** In the environment of the process. */

@@ -2,6 +2,7 @@ package sh.crit.e2d.cloud.openstack.internal;
 
 import com.google.gson.Gson;
 import com.google.gson.annotations.SerializedName;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpHeaders;
@@ -267,7 +268,7 @@ final class SwiftStore extends HttpStore {
         request -> {
           headers.forEach(request::header);
           request.header("Content-Type", query.isEmpty() ? PLAIN : LARGE);
-          request.PUT(HttpRequest.BodyPublishers.ofByteArray(body));
+          request.PUT(inPieces(body));
         });
   }
 
@@ -308,6 +309,15 @@ final class SwiftStore extends HttpStore {
   /** The encoded path of an object below the account. */
   String path(String key) {
     return "/" + at().bucket() + "/" + HttpApi.encoded(key).replace("%2F", "/");
+  }
+
+  /** Java's publisher of an array would first copy all of it, which the heap has no room for. */
+  private static HttpRequest.BodyPublisher inPieces(byte[] body) {
+    return body.length == 0
+        ? none()
+        : HttpRequest.BodyPublishers.fromPublisher(
+            HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)),
+            body.length);
   }
 
   private static HttpRequest.BodyPublisher none() {

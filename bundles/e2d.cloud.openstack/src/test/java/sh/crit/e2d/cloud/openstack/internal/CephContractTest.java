@@ -81,6 +81,20 @@ class CephContractTest extends StoreContract {
   }
 
   @Test
+  void oneManifestHoldsAFullDatabaseOfTheLargestUsualQuota() throws Exception {
+    int segment = SwiftStorage.Limits.USUAL.segment();
+    try (Store store = open(segment, 1000)) {
+      store(store, segment + 1, Condition.NONE);
+
+      assertEquals(3, cloud.swift.keys().size(), "two segments and their manifest");
+      assertTrue(1000L * segment > 10L << 30);
+      try (InputStream in = store.read("a", 0)) {
+        assertArrayEquals(new byte[segment + 1], in.readAllBytes());
+      }
+    }
+  }
+
+  @Test
   void moreSegmentsThanAManifestTakesAreRefusedAndReplaceNothing() throws Exception {
     try (Store store = open(100, 3)) {
       StoredObject small = store(store, 1, Condition.NONE);
