@@ -61,6 +61,14 @@ public final class AllowedCalls {
         || (node && CALLS_OF_NODES.matcher(path).matches());
   }
 
+  /**
+   * Whether a caller without a certificate may be a node, of this or an earlier version. That keeps
+   * etcdctl and other tools from a mistake; it stops nobody who pretends to be a node.
+   */
+  static boolean mayBeNode(String userAgent) {
+    return userAgent.contains("grpc-java-netty/");
+  }
+
   /** Whether the content of the request decides; see {@link #checked}. */
   static boolean dependsOnContent(String path) {
     return path.equals(TRANSACTION) || path.equals(ALARM);

@@ -10,6 +10,7 @@ import java.security.cert.CRL;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.naming.NamingException;
 import javax.naming.ldap.LdapName;
@@ -69,14 +70,14 @@ public record ClientTls(PemFiles pem, List<String> flags) {
         || listed.contains(suite.replace("POLY1305_SHA256", "POLY1305"));
   }
 
-  /** Nodes call with their server certificates. Without certificates, nothing tells them apart. */
-  boolean mayBeNode(SSLSocket socket) throws IOException, GeneralSecurityException {
+  /** Nodes call with their server certificates. Without those, the user agent must tell. */
+  Predicate<String> nodeCheck(SSLSocket socket) throws IOException, GeneralSecurityException {
     if (pem.caCert().isEmpty()) {
-      return true;
+      return AllowedCalls::mayBeNode;
     }
     X509Certificate client = (X509Certificate) socket.getSession().getPeerCertificates()[0];
     List<String> usages = client.getExtendedKeyUsage();
-    return usages == null || usages.contains(SERVER_AUTH) || usages.contains(ANY_USAGE);
+    return agent -> usages == null || usages.contains(SERVER_AUTH) || usages.contains(ANY_USAGE);
   }
 
   /** The common name of a client that is let in; empty if it needs no certificate. */

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /**
  * Passes the frames of one connection between a client and etcd, without the calls that write.
@@ -38,7 +39,7 @@ final class Http2Relay {
 
   private final OutputStream toClient;
   private final OutputStream toEtcd;
-  private final boolean node;
+  private final Predicate<String> node;
   private final Lock clientTurn = new ReentrantLock();
   private final CountDownLatch greeted = new CountDownLatch(1);
   private final Http2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
@@ -54,9 +55,9 @@ final class Http2Relay {
   }
 
   /**
-   * @param node whether the client may be another node
+   * @param node whether the client may be another node, given the user agent of its call
    */
-  Http2Relay(OutputStream toClient, OutputStream toEtcd, boolean node) {
+  Http2Relay(OutputStream toClient, OutputStream toEtcd, Predicate<String> node) {
     this.node = node;
     this.toClient = toClient;
     this.toEtcd = toEtcd;
@@ -134,7 +135,8 @@ final class Http2Relay {
     if (checked) {
       held.put(frame.stream, new HeldCall(path, new ArrayList<>()));
     }
-    if (checked || AllowedCalls.allows(path, node)) {
+    String agent = String.join(" ", values(headers, "user-agent"));
+    if (checked || AllowedCalls.allows(path, node.test(agent))) {
       Http2Frame.headers(frame.stream, frame.flags, headers).writeTo(toEtcd);
       return;
     }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -106,10 +107,10 @@ public final class ReadOnlyProxy implements AutoCloseable {
       plain.setSoTimeout(GREETING_MILLIS);
       if (tls.isPresent()) {
         SSLSocket secured = tls.get().accept(plain, contextForClients());
-        serve(secured, plain, tls.get().user(secured), tls.get().mayBeNode(secured));
+        serve(secured, plain, tls.get().user(secured), tls.get().nodeCheck(secured));
         secured.shutdownOutput();
       } else {
-        serve(plain, plain, "", true);
+        serve(plain, plain, "", AllowedCalls::mayBeNode);
       }
     } catch (IOException | E2dException | GeneralSecurityException e) {
       LOGGER.debug("the connection of a client has ended: {}", e.getMessage());
@@ -119,7 +120,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
     }
   }
 
-  private void serve(Socket client, Socket plain, String user, boolean node)
+  private void serve(Socket client, Socket plain, String user, Predicate<String> node)
       throws IOException, E2dException, GeneralSecurityException {
     DataInputStream in = buffered(client);
     in.mark(PREFACE.length);

@@ -9,8 +9,10 @@ import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmRequest.AlarmAction;
 import io.etcd.jetcd.api.AlarmResponse;
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
@@ -136,6 +138,20 @@ class ReadOnlyGuardsTest {
       assertTrue(transact(request).getResponses(0).hasResponseRange());
     }
     assertEquals("", node.etcdctl("get", "key"));
+  }
+
+  @Test
+  void withoutTlsOnlyTheClientOfANodeChangesMembers() throws Exception {
+    connect();
+    String peer = "http://127.0.0.1:" + FreePorts.next();
+
+    assertRefused(() -> node.etcdctl("member", "add", "n2", "--learner", "--peer-urls=" + peer));
+    assertRefused(() -> node.etcdctl("member", "remove", "1"));
+    ClusterGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(1, TimeUnit.MINUTES)
+        .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peer).setIsLearner(true).build());
+
+    assertEquals(2, node.etcdctl("member", "list").lines().count());
   }
 
   @Test
