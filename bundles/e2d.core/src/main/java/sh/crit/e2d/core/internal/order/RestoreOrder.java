@@ -260,7 +260,7 @@ final class RestoreOrder {
    * Otherwise the cluster might stay down.
    */
   private List<String> offer(Restorer.Known backup, PreparedOrder.Action last) throws E2dException {
-    if (backup.problem().equals(BackupProblems.NOT_ENCRYPTED)) {
+    if (backup.problem().endsWith(BackupProblems.NOT_ENCRYPTED)) {
       // The plan has said so. The other nodes have no such order, and get it from this one.
       restorer.release(backup.id());
     }

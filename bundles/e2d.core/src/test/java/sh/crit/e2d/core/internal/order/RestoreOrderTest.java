@@ -118,7 +118,7 @@ class RestoreOrderTest {
   void aPlainBackupIsOnlyReadAfterAPlanThatSaidSo() throws Exception {
     othersAreHeard();
 
-    bench.backups.problem = BackupProblems.NOT_ENCRYPTED;
+    bench.backups.problem = "failed its test; it also " + BackupProblems.NOT_ENCRYPTED;
 
     assertTrue(bench.plan(Kind.RESTORE, "b7").toString().contains("is not encrypted"));
     bench.order(Kind.RESTORE, "b7", true);

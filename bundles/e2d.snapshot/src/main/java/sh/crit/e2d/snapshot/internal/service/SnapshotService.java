@@ -348,7 +348,7 @@ public final class SnapshotService implements Snapshots {
       tools.copier().latest().tell(progress);
     }
     try (Catalog catalog = known.open()) {
-      return tools.unpacker().unpack(catalog, id, at, to, progress);
+      return warned(tools.unpacker().unpack(catalog, id, at, to, progress));
     }
   }
 
@@ -360,12 +360,14 @@ public final class SnapshotService implements Snapshots {
     }
     try (Catalog catalog = known.open()) {
       Target target = tools.unpacker().find(catalog, id, at);
-      BackupView base = target.base();
-      return known.encrypted() && base.encryption().equals("none")
-          ? new Target(
-              target.id(), target.revision(), Views.withProblem(base, BackupProblems.NOT_ENCRYPTED))
-          : target;
+      return new Target(target.id(), target.revision(), warned(target.base()));
     }
+  }
+
+  private BackupView warned(BackupView backup) {
+    return known.encrypted() && backup.encryption().equals("none")
+        ? Views.withProblem(backup, BackupProblems.NOT_ENCRYPTED)
+        : backup;
   }
 
   /**

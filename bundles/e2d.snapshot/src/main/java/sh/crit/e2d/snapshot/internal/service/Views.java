@@ -59,8 +59,10 @@ final class Views {
     return with(backup, revision, backup.problem());
   }
 
+  /** Adds a problem behind the one that the backup may have already. */
   static BackupView withProblem(BackupView backup, String problem) {
-    return with(backup, backup.revision(), problem);
+    String before = backup.problem().isEmpty() ? "" : backup.problem() + "; it also ";
+    return with(backup, backup.revision(), before + problem);
   }
 
   private static BackupView with(BackupView backup, long revision, String problem) {

@@ -42,6 +42,20 @@ class ReplacedBackupTest {
   }
 
   @Test
+  void unpackingNamesPlainContentAndHidesNoOtherProblem() throws Exception {
+    Bench bench = new Bench(dir);
+    bench.backup(bench.node(), 7);
+    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+
+    BackupView unpacked = bench.node().service().unpack("", null, dir.resolve("to"), line -> {});
+
+    assertEquals(BackupProblems.NOT_ENCRYPTED, unpacked.problem());
+    assertEquals(
+        BackupProblems.NOT_ENCRYPTED + "; it also is old",
+        Views.withProblem(unpacked, "is old").problem());
+  }
+
+  @Test
   void neitherIsPlainContentAtThePublishedName() throws Exception {
     Bench bench = new Bench(dir);
     bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
