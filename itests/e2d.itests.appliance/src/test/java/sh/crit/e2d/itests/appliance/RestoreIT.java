@@ -48,6 +48,7 @@ class RestoreIT {
   private Path dir;
   private Path store;
   private LostCluster cluster;
+  private String settings;
   private int cases;
 
   @BeforeAll
@@ -72,7 +73,7 @@ class RestoreIT {
   /** Founds a new cluster if the previous test has failed. */
   private void ready(String folder, String form) throws Exception {
     String name = "etcd.snapshot." + cases++;
-    String settings =
+    settings =
         "caCert: %s%ncaKey: %s%ncertLife: 0%nsnapshot: {file: \"%s\", interval: 1h%s}%n"
             .formatted(dir.resolve("ca.crt"), dir.resolve("ca.key"), folder + name, form);
     if (cluster != null && !cluster.sound()) {
@@ -269,6 +270,38 @@ class RestoreIT {
     assertEquals(
         Content.revision(cluster.first()),
         cluster.backups().get(0).getAsJsonObject().get("revision").getAsLong());
+    cluster.passed();
+  }
+
+  /** Only the node that has the order reads the backup; the others receive it from that one. */
+  @Test
+  void aBackupFromBeforeTheEncryptionIsRestoredByOneOrder() throws Exception {
+    readyWithFiles(", deltaInterval: 200ms");
+    cluster.fillAndBackUp();
+    String base = cluster.backups().get(0).getAsJsonObject().get("id").getAsString();
+    Node node = cluster.nodes().all().get(1);
+    node.put("plain", "change");
+    String before = cluster.content();
+    String backup = base + "@" + Content.revision(node);
+    awaitPlan(node, backup);
+    cluster.configure(settings.replace("200ms", "200ms, encryption: true"));
+    for (Node each : cluster.nodes().all()) {
+      await()
+          .atMost(Node.PATIENCE)
+          .until(() -> each.ask("restore", backup).out().contains("is not encrypted"));
+    }
+    node.put("mistake", "written by mistake");
+    String id = cluster.clusterId();
+
+    node.bin("e2d", "restore", backup, "--confirm", awaitPlan(node, backup)).orFail();
+
+    for (Node each : cluster.nodes().all()) {
+      each.awaitStatus(
+          "to serve another cluster", s -> !cluster(s).isEmpty() && !cluster(s).equals(id));
+      each.awaitServing(3);
+    }
+    assertEquals(before, cluster.content());
+    assertNotEquals("none", cluster.backUp().get("encryption").getAsString());
     cluster.passed();
   }
 
