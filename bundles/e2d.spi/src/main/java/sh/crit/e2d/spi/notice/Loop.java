@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 /**
  * Work that is done in turns for as long as its bundle runs. Nothing that a turn throws ends the
  * loop, not even an {@link OutOfMemoryError}. A loop that keeps failing, or whose turn stands
- * still, is a warning in the status and fails the health check {@code loops}.
+ * still, is a warning in the status and fails the health check {@code loops}. A turn that stands
+ * still in a wait is interrupted, see {@link #interruptStuck}.
  *
  * <p><b>Lifecycle.</b> Watched until it is closed or no longer referenced.
  *
@@ -28,7 +29,10 @@ public final class Loop implements AutoCloseable {
   /** The patience for turns that take a moment. */
   public static final Duration BRIEF = Duration.ofMinutes(1);
 
-  /** The patience for turns that take as long as the database is large. */
+  /**
+   * The patience for turns that take as long as the database is large. They need limits of their
+   * own for their progress, because a loop with this patience or more is never interrupted.
+   */
   public static final Duration LASTING = Duration.ofHours(6);
 
   /** Fewer failures in a row happen while a bundle is replaced, and the next turn mends them. */
@@ -48,6 +52,8 @@ public final class Loop implements AutoCloseable {
   private volatile long movedNanos;
   private volatile long loggedNanos;
   private volatile Failures failures;
+  private boolean interrupted;
+  private long suspectedNanos;
   private volatile boolean closed;
 
   /** The turns that have failed since the last good one. */
@@ -81,7 +87,7 @@ public final class Loop implements AutoCloseable {
       failed(e);
       return false;
     } finally {
-      turning = null;
+      endTurn();
     }
   }
 
@@ -97,7 +103,16 @@ public final class Loop implements AutoCloseable {
       failed(e);
       return afterFailure;
     } finally {
-      turning = null;
+      endTurn();
+    }
+  }
+
+  /** The interrupt was meant for the turn, and must not reach what its thread does next. */
+  private synchronized void endTurn() {
+    turning = null;
+    if (interrupted) {
+      interrupted = false;
+      boolean unused = Thread.interrupted();
     }
   }
 
@@ -207,11 +222,46 @@ public final class Loop implements AutoCloseable {
 
   /** One line for each loop of this process that stands still or keeps failing. */
   public static List<String> problems() {
-    List<Loop> all;
+    return all().stream().flatMap(loop -> loop.problem().stream()).distinct().sorted().toList();
+  }
+
+  private static List<Loop> all() {
     synchronized (ALL) {
-      all = List.copyOf(ALL);
+      return List.copyOf(ALL);
     }
-    return all.stream().flatMap(loop -> loop.problem().stream()).distinct().sorted().toList();
+  }
+
+  /**
+   * Interrupts each turn of this process that stands still and waits for another thread, so that
+   * its loop goes on with the next one. Core calls this every few seconds.
+   *
+   * <p>A turn has to be found so by two calls, because after a pause of the whole machine every
+   * turn seems to stand still. A thread that computes or waits for a disk is left alone: an
+   * interrupt would not end that, but close the file under it.
+   */
+  public static void interruptStuck() {
+    all().forEach(Loop::interruptIfStuck);
+  }
+
+  private void interruptIfStuck() {
+    Thread thread = turning;
+    long moved = movedNanos;
+    if (thread != null && System.nanoTime() - moved > patience) {
+      logPlace(thread, moved);
+      if (patience < LASTING.toNanos()) {
+        interrupt(thread, moved);
+      }
+    }
+  }
+
+  private synchronized void interrupt(Thread thread, long moved) {
+    Thread.State state = thread.getState();
+    boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+    if (waits && suspectedNanos == moved && movedNanos == moved && turning != null) {
+      interrupted = true;
+      thread.interrupt();
+    }
+    suspectedNanos = moved;
   }
 
   /** Why this loop does not do its work; empty if it does. */

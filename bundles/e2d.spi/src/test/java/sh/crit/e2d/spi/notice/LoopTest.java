@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class LoopTest {
@@ -118,5 +121,54 @@ class LoopTest {
         });
 
     assertEquals(2, attempts.get());
+  }
+
+  @Test
+  void interruptsATurnThatIsFoundWaitingTwiceAndGoesOn() throws Exception {
+    try (Loop loop = loop("the waiting", Duration.ZERO)) {
+      Semaphore gate = new Semaphore(0);
+      CompletableFuture<Boolean> interruptedAfterwards = new CompletableFuture<>();
+      Thread thread =
+          new Thread(
+              () -> {
+                loop.turn(() -> parkUntilInterrupted(gate));
+                interruptedAfterwards.complete(Thread.interrupted());
+              });
+      thread.start();
+      gate.acquire();
+      while (thread.getState() != Thread.State.WAITING) {
+        Thread.onSpinWait();
+      }
+
+      Loop.interruptStuck();
+      assertFalse(thread.isInterrupted() || interruptedAfterwards.isDone());
+      Loop.interruptStuck();
+
+      assertFalse(interruptedAfterwards.get(20, SECONDS));
+      assertTrue(loop.problem().isEmpty());
+      assertEquals(1, logged.size());
+    }
+  }
+
+  private static void parkUntilInterrupted(Semaphore entered) {
+    entered.release();
+    while (!Thread.currentThread().isInterrupted()) {
+      LockSupport.park();
+    }
+  }
+
+  @Test
+  void leavesATurnAloneThatIsAtWork() {
+    try (Loop loop = loop("the computing", Duration.ZERO)) {
+      Supplier<Boolean> work =
+          () -> {
+            Loop.interruptStuck();
+            Loop.interruptStuck();
+            return Thread.interrupted();
+          };
+
+      assertFalse(loop.turn(work, true));
+      assertEquals(1, logged.size());
+    }
   }
 }

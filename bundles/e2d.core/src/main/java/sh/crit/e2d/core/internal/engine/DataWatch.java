@@ -34,7 +34,7 @@ final class DataWatch {
     this.directory = parts.data();
     this.cluster = parts.cluster();
     this.clientUrl = clientUrl;
-    this.watch = new FactWatch<>(scheduler, "data directory", onNews);
+    this.watch = new FactWatch<DataDescriptor>(scheduler, "data directory", onNews).lasting();
     this.answeredNanos = scheduler.nanos();
   }
 

@@ -40,7 +40,7 @@ public final class Engine implements AutoCloseable {
   private final Scheduler scheduler;
   private final DecisionMaker decisionMaker;
   private final RestartPermits permits;
-  private final StepRunner runner;
+  private final StepSlot slot;
   private Observer observer;
   private final DecisionHistory history = new DecisionHistory();
   private final Runnable nextTick = this::scheduleTick;
@@ -51,10 +51,8 @@ public final class Engine implements AutoCloseable {
   private final long begun;
   private Memory memory;
   private Optional<Observation.StepReport> lastStep = Optional.empty();
-  private Optional<Step> busy = Optional.empty();
-  private Optional<CompletableFuture<Void>> ordered = Optional.empty();
   private boolean ready;
-  private boolean remembering;
+  private boolean permitting;
   private long unsavedNanos = Long.MIN_VALUE;
   private boolean stopping;
   private volatile boolean closed;
@@ -62,7 +60,6 @@ public final class Engine implements AutoCloseable {
   private long rounds;
   private volatile EtcdProcess.Subscription processChanges;
   private volatile Gossip.Subscription gossipChanges;
-  private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
   private volatile Optional<EngineState> snapshot = Optional.empty();
   private volatile String startProblem = "";
 
@@ -73,7 +70,7 @@ public final class Engine implements AutoCloseable {
     this.scheduler = parts.scheduler();
     this.decisionMaker = decisionMaker;
     this.permits = new RestartPermits(parts);
-    this.runner = new StepRunner(parts, permits);
+    this.slot = new StepSlot(scheduler, new StepRunner(parts, permits), this::round);
     this.observer = new Observer(config, parts, this::round);
     this.begun = scheduler.nanos();
     this.memory = Memory.fresh(begun);
@@ -127,37 +124,42 @@ public final class Engine implements AutoCloseable {
   /** Many changes at once cause one round. */
   private void wake() {
     if (!roundPending) {
-      roundPending = true;
       scheduler.execute(
           () -> {
             roundPending = false;
             round();
           });
+      roundPending = true;
     }
   }
 
+  private boolean isIdle() {
+    return slot.isFree() && !permitting;
+  }
+
   private void round() {
+    slot.settle();
     if (!ready || closed) {
       return;
     }
     observer.lookAtProcess();
     Observation seen = observer.observe(self(), config, state, lastStep);
-    if (busy.isEmpty() && !remembering && !stopping) {
+    if (isIdle() && !stopping) {
       rememberData(seen);
     }
-    if (busy.isEmpty() && !remembering && !stopping) {
+    if (isIdle() && !stopping) {
       if (!parts.gossip().state().joined() && scheduler.nanos() - begun < DEAF_NANOS) {
         memory = memory.listeningSince(scheduler.nanos());
       }
       Decision decision = decisionMaker.decide(config.spec(), seen, memory, scheduler.nanos());
       memory = decision.memory();
       note(decision, seen);
-      decision.step().ifPresentOrElse(this::carryOut, this::permitRestart);
+      decision.step().ifPresentOrElse(s -> carryOut(s, new CompletableFuture<>()), this::permitRestart);
     }
     publish(seen);
     boolean atGoal = snapshot.filter(EngineState::isAtGoal).isPresent();
     boolean majorityLost = memory.quorumLoss().sinceNanos().isPresent();
-    observer.poll(config, name, atGoal, busy.isPresent(), majorityLost);
+    observer.poll(config, name, atGoal, slot.hasStep(), majorityLost);
   }
 
   /** If saving fails, the node decides nevertheless, and tries again after the next reading. */
@@ -165,18 +167,14 @@ public final class Engine implements AutoCloseable {
     if (observer.data().atNanos() == unsavedNanos) {
       return;
     }
-    NodeState before = state;
-    NodeState next = ObservationNotes.of(before, seen);
-    if (next.equals(before)) {
-      return;
+    NodeState next = ObservationNotes.of(state, seen);
+    if (!next.equals(state)) {
+      long at = observer.data().atNanos();
+      slot.save(state, before -> next, outcome -> remembered(outcome, at));
     }
-    remembering = true;
-    long at = observer.data().atNanos();
-    scheduler.call("remember", () -> runner.save(before, next), r -> remembered(r.value(), at));
   }
 
   private void remembered(StepRunner.Outcome outcome, long at) {
-    remembering = false;
     state = outcome.state();
     if (outcome.failure() != null) {
       unsavedNanos = at;
@@ -184,11 +182,10 @@ public final class Engine implements AutoCloseable {
           "cannot save what is known about the data directory: {}",
           EngineErrors.line(outcome.failure()));
     }
-    round();
   }
 
   private void permitRestart() {
-    remembering = permits.grant(snapshot.orElseThrow(), () -> remembering = false);
+    permitting = permits.grant(snapshot.orElseThrow(), () -> permitting = false);
   }
 
   /**
@@ -203,19 +200,16 @@ public final class Engine implements AutoCloseable {
   }
 
   private void remember(UnaryOperator<NodeState> change, CompletableFuture<Void> done) {
-    remembering = true;
     NodeState before = state;
-    scheduler.call(
-        "order",
-        () -> runner.save(before, change.apply(before)),
-        r -> {
-          remembering = false;
-          state = r.value().state();
+    slot.save(
+        before,
+        change,
+        outcome -> {
+          state = outcome.state();
           if (before.heldData() && !state.heldData()) {
             memory = memory.withPast(false, false);
           }
-          EngineErrors.complete(done, r.value().failure());
-          round();
+          EngineErrors.complete(done, outcome.failure());
         });
   }
 
@@ -231,9 +225,8 @@ public final class Engine implements AutoCloseable {
             whenIdle(
                 done,
                 () -> {
-                  ordered = Optional.of(done);
                   history.ordered(rounds, scheduler.wallClock(), step);
-                  carryOut(step);
+                  carryOut(step, done);
                 }));
     return done;
   }
@@ -245,7 +238,7 @@ public final class Engine implements AutoCloseable {
       done.completeExceptionally(
           new E2dException(
               ErrorCode.PRECONDITION_FAILED, "core.order", name, why + "; nothing was changed"));
-    } else if (busy.isPresent() || remembering) {
+    } else if (!isIdle()) {
       scheduler.after(TICK, () -> whenIdle(done, task));
     } else {
       task.run();
@@ -274,20 +267,14 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  private void carryOut(Step step) {
-    busy = Optional.of(step);
-    idle = new CompletableFuture<>();
-    String as = name;
-    NodeState before = state;
-    scheduler.call("step", () -> runner.run(step, as, before), r -> carriedOut(step, r.value()));
+  private void carryOut(Step step, CompletableFuture<Void> done) {
+    slot.run(step, name, state, outcome -> carriedOut(step, outcome, done));
   }
 
-  private void carriedOut(Step step, StepRunner.Outcome outcome) {
-    busy = Optional.empty();
+  private void carriedOut(Step step, StepRunner.Outcome outcome, CompletableFuture<Void> done) {
     state = outcome.state();
     Exception failure = outcome.failure();
-    ordered.ifPresent(done -> EngineErrors.complete(done, failure));
-    ordered = Optional.empty();
+    EngineErrors.complete(done, failure);
     Optional<ErrorCode> code = Optional.ofNullable(failure).map(EngineErrors::code);
     String message = failure == null ? "" : EngineErrors.line(failure);
     lastStep =
@@ -297,15 +284,13 @@ public final class Engine implements AutoCloseable {
     if (failure != null && !code.orElseThrow().retryable()) {
       LOG.atWarn().addKeyValue("member", name).log("could not {}: {}", step.describe(), message);
     }
-    if (StepRunner.changesData(step)) {
+    if (StepSlot.changesData(step)) {
       observer.dataChanged();
     }
     if (failure != null && (step instanceof Step.Prepare || step instanceof Step.Prove)) {
       observer.refreshBackup();
     }
     observer.refreshCluster();
-    idle.complete(null);
-    round();
   }
 
   private void publish(Observation seen) {
@@ -338,7 +323,7 @@ public final class Engine implements AutoCloseable {
         () -> {
           stopping = true;
           round();
-          CompletableFuture<Void> unused = idle.thenRun(() -> done.complete(null));
+          CompletableFuture<Void> unused = slot.whenFree().thenRun(() -> done.complete(null));
         });
     return done;
   }

@@ -2,6 +2,7 @@ package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import sh.crit.e2d.brain.Fact;
 
 /**
@@ -16,6 +17,7 @@ final class FactWatch<T> {
   private final String source;
   private final Runnable onNews;
   private Fact<T> fact;
+  private boolean lasting;
   private boolean asking;
   private boolean again = true;
   private long generation;
@@ -30,6 +32,12 @@ final class FactWatch<T> {
     this.source = source;
     this.onNews = onNews;
     this.fact = new Fact.Unknown<>("not checked yet", source, scheduler.nanos());
+  }
+
+  /** Says that an answer takes as long as the data is large. */
+  FactWatch<T> lasting() {
+    lasting = true;
+    return this;
   }
 
   Fact<T> fact() {
@@ -48,11 +56,16 @@ final class FactWatch<T> {
       return;
     }
     boolean awaited = again;
+    long asked = generation;
+    Consumer<Scheduler.Result<T>> then = result -> answer(asked, now, result, awaited);
+    if (lasting) {
+      scheduler.call(source, question, then);
+    } else {
+      scheduler.callBrief(source, question, then);
+    }
     asking = true;
     again = false;
     askedNanos = now;
-    long asked = generation;
-    scheduler.call(source, question, result -> answer(asked, now, result, awaited));
   }
 
   /** A fact is dated by its question, so its age is never understated. */

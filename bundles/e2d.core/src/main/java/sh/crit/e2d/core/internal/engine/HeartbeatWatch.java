@@ -47,9 +47,9 @@ final class HeartbeatWatch {
     if (!leads || asking || scheduler.nanos() < nextNanos) {
       return;
     }
-    asking = true;
     List<Member> others = cluster.get().members().stream().filter(m -> m.id() != self).toList();
-    scheduler.call("pulse", () -> ask(others), this::answered);
+    scheduler.callBrief("pulse", () -> ask(others), this::answered);
+    asking = true;
   }
 
   /**

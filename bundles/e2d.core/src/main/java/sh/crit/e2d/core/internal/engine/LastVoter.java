@@ -37,8 +37,8 @@ final class LastVoter {
     if (now.voters() != 1) {
       settled = Set.of();
     } else if (!asking && !members.equals(settled) && leadsHere(now)) {
+      scheduler.callBrief("settle", () -> settle(members), this::answered);
       asking = true;
-      scheduler.call("settle", () -> settle(members), this::answered);
     }
   }
 

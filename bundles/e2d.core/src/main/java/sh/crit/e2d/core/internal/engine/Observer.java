@@ -61,7 +61,7 @@ final class Observer {
     this.heartbeat = new HeartbeatWatch(parts);
     this.discovery = new SeedingDiscovery(parts.discovery(), seeds -> parts.gossip().seeds(seeds));
     this.discovered = new FactWatch<>(parts.scheduler(), "discovery", this::discovered);
-    this.backup = new FactWatch<>(parts.scheduler(), "backup store", onNews);
+    this.backup = new FactWatch<BackupState>(parts.scheduler(), "backup store", onNews).lasting();
     this.offers = new RestoreOffers(parts, onNews);
     EtcdProcessState found = parts.process().state();
     this.process = refusals.judge(found, found.sinceNanos());

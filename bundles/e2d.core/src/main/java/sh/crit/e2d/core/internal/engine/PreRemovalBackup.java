@@ -87,11 +87,12 @@ final class PreRemovalBackup {
 
   private Attempt begin(Member member) {
     Attempt attempt = new Attempt(member.id(), scheduler.nanos());
-    last = Optional.of(attempt);
+    Optional<Attempt> begun = Optional.of(attempt);
     scheduler.call(
         "backup",
         () -> preChangeBackup.make(line -> LOG.debug("backup before a removal: {}", line)),
         made -> end(attempt, made));
+    last = begun;
     return attempt;
   }
 

@@ -45,7 +45,7 @@ final class RestartPermits {
     current = next;
     parts
         .scheduler()
-        .call(
+        .callBrief(
             "permit",
             () -> {
               parts.process().permitRestart(next.get());

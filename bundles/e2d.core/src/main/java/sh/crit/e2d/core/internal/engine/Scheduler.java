@@ -25,13 +25,23 @@ public interface Scheduler {
   void after(Duration delay, Runnable task);
 
   /**
-   * Runs blocking work on another thread, and then handles its result on the decision thread.
+   * Runs blocking work on another thread, and then handles its result on the decision thread. If
+   * this throws, as on a full heap, the work does not run. So a caller notes that it waits for a
+   * result only after this has returned.
    *
    * @param name for thread names and logs
    * @param work may block and throw
    * @param then receives the result; never called if the scheduler is closed first
    */
   <T> void call(String name, Callable<T> work, Consumer<Result<T>> then);
+
+  /**
+   * The same for work whose time does not depend on the size of the database. If it hangs for
+   * minutes, it is reported and interrupted.
+   */
+  default <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then) {
+    call(name, work, then);
+  }
 
   /**
    * The result of a call. Exactly one of the two is not null.

@@ -40,6 +40,7 @@ final class StepRunner {
   private final RestartPermits permits;
   private final PreRemovalBackup preRemovalBackup;
   private final ClusterChangeLock lock;
+  private volatile SavedState last;
 
   StepRunner(EngineParts parts, RestartPermits permits) {
     this.parts = parts;
@@ -60,6 +61,7 @@ final class StepRunner {
   /** Carries out the step. Failures are part of the outcome. */
   Outcome run(Step step, String name, NodeState state) {
     SavedState saved = new SavedState(parts.store(), state);
+    last = saved;
     try {
       if (!(step instanceof Step.MembershipChange) || step instanceof Step.Leave) {
         permits.end();
@@ -74,6 +76,7 @@ final class StepRunner {
   /** Saves what the node must remember from now on. */
   Outcome save(NodeState state, NodeState next) {
     SavedState saved = new SavedState(parts.store(), state);
+    last = saved;
     try {
       permits.end();
       saved.save(next);
@@ -124,11 +127,9 @@ final class StepRunner {
     return Optional.empty();
   }
 
-  /** Whether the step replaces the data directory. */
-  static boolean changesData(Step step) {
-    return step instanceof Step.MoveAside
-        || step instanceof Step.Found
-        || step instanceof Step.MoveDataAsideForRestore;
+  /** The outcome of a call that could not return one. What it had saved must not be forgotten. */
+  Outcome lost(NodeState before, Exception failure) {
+    return new Outcome(last == null ? before : last.state(), Optional.empty(), failure);
   }
 
   /**

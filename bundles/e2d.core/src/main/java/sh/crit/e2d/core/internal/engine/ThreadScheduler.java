@@ -23,6 +23,10 @@ import sh.crit.e2d.spi.notice.Loop;
 public final class ThreadScheduler implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadScheduler.class);
   private static final Duration WITHOUT_THREAD = Duration.ofSeconds(1);
+
+  /** Far more than the deadlines of all requests that such a call makes. */
+  private static final Duration BRIEF_CALL = Duration.ofMinutes(5);
+
   private final Exception outOfMemory = new IllegalStateException("the heap was full");
 
   private final ScheduledExecutorService decisions;
@@ -69,22 +73,32 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
   @Override
   public <T> void call(String name, Callable<T> work, Consumer<Result<T>> then) {
+    call(name, Loop.LASTING, work, then);
+  }
+
+  @Override
+  public <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then) {
+    call(name, BRIEF_CALL, work, then);
+  }
+
+  <T> void call(String name, Duration patience, Callable<T> work, Consumer<Result<T>> then) {
     try {
-      submit(workers, answering(name, work, then));
+      submit(workers, answering(name, patience, work, then));
     } catch (OutOfMemoryError e) {
       // No thread can be started. The work is tried again, because its caller waits for its result.
-      after(WITHOUT_THREAD, () -> call(name, work, then));
       LOG.error("no thread for {}; it will be tried again", name, e);
+      after(WITHOUT_THREAD, () -> call(name, patience, work, then));
     }
   }
 
   /** Makes beforehand all that it needs to answer, because the heap may be full by then. */
-  private <T> Runnable answering(String name, Callable<T> work, Consumer<Result<T>> then) {
+  private <T> Runnable answering(
+      String name, Duration patience, Callable<T> work, Consumer<Result<T>> then) {
     AtomicReference<Result<T>> result = new AtomicReference<>(new Result<>(null, outOfMemory));
     Runnable answer = () -> execute(() -> then.accept(result.get()));
     return () -> {
-      try {
-        result.set(perform(name, work));
+      try (Loop loop = new Loop("a task of the decision loop (" + name + ")", patience, LOG::error)) {
+        loop.turn(() -> result.set(perform(name, work)));
       } finally {
         Loop.insist(answer);
       }

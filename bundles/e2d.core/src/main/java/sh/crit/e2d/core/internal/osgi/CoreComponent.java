@@ -170,6 +170,7 @@ public final class CoreComponent implements Appliance {
     standby.start(engine, appliance.orders());
     providers.serve(engine::providersChanged, () -> addresses(gossip), gossip::sightings);
     engine.start();
+    scheduler.repeat("the watch over loops", Duration.ofSeconds(15), BRIEF, Loop::interruptStuck);
     scheduler.repeat("the check of the files", Duration.ofSeconds(5), BRIEF, this::lookAtFiles);
     scheduler.repeat(
         "the restart for new settings",

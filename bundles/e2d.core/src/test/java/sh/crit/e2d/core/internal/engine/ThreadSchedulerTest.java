@@ -83,4 +83,27 @@ class ThreadSchedulerTest {
       assertFalse(after.get(30, TimeUnit.SECONDS).toString().contains(failing));
     }
   }
+
+  @Test
+  void aCallThatHangsIsReportedAndEndsWithAFailure() throws Exception {
+    CompletableFuture<Scheduler.Result<Object>> told = new CompletableFuture<>();
+    CompletableFuture<Thread> worker = new CompletableFuture<>();
+    try (ThreadScheduler scheduler = new ThreadScheduler()) {
+      scheduler.call(
+          "discovery",
+          Duration.ZERO,
+          () -> {
+            worker.complete(Thread.currentThread());
+            return new CompletableFuture<>().get();
+          },
+          told::complete);
+      worker.get(30, TimeUnit.SECONDS);
+      assertTrue(Loop.problems().toString().contains("(discovery) stands still"));
+
+      scheduler.repeat("the watch", Duration.ofMillis(1), Loop.BRIEF, Loop::interruptStuck);
+
+      assertFalse(told.get(30, TimeUnit.SECONDS).ok());
+      assertFalse(Loop.problems().toString().contains("(discovery)"));
+    }
+  }
 }

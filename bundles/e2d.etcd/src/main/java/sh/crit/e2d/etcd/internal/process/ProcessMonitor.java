@@ -147,6 +147,7 @@ final class ProcessMonitor {
     LockSupport.unpark(reader);
     long before;
     do {
+      watching.progress();
       before = lines.get();
       reader.join(LAST_LINES.toMillis());
     } while (reader.isAlive() && before != lines.get());
@@ -216,6 +217,7 @@ final class ProcessMonitor {
       clues.accept(line);
     }
     lines.incrementAndGet();
+    reading.progress();
     if (!replaying) {
       forward(line);
     }
