@@ -6,11 +6,13 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A process as /proc shows it. A process may end at any moment, and those of other users may be
@@ -24,9 +26,6 @@ public final class ProcessInfo {
 
   /** The kernel appends this to the name of an open file that was deleted. */
   private static final String REMOVED = " (deleted)";
-
-  private static final Pattern BYTES =
-      Pattern.compile("(?m)^(?:rchar|wchar|read_bytes|write_bytes): (\\d+)$");
 
   private final ProcessHandle process;
   private final Path directory;
@@ -72,14 +71,51 @@ public final class ProcessInfo {
 
   /** Whether one of its threads has this name. */
   public boolean hasThread(String name) {
-    String[] threads = directory.resolve("task").toFile().list();
-    return threads != null
-        && Arrays.stream(threads).anyMatch(id -> text("task/" + id + "/comm").strip().equals(name));
+    return ofThreads("comm").anyMatch(text -> text.strip().equals(name));
+  }
+
+  /** Whether one of its threads waits for a disk. A long sync shows in no counter. */
+  public boolean waitsForDisk() {
+    return ofThreads("stat").anyMatch(text -> text.contains(") D "));
+  }
+
+  private Stream<String> ofThreads(String file) {
+    return Stream.ofNullable(directory.resolve("task").toFile().list())
+        .flatMap(Arrays::stream)
+        .map(id -> text("task/" + id + "/" + file));
   }
 
   /** The bytes that it has read and written so far, on disks and through system calls. */
   public long bytesMoved() {
-    return BYTES.matcher(text("io")).results().mapToLong(n -> Long.parseLong(n.group(1))).sum();
+    return counted("io", "rchar|wchar|read_bytes|write_bytes");
+  }
+
+  /** The same without what it has read from the cache or the network. */
+  public long bytesWrittenOrReadFromDisk() {
+    return counted("io", "wchar|read_bytes|write_bytes");
+  }
+
+  /** The bytes that it has written through system calls. */
+  public long bytesWritten() {
+    return counted("io", "wchar");
+  }
+
+  /** The bytes that it has read from disks, and the most that it has held in memory. */
+  public long bytesLoaded() {
+    return counted("io", "read_bytes") + counted("status", "VmHWM") * 1024;
+  }
+
+  /** The processor time that it has used. */
+  public Duration processorTime() {
+    return process.info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+
+  private long counted(String file, String names) {
+    return Pattern.compile("(?m)^(?:" + names + "):\\s*(\\d+)")
+        .matcher(text(file))
+        .results()
+        .mapToLong(number -> Long.parseLong(number.group(1)))
+        .sum();
   }
 
   private String text(String file) {

@@ -1,17 +1,12 @@
 package sh.crit.e2d.etcd.internal.restore;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.files.ProcessInfo;
 
 /**
  * Ends a process that has stopped working. How long its work takes depends on the size of the
@@ -28,9 +23,6 @@ final class Watchdog {
 
   /** It also writes less than this in a second, for its log and to answer health checks. */
   private static final long IDLE_BYTES = 2048;
-
-  private static final Pattern TRANSFERRED =
-      Pattern.compile("^(?:wchar|read_bytes|write_bytes): (\\d+)$", Pattern.MULTILINE);
 
   private final Process process;
   private final Duration patience;
@@ -70,46 +62,17 @@ final class Watchdog {
     if (!process.isAlive()) {
       return;
     }
-    Work now = new Work(process.info().totalCpuDuration().orElse(Duration.ZERO), transferred());
+    ProcessInfo info = ProcessInfo.of(process.toHandle());
+    Work now = new Work(info.processorTime(), info.bytesWrittenOrReadFromDisk());
     boolean computes =
         now.processor().minus(before.processor()).compareTo(patience.dividedBy(IDLE_SHARE)) > 0;
     boolean transfers = now.bytes() - before.bytes() > IDLE_BYTES * patience.toMillis() / 1000;
-    if (computes || transfers || waitsForDisk()) {
+    if (computes || transfers || info.waitsForDisk()) {
       watch(now);
       return;
     }
     ended = true;
     LOGGER.warn("process {} of a restore: {}", process.pid(), verdict().orElseThrow());
     process.destroyForcibly();
-  }
-
-  private long transferred() {
-    return TRANSFERRED
-        .matcher(read(proc().resolve("io")))
-        .results()
-        .mapToLong(counter -> Long.parseLong(counter.group(1)))
-        .sum();
-  }
-
-  /** A long sync shows in no counter. A process cannot be ended in one either. */
-  private boolean waitsForDisk() {
-    String[] threads = proc().resolve("task").toFile().list();
-    return threads != null
-        && Stream.of(threads)
-            .anyMatch(id -> read(proc().resolve("task/" + id + "/stat")).contains(") D "));
-  }
-
-  private Path proc() {
-    return Path.of("/proc", Long.toString(process.pid()));
-  }
-
-  /** Empty on other systems than Linux, and for a thread that has ended. */
-  private static String read(Path file) {
-    try {
-      return Files.readString(file, StandardCharsets.ISO_8859_1);
-    } catch (IOException e) {
-      LOGGER.debug("{} cannot be read: {}", file, e.toString());
-      return "";
-    }
   }
 }

@@ -49,6 +49,6 @@ final class ProcessWork {
   private void look(long now) {
     since = now;
     bytes = ProcessInfo.of(process).bytesMoved();
-    cpuNanos = process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
+    cpuNanos = ProcessInfo.of(process).processorTime().toNanos();
   }
 }
