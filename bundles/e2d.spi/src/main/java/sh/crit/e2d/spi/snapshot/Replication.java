@@ -73,5 +73,12 @@ public interface Replication {
      *     gone on with another history
      */
     Optional<Changes> after(long revision, boolean search) throws E2dException;
+
+    /**
+     * For a caller that cannot wait, after a search that has found no changes.
+     *
+     * @throws E2dException COMPACTED if a backup has later revisions, whose changes may yet arrive
+     */
+    default void requireComplete() throws E2dException {}
   }
 }

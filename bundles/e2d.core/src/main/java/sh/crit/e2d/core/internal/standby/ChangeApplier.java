@@ -80,6 +80,11 @@ final class ChangeApplier {
     }
   }
 
+  /** See {@link Replication.Tail#requireComplete}. */
+  void requireComplete() throws E2dException {
+    tail.requireComplete();
+  }
+
   /**
    * Applies the next changes, or records in the role why that ends.
    *

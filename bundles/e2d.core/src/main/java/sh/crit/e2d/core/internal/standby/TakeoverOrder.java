@@ -339,6 +339,7 @@ final class TakeoverOrder {
         throw new E2dException(
             ErrorCode.PRECONDITION_FAILED, "standby.takeover", "", found.get().what());
       }
+      changes.requireComplete();
       return false;
     }
     return now.position().revision() < heartbeat.revision() || heartbeat.equals(lag.watch().last());

@@ -27,6 +27,9 @@ final class SimBucket {
   boolean slow;
   boolean stale;
 
+  /** Whether a backup has revisions whose changes are still awaited. */
+  boolean late;
+
   /** Oldest first. */
   final List<Backup> backups = new ArrayList<>();
 

@@ -87,7 +87,19 @@ final class SimLife implements StandbyNode, Replication {
 
   @Override
   public Tail tail(String url, History history) {
-    return (revision, search) -> store(url).after(history, revision);
+    return new Tail() {
+      @Override
+      public Optional<Changes> after(long revision, boolean search) throws E2dException {
+        return store(url).after(history, revision);
+      }
+
+      @Override
+      public void requireComplete() throws E2dException {
+        if (world.at(url).store.late) {
+          throw SimRegions.failure(ErrorCode.COMPACTED, "only a newer backup goes on");
+        }
+      }
+    };
   }
 
   @Override

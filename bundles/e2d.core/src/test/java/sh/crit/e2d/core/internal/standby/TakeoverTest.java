@@ -109,6 +109,20 @@ class TakeoverTest {
   }
 
   @Test
+  void onlyForceGivesUpWritesThatALostPrimaryHasBackedUp() throws E2dException {
+    world.pass(20_000);
+    powerOffThePrimary();
+    world.pass(10_000);
+    primary.store.late = true;
+
+    assertFails(plan(false, "at most this is lost").action()::run, "only a newer backup goes on");
+    assertFalse(standby.takesWrites());
+
+    List<String> unused = plan(true, "at most this is lost").action().run();
+    assertTrue(standby.takesWrites());
+  }
+
+  @Test
   void aPrimaryThatIsBackBeforeTheConfirmationIsNotLost() throws E2dException {
     world.pass(20_000);
     powerOffThePrimary();

@@ -37,6 +37,7 @@ public final class ChainTail implements Replication.Tail {
   private final ChunkStore chunks;
   private final History history;
   private Optional<Chunk> last = Optional.empty();
+  private volatile Optional<E2dException> awaited = Optional.empty();
 
   public ChainTail(Catalog.Opening opening, ChunkStore chunks, History history) {
     this(opening, chunks, history, InstantSource.system());
@@ -71,7 +72,16 @@ public final class ChainTail implements Replication.Tail {
     }
   }
 
+  @Override
+  public void requireComplete() throws E2dException {
+    Optional<E2dException> missing = awaited;
+    if (missing.isPresent()) {
+      throw missing.get();
+    }
+  }
+
   private Optional<Changes> search(Catalog catalog, long revision) throws E2dException {
+    awaited = Optional.empty();
     Listing listing = catalog.look();
     Entry newest = listing.newest().orElseThrow(() -> catalog.missing(""));
     String url = catalog.url();
@@ -106,6 +116,7 @@ public final class ChainTail implements Replication.Tail {
     if (!problem.isEmpty()) {
       throw failure(ErrorCode.SNAPSHOT_DAMAGED, url, what + ": " + problem);
     }
+    awaited = late ? Optional.of(failure(ErrorCode.COMPACTED, url, what)) : Optional.empty();
     return Optional.empty();
   }
 

@@ -214,8 +214,12 @@ class RecorderBackupTest {
   }
 
   private Optional<Replication.Changes> after(long revision) throws E2dException {
+    return tail().after(revision, true);
+  }
+
+  private ChainTail tail() throws E2dException {
     Replication.History history = ChainTail.history(open().look().newest().orElseThrow());
-    return new ChainTail(this::open, chunks, history, world.timing).after(revision, true);
+    return new ChainTail(this::open, chunks, history, world.timing);
   }
 
   /** Returns the end of a chain that a backup has just overtaken. */
@@ -234,6 +238,19 @@ class RecorderBackupTest {
 
     recorder.turn(true);
     assertEquals(stored + 1, after(stored).orElseThrow().revisions().get(0).number());
+  }
+
+  @Test
+  void changesThatAreLateAreMissingForATakeover() throws Exception {
+    long stored = overtaken();
+    ChainTail tail = tail();
+    assertEquals(Optional.empty(), tail.after(stored, true));
+    assertEquals(ErrorCode.COMPACTED, assertThrows(E2dException.class, tail::requireComplete).code());
+
+    recorder.turn(true);
+
+    assertEquals(Optional.empty(), tail.after(world.etcd.revision, true));
+    tail.requireComplete();
   }
 
   @Test
