@@ -1,6 +1,5 @@
 package sh.crit.e2d.brain.internal;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +24,6 @@ import sh.crit.e2d.brain.Memory;
  */
 final class BackupChoice {
   static final String OR_EMPTY = " (to found an empty cluster anyway: e2d bootstrap --new)";
-
-  /**
-   * How long a node is waited for that is reading its store. That takes time when many changes were
-   * stored after a backup; beyond this, the store hangs.
-   */
-  private static final Duration LONGEST_READING = Duration.ofMinutes(30);
 
   private BackupChoice() {}
 
@@ -162,20 +155,16 @@ final class BackupChoice {
    * should not be advised to found an empty cluster.
    */
   private static boolean isEarly(RuleContext context) {
-    return context.withoutQuorumNanos() < timeout(context, context.seen().backup().isPending());
-  }
-
-  /** For how many nanoseconds it is no trouble that the content of a store is unknown. */
-  private static long timeout(RuleContext context, boolean reading) {
-    long usual = context.spec().healthTimeout().toNanos();
-    return reading ? Math.max(usual, LONGEST_READING.toNanos()) : usual;
+    return context.seen().backup().isPending()
+        || context.withoutQuorumNanos() < context.spec().healthTimeout().toNanos();
   }
 
   /**
    * Why nothing is proposed yet: another node may know a better backup. This node waits for each as
-   * long as a member may be unreachable, and longer for one that is reading its store. No empty
-   * cluster is founded while a founder, or a node that had a backup before, has not announced its
-   * backups. A node that takes no part does not prevent that.
+   * long as a member may be unreachable, and for one that reads its store as long as it says so,
+   * which it does while it makes progress. No empty cluster is founded while a founder, or a node
+   * that had a backup before, has not announced its backups. A node that takes no part does not
+   * prevent that.
    */
   static Optional<Decision> waitForAnnouncements(
       RuleContext context, List<Ballot.Founder> founders) {
@@ -190,8 +179,7 @@ final class BackupChoice {
     }
     boolean reading = untold.stream().anyMatch(KnownBackups.SilentNode::reading);
     String then =
-        ", for up to "
-            + (reading ? LONGEST_READING.toMinutes() + " minutes" : "healthCheckTimeout")
+        (reading ? ", as long as that makes progress" : ", for up to healthCheckTimeout")
             + "; then backup "
             + wanted(context)
             + " is used";
@@ -235,7 +223,7 @@ final class BackupChoice {
   private static boolean isNew(RuleContext context, KnownBackups.SilentNode untold) {
     long now = context.nowNanos();
     long since = context.memory().restoreProgress().untoldSince().getOrDefault(untold.node(), now);
-    return now - since <= timeout(context, untold.reading());
+    return untold.reading() || now - since <= context.spec().healthTimeout().toNanos();
   }
 
   private static List<String> lines(List<KnownBackups.SilentNode> untold, String last) {

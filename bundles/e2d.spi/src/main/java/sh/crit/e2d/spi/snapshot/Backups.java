@@ -27,6 +27,14 @@ public interface Backups {
   Optional<Offer> newest() throws E2dException;
 
   /**
+   * A number that changes while {@link #newest} makes progress, which takes as long as there are
+   * changes to check. Returns at once.
+   */
+  default long progress() {
+    return 0;
+  }
+
+  /**
    * The ID of the backup that {@link #newest} last refused to offer without an operator's order,
    * because it is not encrypted although backups have to be. Or, as {@code ID@REVISION}, the last
    * state that works of a backup whose changes cannot all be applied.

@@ -154,7 +154,9 @@ public final class Engine implements AutoCloseable {
       Decision decision = decisionMaker.decide(config.spec(), seen, memory, scheduler.nanos());
       memory = decision.memory();
       note(decision, seen);
-      decision.step().ifPresentOrElse(s -> carryOut(s, new CompletableFuture<>()), this::permitRestart);
+      decision
+          .step()
+          .ifPresentOrElse(s -> carryOut(s, new CompletableFuture<>()), this::permitRestart);
     }
     publish(seen);
     boolean atGoal = snapshot.filter(EngineState::isAtGoal).isPresent();

@@ -36,6 +36,7 @@ final class Observer {
   private final RestoreOffers offers;
   private final String clientUrl;
   private final DataRefusals refusals;
+  private final StoreReading storeReading = new StoreReading();
   private EtcdProcessState process;
   private boolean readsBackups;
 
@@ -157,7 +158,11 @@ final class Observer {
       return new Fact.Known<>(BackupState.NOT_CONFIGURED, "configuration", now);
     }
     Fact<BackupState> fact = backup.fact();
-    return readsBackups && !storeFailed && fact.value().isEmpty()
+    boolean reading = readsBackups && !storeFailed && fact.value().isEmpty();
+    if (storeReading.hangs(reading, reading ? parts.restorer().progress() : 0, now)) {
+      return new Fact.Unknown<>(StoreReading.HANGS, fact.source(), fact.atNanos());
+    }
+    return reading
         ? new Fact.Unknown<>(BackupState.STILL_READ, fact.source(), fact.atNanos(), true)
         : fact;
   }
@@ -167,7 +172,7 @@ final class Observer {
       Optional<BackupState.Offer> newest = parts.restorer().newest();
       storeFailed = false;
       return newest.map(BackupState::holds).orElse(BackupState.EMPTY).in(config.sharedStore());
-    } catch (E2dException e) {
+    } catch (E2dException | RuntimeException | Error e) {
       storeFailed = parts.restorer().isReady();
       throw e;
     }

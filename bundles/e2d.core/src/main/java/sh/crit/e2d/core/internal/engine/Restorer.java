@@ -16,6 +16,11 @@ public interface Restorer {
   /** The newest usable backup. Empty when the store answers and has none. */
   Optional<BackupState.Offer> newest() throws E2dException;
 
+  /** A number that changes while {@link #newest} makes progress. Does not block. */
+  default long progress() {
+    return 0;
+  }
+
   /**
    * What {@link #newest} offers only after an order: a backup that is not encrypted, or, as
    * ID@REVISION, the last state before changes that cannot be applied.

@@ -24,7 +24,10 @@ final class StepSlot {
   private Scheduler.Result<Outcome> result;
 
   private record Work(
-      Optional<Step> step, NodeState before, Consumer<Outcome> then, CompletableFuture<Void> over) {}
+      Optional<Step> step,
+      NodeState before,
+      Consumer<Outcome> then,
+      CompletableFuture<Void> over) {}
 
   /**
    * @param onEnd called when work has ended, and should call {@link #settle}

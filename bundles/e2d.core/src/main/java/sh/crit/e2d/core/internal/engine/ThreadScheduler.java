@@ -97,7 +97,8 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     AtomicReference<Result<T>> result = new AtomicReference<>(new Result<>(null, outOfMemory));
     Runnable answer = () -> execute(() -> then.accept(result.get()));
     return () -> {
-      try (Loop loop = new Loop("a task of the decision loop (" + name + ")", patience, LOG::error)) {
+      try (Loop loop =
+          new Loop("a task of the decision loop (" + name + ")", patience, LOG::error)) {
         loop.turn(() -> result.set(perform(name, work)));
       } finally {
         Loop.insist(answer);

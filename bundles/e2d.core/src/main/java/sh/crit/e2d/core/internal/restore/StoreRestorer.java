@@ -124,7 +124,12 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public Optional<BackupState.Offer> newest() throws E2dException {
-    return backups().newest().map(StoreRestorer::offer);
+    return backups().newest().map(PeerBackups::offer);
+  }
+
+  @Override
+  public long progress() {
+    return backups.get().map(Backups::progress).orElse(0L);
   }
 
   @Override
@@ -140,17 +145,6 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   @Override
   public boolean isReady() {
     return backups.get().isPresent();
-  }
-
-  private static BackupState.Offer offer(Backups.Offer offer) {
-    return new BackupState.Offer(
-        offer.id(),
-        offer.revision(),
-        offer.clusterId(),
-        offer.term(),
-        offer.index(),
-        offer.time().toEpochMilli(),
-        offer.verified());
   }
 
   /** Reads the backup from this node's store or, if that fails, from a node that can read it. */

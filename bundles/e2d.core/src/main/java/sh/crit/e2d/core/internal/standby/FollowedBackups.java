@@ -154,6 +154,11 @@ public final class FollowedBackups implements Backups {
   }
 
   @Override
+  public long progress() {
+    return own.progress();
+  }
+
+  @Override
   public Optional<String> withheld() {
     return own.withheld();
   }

@@ -20,7 +20,8 @@ final class DatabaseWork {
    * @param directory where the database is
    */
   static long loaded(long pid, Path directory) {
-    return ProcessHandle.of(pid).map(ProcessInfo::of).map(ProcessInfo::bytesLoaded).orElse(0L) + size(directory);
+    return ProcessHandle.of(pid).map(ProcessInfo::of).map(ProcessInfo::bytesLoaded).orElse(0L)
+        + size(directory);
   }
 
   /** Returns the bytes that a process has written. */

@@ -16,9 +16,7 @@ final class StartWatch {
    */
   static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  /**
-   * After half an hour the node itself takes a store that is still being read for a hanging one.
-   */
+  /** After this time the command ends, and the node goes on reading by itself. */
   private static final Duration READING = Duration.ofMinutes(35);
 
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(25);

@@ -141,7 +141,7 @@ class StartWatchTest {
   void waitsWhileAStoreIsBeingReadUntilTheNodeAsksForHelp() {
     String own = "the backup store: it is still being read";
     for (int second = 0; second < 1000; second++) {
-      String line = second < 500 ? own : "n2 to finish reading its backup store, for up to 30";
+      String line = second < 500 ? own : "n2 to finish reading its backup store";
       assertFalse(watch.isOver(waiting(line), seconds(second)));
     }
     Readiness hangs = waiting(own + " (to found an empty cluster anyway: e2d bootstrap --new)");

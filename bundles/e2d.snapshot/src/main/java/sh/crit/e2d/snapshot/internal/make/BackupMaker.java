@@ -296,8 +296,9 @@ public final class BackupMaker {
     BackupFormat form = settings.form();
     boolean sizeNeeded = form.encrypted() && form.family() == BackupFormat.Family.E2D;
     Path scratch = settings.files().home().resolve("snapshot");
+    ByteListener spooling = ByteListener.reporting("received", "etcd's snapshot", progress);
     try (EtcdContent.Snapshot snapshot = member.snapshot();
-        SnapshotStream source = SnapshotStream.of(snapshot, sizeNeeded, scratch);
+        SnapshotStream source = SnapshotStream.of(snapshot, sizeNeeded, scratch, spooling);
         Upload upload = catalog.store().write(object, source.bytes().orElse(0))) {
       String url = catalog.store().url(object);
       Backup.Order order = new Backup.Order(url, form, settings.caKey(), source.bytes());

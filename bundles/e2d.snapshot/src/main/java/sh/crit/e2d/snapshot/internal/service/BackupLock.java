@@ -8,28 +8,42 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Allows one backup at a time on this node, and none while old ones are deleted. Others wait while
  * it makes progress, so that a hanging store does not block all later backups and the orders that
- * begin with one.
+ * begin with one. In the end such work is given up.
  */
 final class BackupLock {
   /** The longest time without progress. */
   static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+  /** Then work is given up. Far longer than etcd and the clients of stores wait by themselves. */
+  private static final Duration HOPELESS = Duration.ofMinutes(20);
+
+  private static final Duration WATCH = Duration.ofMinutes(1);
   private static final long LOOK_MILLIS = 200;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final KnownStore known;
   private final Timing clock;
+  private final StoreTurns turns;
   private volatile String words = "";
-  private volatile Duration heard = Duration.ZERO;
 
   BackupLock(KnownStore known, Timing clock) {
     this.known = known;
     this.clock = clock;
+    this.turns = new StoreTurns(known, clock);
+  }
+
+  /** From now on, interrupts work that has stopped making progress. */
+  void watch() {
+    clock.after(
+        WATCH,
+        () -> {
+          turns.interruptIfSilent(HOPELESS);
+          watch();
+        });
   }
 
   /** Work on the open store under the lock, which reports its progress. */
@@ -45,39 +59,41 @@ final class BackupLock {
   <T> T take(Consumer<String> progress, Work<T> work) throws E2dException {
     await(progress);
     try {
-      String since = "since " + clock.instant().truncatedTo(ChronoUnit.SECONDS);
-      words = since;
-      heard(Duration.ZERO);
-      Consumer<String> lines =
-          line -> {
-            words = since + " (" + line + ")";
-            heard(Duration.ZERO);
-            progress.accept(line);
-          };
-      try (Store store = new ProgressStore(known.stores().open(known.url()), this::heard)) {
-        return work.run(new Catalog(store, known.cache()), lines);
-      }
+      return turns.turn(() -> perform(progress, work));
     } finally {
       lock.unlock();
     }
   }
 
-  /**
-   * Records progress.
-   *
-   * @param silence how long the next progress may take, in addition to {@link #TIMEOUT}
-   */
-  private void heard(Duration silence) {
-    heard = clock.elapsed().plus(silence);
+  private <T> T perform(Consumer<String> progress, Work<T> work) throws E2dException {
+    String since = "since " + clock.instant().truncatedTo(ChronoUnit.SECONDS);
+    words = since;
+    Consumer<String> lines =
+        line -> {
+          words = since + " (" + line + ")";
+          turns.heard(Duration.ZERO);
+          progress.accept(line);
+        };
+    try (Catalog catalog = turns.open()) {
+      return work.run(catalog, lines);
+    } catch (E2dException e) {
+      throw turns.wasInterrupted() ? givenUp(e) : e;
+    }
+  }
+
+  private E2dException givenUp(E2dException cause) {
+    return new E2dException(
+        ErrorCode.UNREACHABLE,
+        "snapshot",
+        known.url(),
+        "%s: a backup was given up after %s min without progress; check whether the store hangs"
+            .formatted(known.url(), HOPELESS.toMinutes()),
+        cause);
   }
 
   /** Whether work is running and makes progress. */
   boolean isProgressing() {
-    return lock.isLocked() && !silent();
-  }
-
-  private boolean silent() {
-    return clock.elapsed().minus(heard).compareTo(TIMEOUT) > 0;
+    return lock.isLocked() && !turns.isSilent(TIMEOUT);
   }
 
   private void await(Consumer<String> progress) throws E2dException {
@@ -87,7 +103,7 @@ final class BackupLock {
       }
       progress.accept("waiting for another backup, which has been running " + words);
       while (!lock.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-        if (silent()) {
+        if (turns.isSilent(TIMEOUT)) {
           throw stuck();
         }
       }

@@ -196,6 +196,7 @@ public final class BackupNode {
 
   public void start() {
     tester.clean();
+    service.watch();
     if (!settings.interval().isZero()) {
       Job job =
           new Job("backup", settings.interval(), BEFORE_FIRST, leads, this::backUp, status::next);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -54,6 +55,10 @@ public final class BackupOffers implements Backups {
 
   private final Map<String, String> unusable;
   private final boolean followed;
+
+  /** Of all stores, also those that a standby follows. */
+  private final AtomicLong answers;
+
   private volatile Optional<String> withheld = Optional.empty();
   private volatile Optional<String> refused = Optional.empty();
   private volatile String released = "";
@@ -81,7 +86,7 @@ public final class BackupOffers implements Backups {
   }
 
   BackupOffers(KnownStore known, boolean encrypted, Pruner pruner, Fetcher fetcher, Points points) {
-    this(known, encrypted, pruner, fetcher, points, false);
+    this(known, encrypted, pruner, fetcher, points, false, new AtomicLong());
   }
 
   private BackupOffers(
@@ -90,7 +95,9 @@ public final class BackupOffers implements Backups {
       Pruner pruner,
       Fetcher fetcher,
       Points points,
-      boolean followed) {
+      boolean followed,
+      AtomicLong answers) {
+    this.answers = answers;
     this.followed = followed;
     this.known = known;
     this.encrypted = encrypted;
@@ -102,14 +109,19 @@ public final class BackupOffers implements Backups {
 
   /** The offers of the store that a standby follows, in which nothing is deleted. */
   BackupOffers at(KnownStore other, Points ofThatStore) {
-    return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore, true);
+    return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore, true, answers);
   }
 
   @Override
   public Optional<Offer> newest() throws E2dException {
-    try (Catalog catalog = known.open()) {
+    try (Catalog catalog = known.open(silence -> answers.incrementAndGet())) {
       return newest(catalog, catalog.look());
     }
+  }
+
+  @Override
+  public long progress() {
+    return answers.get();
   }
 
   private Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {

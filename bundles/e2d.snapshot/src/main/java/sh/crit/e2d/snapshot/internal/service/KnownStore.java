@@ -1,6 +1,8 @@
 package sh.crit.e2d.snapshot.internal.service;
 
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
@@ -28,5 +30,10 @@ record KnownStore(
 
   Catalog open() throws E2dException {
     return new Catalog(stores.open(url), cache);
+  }
+
+  /** Opens it and reports its progress, as {@link ProgressStore} does. */
+  Catalog open(Consumer<Duration> sign) throws E2dException {
+    return new Catalog(new ProgressStore(stores.open(url), sign), cache);
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.storage.Condition;
@@ -88,11 +89,13 @@ final class ProgressStore implements Store {
   @Override
   public Upload write(String name, long expectedBytes) throws E2dException {
     Upload upload = heard(store.write(name, expectedBytes));
+    AtomicLong written = new AtomicLong();
     OutputStream stream =
         new FilterOutputStream(upload.stream()) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             out.write(bytes, offset, length);
+            written.addAndGet(length);
             sign.accept(Duration.ZERO);
           }
         };
@@ -104,6 +107,8 @@ final class ProgressStore implements Store {
 
       @Override
       public StoredObject complete(Condition condition) throws E2dException {
+        // Like a copy: a file system may only now write the bytes to its disk.
+        sign.accept(Duration.ofSeconds(written.get() >> MEBI));
         return sized(upload.complete(condition));
       }
 

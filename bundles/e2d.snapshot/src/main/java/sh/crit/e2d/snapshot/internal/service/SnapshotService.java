@@ -66,6 +66,11 @@ public final class SnapshotService implements Snapshots {
     return status.state(clock.instant(), turn.isProgressing());
   }
 
+  /** From now on, gives up a backup that has stopped making progress. */
+  void watch() {
+    turn.watch();
+  }
+
   /** Whether a backup is being made, and makes progress. */
   boolean isProgressing() {
     return turn.isProgressing();

@@ -2,7 +2,6 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 
@@ -14,6 +13,7 @@ final class StoreTurns {
   private final KnownStore known;
   private final Timing timing;
   private Optional<Thread> thread = Optional.empty();
+  private boolean interrupted;
   private volatile Duration heard = Duration.ZERO;
 
   StoreTurns(KnownStore known, Timing timing) {
@@ -23,26 +23,46 @@ final class StoreTurns {
 
   /** Opens the store, whose answers and transferred bytes then count as progress. */
   Catalog open() throws E2dException {
-    return new Catalog(
-        new ProgressStore(known.stores().open(known.url()), this::heard), known.cache());
+    return known.open(this::heard);
   }
 
-  private void heard(Duration silence) {
+  /**
+   * Records progress.
+   *
+   * @param silence how much longer than usual the next progress may take
+   */
+  void heard(Duration silence) {
     heard = timing.elapsed().plus(silence);
   }
 
-  <T> T turn(Supplier<T> work) {
+  interface Turn<T, E extends Exception> {
+    T run() throws E;
+  }
+
+  <T, E extends Exception> T turn(Turn<T, E> work) throws E {
     heard(Duration.ZERO);
     synchronized (this) {
       thread = Optional.of(Thread.currentThread());
     }
     try {
-      return work.get();
+      return work.run();
     } finally {
-      synchronized (this) {
-        thread = Optional.empty();
-      }
+      end();
     }
+  }
+
+  /** The interrupt was meant for the turn, and must not reach what its thread does next. */
+  private synchronized void end() {
+    thread = Optional.empty();
+    if (interrupted) {
+      interrupted = false;
+      boolean unused = Thread.interrupted();
+    }
+  }
+
+  /** Whether the running turn was interrupted for its silence. */
+  synchronized boolean wasInterrupted() {
+    return interrupted;
   }
 
   /** Whether a turn is running, and has made no progress for that long. */
@@ -52,6 +72,7 @@ final class StoreTurns {
 
   synchronized void interruptIfSilent(Duration time) {
     if (isSilent(time)) {
+      interrupted = true;
       thread.orElseThrow().interrupt();
     }
   }

@@ -245,7 +245,8 @@ class RecorderBackupTest {
     long stored = overtaken();
     ChainTail tail = tail();
     assertEquals(Optional.empty(), tail.after(stored, true));
-    assertEquals(ErrorCode.COMPACTED, assertThrows(E2dException.class, tail::requireComplete).code());
+    assertEquals(
+        ErrorCode.COMPACTED, assertThrows(E2dException.class, tail::requireComplete).code());
 
     recorder.turn(true);
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +86,48 @@ class HangTest {
     first.join();
     assertEquals(9, bench.backup(node, 9).revision());
     assertEquals("", node.service().state().problem());
+  }
+
+  @Test
+  void aHangingBackupIsGivenUpAndTheNextOneIsMade() throws Exception {
+    Bench bench = new Bench(dir);
+    bench.interval = Duration.ZERO;
+    BackupNode node = bench.node();
+    node.start();
+    bench.faults.hangsAt = 1;
+    FutureTask<Boolean> first =
+        new FutureTask<>(
+            () -> {
+              assertThrows(E2dException.class, () -> node.service().make(false, line -> {}));
+              return Thread.interrupted();
+            });
+    new Thread(first).start();
+    assertTrue(bench.faults.hanging.await(1, TimeUnit.MINUTES));
+    bench.timing.pass(Duration.ofMinutes(20));
+    assertFalse(first.isDone());
+
+    bench.timing.pass(Duration.ofMinutes(1));
+
+    assertFalse(first.get(20, TimeUnit.SECONDS));
+    String problem = node.service().state().problem();
+    assertTrue(problem.contains("given up after 20 min without progress"), problem);
+    assertEquals(9, bench.backup(node, 9).revision());
+    assertEquals("", node.service().state().problem());
+  }
+
+  /** Nodes that restore wait for each other as long as this number changes. */
+  @Test
+  void lookingForTheNewestBackupShowsProgressBeforeItEnds() throws Exception {
+    Bench bench = new Bench(dir);
+    bench.backup(bench.node(), 7);
+    BackupOffers offers = bench.node().offers();
+    List<Long> seen = new ArrayList<>();
+    bench.faults.meanwhile = () -> seen.add(offers.progress());
+    bench.faults.meanwhileAt = bench.faults.calls.size() + 2;
+
+    assertTrue(offers.newest().isPresent());
+
+    assertTrue(seen.get(0) > 0 && offers.progress() > seen.get(0), seen::toString);
   }
 
   /** An overdue backup is reported without another attempt. */
