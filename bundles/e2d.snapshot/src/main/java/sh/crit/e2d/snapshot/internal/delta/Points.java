@@ -222,7 +222,8 @@ public final class Points {
       chain.requireWhole();
       throw missing(
           base.id() + "@" + revision,
-          "the changes after backup " + base.id() + " lead to revision " + chain.reach());
+          "the changes after backup %s lead to revision %s; name that one or an earlier one"
+              .formatted(base.id(), chain.reach()));
     }
     return new Point(chain, revision, true);
   }

@@ -12,6 +12,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
@@ -44,6 +45,8 @@ public final class BackupNode {
 
   /** By then a new leader has made its first backup, unless that fails. */
   private static final Duration BEFORE_FIRST_LOOK = Duration.ofMinutes(1);
+
+  private static final Duration GLANCE = Duration.ofSeconds(2);
 
   private static final Duration BEFORE_FIRST_DRILL = Duration.ofMinutes(5);
 
@@ -197,6 +200,7 @@ public final class BackupNode {
   public void start() {
     tester.clean();
     service.watch();
+    timing.after(GLANCE, this::glance);
     if (!settings.interval().isZero()) {
       Job job =
           new Job("backup", settings.interval(), BEFORE_FIRST, leads, this::backUp, status::next);
@@ -213,6 +217,24 @@ public final class BackupNode {
       Duration interval = settings.drillInterval();
       Schedule.Work drill = this::drillUnlessDone;
       schedule(new Job("restore test", interval, BEFORE_FIRST_DRILL, leads, drill, time -> {}));
+    }
+  }
+
+  /**
+   * Reads the store as soon as the member answers, because people look at the status right after a
+   * start. A failure is left to the regular check.
+   */
+  private void glance() {
+    boolean answers = false;
+    try {
+      var unused = member.status();
+      answers = true;
+      List<BackupView> unusedList = service.list();
+    } catch (E2dException e) {
+      LOG.debug("the status does not know the backups yet", e);
+      if (!answers) {
+        timing.after(GLANCE, this::glance);
+      }
     }
   }
 

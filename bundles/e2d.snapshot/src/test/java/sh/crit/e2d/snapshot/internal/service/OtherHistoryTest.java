@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.service;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,9 +27,12 @@ class OtherHistoryTest {
 
     bench.etcd.keys.clear();
     bench.etcd.clusterId = 0xc1;
+    bench.interval = Duration.ZERO;
     BackupNode back = bench.node();
-    back.service().list();
+    back.start();
+    bench.timing.pass(Duration.ofSeconds(3));
     assertTrue(warns(back, words), back.warnings()::toString);
+    assertEquals(meanwhile.id(), back.service().state().newest().id());
 
     bench.backup(back, 102);
     BackupNode restarted = bench.node();

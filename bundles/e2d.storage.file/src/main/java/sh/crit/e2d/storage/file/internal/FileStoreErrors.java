@@ -2,11 +2,11 @@ package sh.crit.e2d.storage.file.internal;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.files.FileErrors;
 
 /** Translates errors of the file system into messages with the URL and a remedy. */
 final class FileStoreErrors {
@@ -24,13 +24,8 @@ final class FileStoreErrors {
     String why =
         e instanceof AccessDeniedException
             ? "permission denied; the user that runs e2d must be able to read and write here"
-            : reason(e);
+            : FileErrors.reason(e);
     return new E2dException(
         ErrorCode.STORAGE_UNUSABLE, "storage.file", file.toString(), file.toUri() + ": " + why, e);
-  }
-
-  private static String reason(IOException e) {
-    String said = e instanceof FileSystemException f ? f.getReason() : e.getMessage();
-    return said == null ? e.getClass().getSimpleName() : said;
   }
 }
