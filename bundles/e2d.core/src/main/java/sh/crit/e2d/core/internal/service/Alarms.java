@@ -49,13 +49,13 @@ final class Alarms {
       return Optional.of(
           "etcd's database is full (alarm NOSPACE), and this cluster is read-only: a standby drops"
               + " its old revisions by itself, and e2d defragments it and lifts the alarm; if the"
-              + " alarm stays, raise quota-backend-bytes in etcd.flags");
+              + " alarm stays, run e2d defrag, or else raise quota-backend-bytes in etcd.flags");
     }
     if (problem.contains("alarm:NOSPACE")) {
       return Optional.of(
           "etcd's database is full (alarm NOSPACE) and accepts no writes: delete keys and run"
               + " etcdctl compact, or raise quota-backend-bytes; then e2d defragments it and lifts"
-              + " the alarm");
+              + " the alarm. If the alarm stays, run e2d defrag");
     }
     if (!EtcdStandby.fences(List.of(problem)).isEmpty()) {
       return Optional.of(

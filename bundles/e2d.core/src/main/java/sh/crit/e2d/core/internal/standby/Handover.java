@@ -21,6 +21,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
   static final Duration CATCH_UP = Duration.ofMinutes(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+  private static final String NOT_APPLIED = "this standby applies no changes: ";
   private static final Duration SILENT = Duration.ofSeconds(10);
   private static final Duration DECIDED = Duration.ofMinutes(2);
   private static final long LOOK_MILLIS = 50;
@@ -60,7 +61,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
             "standby.takeover",
             role.source(),
             "the takeover is withdrawn, and this cluster is still a standby, because "
-                + (stopped ? hindrance() : ownFault().orElse(silent)));
+                + (stopped ? hindrance() : ownFault().or(this::blocked).orElse(silent)));
       }
     }
   }
@@ -86,12 +87,14 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
               .map(ClusterRole::divergence)
               .map(ClusterRole.Divergence::what);
       return StandbySpace.obstacle(parts.node().status())
-          .or(
-              () ->
-                  diverged.or(lag::blocked).map(why -> "this standby applies no changes: " + why));
+          .or(() -> diverged.map(why -> NOT_APPLIED + why));
     } catch (E2dException e) {
       return Optional.of("this standby's etcd fails: " + e.getMessage());
     }
+  }
+
+  private Optional<String> blocked() {
+    return lag.blocked().map(why -> NOT_APPLIED + why);
   }
 
   private String whereTheChangesAre() {
@@ -100,11 +103,11 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
       long position = state.position().revision();
       boolean stored = new ChangeApplier(parts, role).next(state, role, true).isPresent();
       return stored || position >= lag.watch().last().revision()
-          ? "this standby has not applied the primary's changes in time"
+          ? blocked().orElse("this standby has not applied the primary's changes in time")
           : "the primary has not stored its changes after revision %d; see e2d status there"
               .formatted(position);
     } catch (E2dException e) {
-      return "this standby cannot read the changes: " + e.getMessage();
+      return "the changes cannot be read from the primary's store: " + e.getMessage();
     }
   }
 }

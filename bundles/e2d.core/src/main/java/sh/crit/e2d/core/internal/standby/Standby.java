@@ -67,8 +67,12 @@ final class Standby {
         return RETRY;
       }
       State state = parts.state();
-      Optional<ClusterRole> role = ClusterRole.of(state).filter(ClusterRole::isStandby);
-      return role.isPresent() ? following.turn(state, role.get(), woken) : RETRY;
+      Optional<ClusterRole> role = ClusterRole.of(state);
+      if (role.isEmpty()) {
+        following.lag().starting();
+        return RETRY;
+      }
+      return role.get().isStandby() ? following.turn(state, role.get(), woken) : RETRY;
     } catch (E2dException e) {
       LOG.debug("a turn with the store has failed", e);
       return RETRY;
@@ -180,7 +184,9 @@ final class Standby {
       return new TakeoverOrder(parts, following.lag(), state, role.get(), force).prepare();
     }
     if (role.isPresent() ? !role.get().isPrimary() : parts.memory().get().standby()) {
-      throw StandbyParts.refused("this cluster is changing its role; try again shortly");
+      throw StandbyParts.refused(
+          StandbySpace.obstacle(node.status())
+              .orElse("this cluster is changing its role; try again shortly"));
     }
     return new TakeBackOrder(parts, force).prepare(state);
   }

@@ -78,6 +78,11 @@ final class StandbyLag {
     prove();
   }
 
+  /** Notes that the cluster was just restored: the position of the former one is not its own. */
+  synchronized void starting() {
+    role = Optional.empty();
+  }
+
   /** Takes a heartbeat that was just read. */
   synchronized void hear(Heartbeat last) {
     levelNanos = isBehind() ? levelNanos : node.nanos();
@@ -172,7 +177,8 @@ final class StandbyLag {
 
   /** How far the standby is behind, for people. */
   synchronized String behind() {
-    return String.format(Locale.ROOT, "%d revisions and %.1f s", revisions(), millis() / 1e3);
+    String unit = revisions() == 1 ? "revision" : "revisions";
+    return String.format(Locale.ROOT, "%d %s and %.1f s", revisions(), unit, millis() / 1e3);
   }
 
   synchronized StandbyView view() {

@@ -24,7 +24,7 @@ final class StandbySpace {
 
   private static final String FULL =
       "this standby's database is full: it drops old revisions and is defragmented by itself; if"
-          + " that does not make room, "
+          + " that does not make room, run e2d defrag, or else "
           + RAISE;
 
   /** What etcd stores beside a key and its value. */
@@ -49,6 +49,23 @@ final class StandbySpace {
       return Optional.of("this standby has etcd's alarm CORRUPT; e2d status tells how to end it");
     }
     return hasAlarm(own, "NOSPACE") || isAtQuota(own) ? Optional.of(FULL) : Optional.empty();
+  }
+
+  /**
+   * Drops all history of a standby that was just restored and has no room even for its role. Only
+   * newer tools of etcd do that in the restore.
+   *
+   * @throws E2dException STORAGE_UNUSABLE while the database is full
+   */
+  static void requireRoomToBegin(StandbyParts parts, long revision) throws E2dException {
+    if (hasAlarm(parts.node().status(), "NOSPACE")) {
+      parts.etcd().compact(parts.node().clientUrl(), revision, true);
+      throw full();
+    }
+  }
+
+  private static E2dException full() {
+    return new E2dException(ErrorCode.STORAGE_UNUSABLE, "standby.space", "", FULL);
   }
 
   static boolean isAtQuota(MemberStatus own) {
@@ -83,7 +100,7 @@ final class StandbySpace {
       added = 0;
     }
     if (full) {
-      throw new E2dException(ErrorCode.STORAGE_UNUSABLE, "standby.space", "", FULL);
+      throw full();
     }
   }
 

@@ -66,7 +66,7 @@ final class SimEtcd {
   long applyMillis;
 
   /** Clients keep a primary compacted, so only the revisions that a standby applies take space. */
-  private final NavigableSet<Long> applied = new TreeSet<>();
+  final NavigableSet<Long> applied = new TreeSet<>();
 
   private Optional<ClusterRole> parsed = Optional.empty();
   private long parsedAt;

@@ -52,6 +52,7 @@ public final class Recorder {
   private String abandoned = ""; // the backup whose chain has failed last
   private Optional<RetryPause> pause = Optional.empty();
   private String lastProblem = "";
+  private boolean etcdFailed; // since the last good turn
   private Optional<RetryPause> firstWanted = Optional.empty();
   private OptionalLong firstSeen = OptionalLong.empty();
   private Instant seen = Instant.EPOCH;
@@ -246,7 +247,11 @@ public final class Recorder {
         }
         watch.store(catalog);
         pause = Optional.empty();
-        logSuccess();
+        // A store may be readable and still take nothing, so only a stored change ends a problem.
+        if (!lastProblem.isEmpty()) {
+          LOG.info("changes are recorded again");
+          lastProblem = "";
+        }
       }
       report(watch.restorable());
       if (look && !follow(catalog, watch)) {
@@ -255,14 +260,6 @@ public final class Recorder {
         watch.advance(catalog);
         report(watch.restorable());
       }
-    }
-  }
-
-  /** A store may be readable and still take nothing, so only a stored change ends a problem. */
-  private void logSuccess() {
-    if (!lastProblem.isEmpty()) {
-      LOG.info("changes are recorded again");
-      lastProblem = "";
     }
   }
 
@@ -306,6 +303,7 @@ public final class Recorder {
   }
 
   private void report(ChainRecording current) {
+    etcdFailed = false;
     reach.reached(current.stored());
     listener.accept(current.summary(), "");
   }
@@ -328,6 +326,10 @@ public final class Recorder {
         return Duration.ZERO;
       }
       default -> {
+        if (e.operation().startsWith("etcd.") && !etcdFailed) {
+          etcdFailed = true; // it may only be restarting; the next turn tells
+          return RETRY;
+        }
         if (!e.getMessage().equals(lastProblem)) {
           LOG.warn("changes are currently not recorded: {}", e.getMessage());
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 
@@ -175,7 +176,9 @@ final class BackupStatus {
     for (Topic topic : Topic.values()) {
       String problem = problem(topic);
       boolean told = topic == Topic.READING && !problem(Topic.BACKUP).isEmpty();
-      if (!problem.isEmpty() && !told) {
+      // A new cluster makes its first backup by itself, and says so if that fails or is late.
+      boolean early = problem.equals(BackupState.FIRST_BACKUP_AWAITED) && overdueChanges.isEmpty();
+      if (!problem.isEmpty() && !told && !early) {
         warnings.add(topic.begins + problem + (topic == Topic.BACKUP ? age(now) : ""));
       } else if (topic == Topic.BACKUP && !progressing && late(now)) {
         warnings.add(overdue() + age(now));

@@ -47,6 +47,9 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   /** What clients do after a reader of changes has stopped waiting for more. */
   Runnable meanwhile = () -> {};
 
+  /** Whether watches fail, as while etcd restarts. */
+  boolean away;
+
   /** What an etcd holds. */
   record State(long clusterId, long revision, Map<String, String> keys) {
     State {
@@ -265,7 +268,10 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
       private long wanted = from;
 
       @Override
-      public Optional<Revision> next(Duration wait) {
+      public Optional<Revision> next(Duration wait) throws E2dException {
+        if (away) {
+          throw new E2dException(ErrorCode.UNREACHABLE, "etcd.watch", endpoint, "etcd is away");
+        }
         Optional<Revision> found = history.stream().filter(r -> r.number() >= wanted).findFirst();
         if (found.isPresent()) {
           wanted = found.get().number() + 1;

@@ -139,4 +139,19 @@ class RestoredClusterTest {
     assertEquals(used, world.node().offers().newest().orElseThrow().id());
     assertTrue(lines.stream().anyMatch(line -> line.contains("--replace-newer")), lines::toString);
   }
+
+  @Test
+  void aRestartOfEtcdIsNoProblemUnlessItLasts() throws Exception {
+    World world = new World(dir, EveryStepTest.forms().get(0));
+    world.backup();
+    Recorder recorder = world.recorder();
+    for (boolean away : new boolean[] {false, true, false, true}) {
+      world.etcd.away = away;
+      recorder.turn(true);
+    }
+    assertEquals("", String.join("", world.problems));
+
+    recorder.turn(true);
+    assertEquals("etcd is away", String.join("", world.problems));
+  }
 }
