@@ -31,6 +31,9 @@ public final class BenchEtcds implements EtcdCluster {
   /** The alarms and errors that each member reports, in etcd's words. */
   public List<String> problems = List.of();
 
+  /** The cluster that the members name in their status. */
+  public long clusterId = 0xc1;
+
   /** The version of all members. */
   public String version = "3.5.33";
 
@@ -122,7 +125,7 @@ public final class BenchEtcds implements EtcdCluster {
     String storage = converts ? target : "";
     DatabaseFile file = files.getOrDefault(id, new DatabaseFile(1000, 1000, 0));
     return new MemberStatus(
-        0xc1,
+        clusterId,
         id,
         0,
         4,

@@ -70,6 +70,15 @@ public interface Backups {
   void probe(String id, Path to) throws E2dException;
 
   /**
+   * Returns the size of a backup's database, without later changes; 0 if it is not known.
+   *
+   * @param id as for {@link #fetch}
+   */
+  default long bytes(String id) throws E2dException {
+    return 0;
+  }
+
+  /**
    * Excludes a backup from now on, because its content turned out to be unusable.
    *
    * @param reason one line

@@ -22,6 +22,7 @@ import sh.crit.e2d.core.internal.engine.Restorer;
 /** Restores a backup in place of the running cluster, or one that nodes without data refuse. */
 final class RestoreOrder {
   private static final Duration ABSENCE = Duration.ofSeconds(6);
+  private static final Duration STATUS = Duration.ofSeconds(10);
   private static final long PAUSE_MILLIS = 500;
 
   private final NodeControl control;
@@ -236,6 +237,8 @@ final class RestoreOrder {
     if (!backup.problem().isEmpty()) {
       effects.add("warning: " + backup.id() + ": " + backup.problem());
     }
+    long quota = control.client().status(control.config().clientUrl(), STATUS).dbQuota();
+    OversizedBackup.warning(backup.bytes(), quota).ifPresent(effects::add);
     effects.addAll(restorer.newerElsewhere(control.present(), backup));
     effects.add(
         "everything written after "

@@ -55,6 +55,7 @@ public final class SpaceMaintenance {
   private final NodeControl control;
   private final Defragmentation defragmentation;
   private DatabaseGrowth growth = DatabaseGrowth.UNKNOWN;
+  private long clusterId;
   private long memberId;
   private Optional<Long> fragmentedNanos = Optional.empty();
   private Set<Long> ahead = Set.of();
@@ -105,6 +106,17 @@ public final class SpaceMaintenance {
 
   private void note(MemberStatus own) {
     long now = parts.scheduler().nanos();
+    if (own.clusterId() != clusterId) {
+      // What was tried on the former database says nothing about a restored one.
+      clusterId = own.clusterId();
+      attemptNanos = Optional.empty();
+      countedNanos = Optional.empty();
+      liftedNanos = Optional.empty();
+    }
+    if (!NodeControl.file(own).hasRoom()) {
+      // An alarm that returns now needs no other explanation.
+      liftedNanos = Optional.empty();
+    }
     // A restored database has another size, and other members.
     growth =
         (own.memberId() == memberId ? growth : DatabaseGrowth.UNKNOWN).with(now, own.dbInUse());
@@ -261,15 +273,19 @@ public final class SpaceMaintenance {
   }
 
   /** Until version 3.6 a member does not tell its quota, but whose alarm it is. */
-  private static String lowerQuota(CurrentCluster cluster, List<String> problems) {
+  private String lowerQuota(CurrentCluster cluster, List<String> problems) {
     String members =
         problems.stream()
             .flatMap(problem -> FULL.matcher(problem).results())
             .map(alarm -> Long.parseUnsignedLong(alarm.group(1)))
             .distinct()
+            .filter(id -> id != memberId)
             .flatMap(id -> cluster.reading().member(id).stream())
             .map(Member::name)
             .collect(Collectors.joining(", "));
+    if (members.isEmpty()) {
+      return "";
+    }
     return "etcd's alarm NOSPACE returns although the database has room: "
         + members
         + " has a lower quota-backend-bytes in etcd.flags than this node; write the same on all";

@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.core.internal.order.OversizedBackup;
 import sh.crit.e2d.core.internal.order.PreparedOrder;
 import sh.crit.e2d.core.internal.standby.Succession.Stage;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
@@ -42,9 +43,12 @@ record FollowOrder(StandbyParts parts) {
     // Says now if not all members can take part.
     PreparedOrder unused = node.restore(backup, List::of);
     OptionalLong since = stopped ? since(own, role) : OptionalLong.empty();
+    List<String> effects = effects(source, since, standby, stopped);
+    long bytes = parts.store().replication().backups(source).bytes(FollowedBackups.plain(backup));
+    OversizedBackup.warning(bytes, node.status().dbQuota()).ifPresent(effects::add);
     return new PreparedOrder(
         HexId.format(state.clusterId()) + " " + source + " " + stopped,
-        effects(source, since, standby, stopped),
+        effects,
         () -> {
           List<String> done = new ArrayList<>();
           if (since.isPresent()) {

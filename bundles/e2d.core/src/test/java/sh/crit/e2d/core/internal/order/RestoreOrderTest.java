@@ -21,6 +21,7 @@ import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
@@ -60,6 +61,16 @@ class RestoreOrderTest {
     assertEquals(Optional.empty(), bench.state.rewind(), "no restore is offered");
     assertFalse(bench.backups.done.contains("prove b7"), "nothing is read");
     return e.getMessage();
+  }
+
+  @Test
+  void thePlanTellsOfABackupThatIsLargerThanTheQuota() throws Exception {
+    othersAreHeard();
+    assertFalse(bench.plan(Kind.RESTORE, "b7").toString().contains("quota"));
+
+    bench.etcds.files.put(1L, new DatabaseFile(1000, 1000, 4000));
+    String plan = bench.plan(Kind.RESTORE, "b7").toString();
+    assertTrue(plan.contains("the backup has 4096 bytes, and the quota is 4000"), plan);
   }
 
   /** A paused node would not stop its etcd for a restore. */

@@ -229,6 +229,38 @@ class SpaceMaintenanceTest {
   }
 
   @Test
+  void aRestoredDatabaseDoesNotWaitForThePauseOfTheFormerOne() {
+    SpaceMaintenance keeper = bench.spaceKeeper();
+    keeper.look();
+
+    bench.etcds.clusterId++;
+    bench.etcds.problems = FULL;
+    bench.etcds.files.put(1L, new DatabaseFile(2 * QUOTA, 100 * MIB, QUOTA));
+    keeper.look();
+
+    assertEquals(List.of(1L, 1L), bench.etcds.defragmented);
+  }
+
+  @Test
+  void blamesNoQuotaForItsOwnAlarmOrForAFileThatWasFullAgain() {
+    leads(1);
+    bench.defragmenting = false;
+    SpaceMaintenance keeper = bench.spaceKeeper();
+    for (int look = 0; look < 2; look++) {
+      bench.etcds.problems = List.of("memberID:1 alarm:NOSPACE ");
+      keeper.look();
+    }
+    assertEquals(List.of(), keeper.warnings());
+
+    for (long size : List.of(QUOTA, 100 * MIB)) {
+      bench.etcds.problems = FULL;
+      bench.etcds.files.put(1L, new DatabaseFile(size, 100 * MIB, QUOTA));
+      keeper.look();
+    }
+    assertEquals(List.of(), keeper.warnings());
+  }
+
+  @Test
   void triesAgainSoonAfterABackup() {
     SpaceMaintenance keeper = bench.spaceKeeper();
     bench.etcds.backedUp = true;

@@ -26,6 +26,7 @@ final class SimBucket {
   final Set<SimRegion> cutFrom = new HashSet<>();
   boolean slow;
   boolean stale;
+  boolean withholds;
 
   /** Whether a backup has revisions whose changes are still awaited. */
   boolean late;
@@ -111,6 +112,9 @@ final class SimBucket {
   }
 
   Optional<Changes> after(History history, long revision) throws E2dException {
+    if (withholds) {
+      throw SimRegions.failure(ErrorCode.STORAGE_UNUSABLE, "the changes are no directory");
+    }
     Backup newest =
         newest().orElseThrow(() -> SimRegions.failure(ErrorCode.NOT_FOUND, "no backup"));
     NavigableMap<Long, Revision> chain = changes.getOrDefault(history, new TreeMap<>());

@@ -282,6 +282,35 @@ class TakeoverTest {
   }
 
   @Test
+  void aStandbyThatIsRestoredFullSaysSoAndDropsItsHistory() throws E2dException {
+    world.pass(20_000);
+    standby.restore(FollowedBackups.newest(node.parts(), primary.url()).id(), node);
+    standby.fill();
+    standby.etcd.full = true;
+    standby.etcd.applied.add(standby.etcd.revision - 1);
+    world.pass(20_000);
+
+    assertFalse(standby.etcd.applied.contains(standby.etcd.revision - 1));
+    assertEquals("standby, starting", view(standby).summary());
+    assertTrue(view(standby).problem().contains("database is full"), view(standby).problem());
+    assertFails(() -> node.standby().takeover(false), "database is full");
+
+    standby.etcd.ballast = 0;
+    world.pass(20_000);
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+
+  @Test
+  void aStandbyIsNotBlamedForTheStoreOfItsPrimary() throws E2dException {
+    world.pass(20_000);
+    PreparedOrder plan = plan(false, NO_LOSS);
+    primary.store.withholds = true;
+    world.pass(20_000);
+
+    assertFails(plan.action()::run, "because the changes cannot be read from");
+  }
+
+  @Test
   void aFullStandbyStartsOverOnOrder() throws E2dException {
     standby.etcd.ballast = SimEtcd.QUOTA;
     world.pass(20_000);

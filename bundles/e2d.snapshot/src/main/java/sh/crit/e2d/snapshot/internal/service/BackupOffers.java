@@ -358,6 +358,17 @@ public final class BackupOffers implements Backups {
   }
 
   @Override
+  public long bytes(String id) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return catalog
+          .look()
+          .entry(PointId.parse(id).id())
+          .map(e -> e.report().database().bytes())
+          .orElse(0L);
+    }
+  }
+
+  @Override
   public void reject(String id, String reason) {
     LOG.error("backup {} is not used from now on: {}", id, reason);
     unusable.put(id, known.url() + ": backup " + id + " cannot be used: " + reason);
