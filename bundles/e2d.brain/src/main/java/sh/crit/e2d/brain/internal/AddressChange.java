@@ -135,18 +135,18 @@ final class AddressChange {
    * data is a copy.
    */
   static Optional<Decision> ofLearner(RuleContext context, ClusterReading cluster) {
+    DecisionBuilder builder = new DecisionBuilder(context, 22);
+    String why = "the address of this learner has changed";
     return cluster
         .member(context.data().memberId())
         .filter(m -> m.learner() && !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
-        .filter(m -> context.readingIsAfterLastStep() && hasListened(context))
-        .filter(m -> DuplicateMembers.lines(context).isEmpty())
+        .filter(m -> hasListened(context) && DuplicateMembers.lines(context).isEmpty())
         .map(
             m ->
-                new DecisionBuilder(context, 22)
-                    .step(
-                        NodeStatus.JOINING,
-                        "the address of this learner has changed",
-                        new Step.RemoveStale(cluster, m)));
+                context.readingIsAfterLastStep()
+                    ? builder.step(NodeStatus.JOINING, why, new Step.RemoveStale(cluster, m))
+                    : builder.wait(
+                        NodeStatus.JOINING, why, List.of("a new reading of the cluster")));
   }
 
   /**

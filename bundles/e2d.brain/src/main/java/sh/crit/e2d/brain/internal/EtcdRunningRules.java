@@ -131,6 +131,11 @@ final class EtcdRunningRules {
           "the cluster was recovered without this learner",
           List.of("the leader's node to remove it, so that it can join again"));
     }
+    // Also where no voter is wanted: the leader's node finds a learner only at its listed address.
+    Optional<Decision> moved = AddressChange.haltLearner(context, me);
+    if (moved.isPresent() && context.readingIsAfterLastStep()) {
+      return moved.get();
+    }
     if (cluster.voters() >= context.size()) {
       return builder.wait(
           NodeStatus.LEARNER,
@@ -140,10 +145,6 @@ final class EtcdRunningRules {
     if (!context.readingIsAfterLastStep()) {
       return builder.wait(
           NodeStatus.LEARNER, "learner, catching up", List.of("a new reading of the cluster"));
-    }
-    Optional<Decision> moved = AddressChange.haltLearner(context, me);
-    if (moved.isPresent()) {
-      return moved.get();
     }
     return builder.step(
         NodeStatus.LEARNER, "learner, catching up", new Step.Promote(cluster, me.id()));
