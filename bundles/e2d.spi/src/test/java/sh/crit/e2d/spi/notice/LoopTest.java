@@ -13,7 +13,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -131,7 +130,7 @@ class LoopTest {
       Thread thread =
           new Thread(
               () -> {
-                loop.turn(() -> parkUntilInterrupted(gate));
+                loop.turn(() -> waitUntilInterrupted(gate));
                 interruptedAfterwards.complete(Thread.interrupted());
               });
       thread.start();
@@ -150,10 +149,12 @@ class LoopTest {
     }
   }
 
-  private static void parkUntilInterrupted(Semaphore entered) {
+  private static void waitUntilInterrupted(Semaphore entered) {
     entered.release();
-    while (!Thread.currentThread().isInterrupted()) {
-      LockSupport.park();
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
