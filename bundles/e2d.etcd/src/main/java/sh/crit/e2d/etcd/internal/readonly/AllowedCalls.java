@@ -66,7 +66,8 @@ public final class AllowedCalls {
    * etcdctl and other tools from a mistake; it stops nobody who pretends to be a node.
    */
   static boolean mayBeNode(String userAgent) {
-    return userAgent.contains("grpc-java-netty/");
+    // A node names no user agent in single calls, and that of gRPC on its channels.
+    return userAgent.isEmpty() || userAgent.contains("grpc-java-netty/");
   }
 
   /** Whether the content of the request decides; see {@link #checked}. */

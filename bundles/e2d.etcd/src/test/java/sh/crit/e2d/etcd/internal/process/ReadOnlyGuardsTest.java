@@ -9,10 +9,8 @@ import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmRequest.AlarmAction;
 import io.etcd.jetcd.api.AlarmResponse;
-import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
@@ -28,6 +26,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -40,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.etcd.internal.client.EtcdClient;
+import sh.crit.e2d.etcd.internal.client.TestClients;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.testkit.net.FreePorts;
@@ -147,9 +148,11 @@ class ReadOnlyGuardsTest {
 
     assertRefused(() -> node.etcdctl("member", "add", "n2", "--learner", "--peer-urls=" + peer));
     assertRefused(() -> node.etcdctl("member", "remove", "1"));
-    ClusterGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(1, TimeUnit.MINUTES)
-        .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peer).setIsLearner(true).build());
+    // At the advertised URL, this process would reach its own etcd without passing the filter.
+    String asAnotherNode = node.clientUrl.replace("127.0.0.1", "localhost");
+    try (EtcdClient client = TestClients.of(PemFiles.NONE)) {
+      client.addLearner(List.of(asAnotherNode), peer, Duration.ofMinutes(1));
+    }
 
     assertEquals(2, node.etcdctl("member", "list").lines().count());
   }
