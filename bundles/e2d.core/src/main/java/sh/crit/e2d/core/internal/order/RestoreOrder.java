@@ -222,6 +222,15 @@ final class RestoreOrder {
         .findFirst();
   }
 
+  /** Returns 0 if this node's etcd does not answer, because a restore does not need it. */
+  private long quota() {
+    try {
+      return control.client().status(control.config().clientUrl(), STATUS).dbQuota();
+    } catch (E2dException e) {
+      return 0;
+    }
+  }
+
   /** The current revision is shown, but does not make another plan. */
   private List<String> effects(CurrentCluster cluster, Restorer.Known backup) throws E2dException {
     // Of another program's snapshot little is known before it is read.
@@ -237,8 +246,7 @@ final class RestoreOrder {
     if (!backup.problem().isEmpty()) {
       effects.add("warning: " + backup.id() + ": " + backup.problem());
     }
-    long quota = control.client().status(control.config().clientUrl(), STATUS).dbQuota();
-    OversizedBackup.warning(backup.bytes(), quota).ifPresent(effects::add);
+    OversizedBackup.warning(backup.bytes(), quota()).ifPresent(effects::add);
     effects.addAll(restorer.newerElsewhere(control.present(), backup));
     effects.add(
         "everything written after "

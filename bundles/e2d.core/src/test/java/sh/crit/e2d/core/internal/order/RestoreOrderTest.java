@@ -73,6 +73,16 @@ class RestoreOrderTest {
     assertTrue(plan.contains("the backup has 4096 bytes, and the quota is 4000"), plan);
   }
 
+  @Test
+  void makesAPlanAlthoughItsOwnEtcdCannotTellTheQuota() throws Exception {
+    othersAreHeard();
+    bench.running = false;
+    bench.etcds.answering = Set.of(2L, 3L);
+
+    String plan = bench.plan(Kind.RESTORE, "b7").toString();
+    assertTrue(plan.contains("the cluster is restored from backup b7"), plan);
+  }
+
   /** A paused node would not stop its etcd for a restore. */
   @Test
   void requiresAllMembersToBeActive() {
