@@ -134,9 +134,8 @@ class HangTest {
   @Test
   void anOverdueBackupIsAProblem() throws Exception {
     Bench bench = new Bench(dir);
-    BackupNode node = bench.node();
-    node.start();
-    bench.faults.hangsAt = 1;
+    BackupNode node = beforeItsFirstBackup(bench);
+    bench.faults.hangsAt = bench.faults.calls.size() + 1;
     Thread schedule = new Thread(() -> bench.timing.pass(Duration.ofMinutes(1)));
     schedule.start();
     assertTrue(bench.faults.hanging.await(1, TimeUnit.MINUTES));
@@ -155,7 +154,7 @@ class HangTest {
   @Test
   void aSlowBackupIsNotAProblem() throws Exception {
     Bench bench = new Bench(dir);
-    BackupNode node = bench.node();
+    BackupNode node = beforeItsFirstBackup(bench);
     List<String> problems = new ArrayList<>();
     bench.faults.meanwhile =
         () -> {
@@ -164,13 +163,20 @@ class HangTest {
           problems.addAll(node.warnings());
           bench.faults.meanwhileAt = bench.faults.calls.size() + 1;
         };
-    bench.faults.meanwhileAt = 1;
-    node.start();
+    bench.faults.meanwhileAt = bench.faults.calls.size() + 1;
 
     bench.timing.pass(Duration.ofMinutes(1));
 
     assertTrue(problems.size() > 15, () -> problems.size() + " calls");
     assertEquals(Set.of(""), Set.copyOf(problems));
+  }
+
+  /** A node that has listed its store for the status, so that its next call is the backup's. */
+  private static BackupNode beforeItsFirstBackup(Bench bench) throws Exception {
+    BackupNode node = bench.node();
+    node.start();
+    bench.timing.pass(Duration.ofSeconds(3));
+    return node;
   }
 
   /** Whether it has hung. */
