@@ -16,9 +16,6 @@ final class StartWatch {
    */
   static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  /** After this time the command ends, and the node goes on reading by itself. */
-  private static final Duration READING = Duration.ofMinutes(35);
-
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(25);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
@@ -117,7 +114,8 @@ final class StartWatch {
     if (status.serves()) {
       return true;
     }
-    if (status.restores() || (status.readsBackups() && !longer(READING, begin, now))) {
+    // The node says this only as long as the work makes progress.
+    if (status.restores() || status.readsBackups()) {
       livedAt = now;
       timedSince = now;
       tell(status.line(), now);

@@ -75,9 +75,12 @@ class StartWatchTest {
   }
 
   @Test
-  void givesUpOnAStoreThatIsNeverRead() {
+  void waitsForAStoreUntilTheNodeSaysThatItHangs() {
     assertFalse(watch.isOver(waiting("the backup store: it is still being read"), seconds(2000)));
-    assertTrue(watch.isOver(waiting("the backup store: it is still being read"), seconds(2200)));
+    assertFalse(watch.isOver(waiting("the backup store: it is still being read"), seconds(9000)));
+    Readiness hangs = waiting("the backup store: it has not answered for 30 minutes");
+    assertFalse(watch.isOver(hangs, seconds(9001)));
+    assertTrue(watch.isOver(hangs, seconds(9017)));
   }
 
   @Test
