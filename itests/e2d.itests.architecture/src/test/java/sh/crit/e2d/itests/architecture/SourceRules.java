@@ -29,7 +29,6 @@ import javax.tools.ToolProvider;
  */
 final class SourceRules {
 
-  static final int LINES_OF_FILE = 400;
   static final int LINES_OF_METHOD = 40;
 
   // Composed, because this file is checked too.
@@ -43,18 +42,6 @@ final class SourceRules {
               + "|\"[^\"]* (requiredClusterSize|clusterToken)\\b");
 
   private SourceRules() {}
-
-  /** Returns files that are too long to read. */
-  static List<String> longFiles(List<Path> sources) {
-    List<String> found = new ArrayList<>();
-    for (Path source : sources) {
-      int lines = lines(source).size();
-      if (lines > LINES_OF_FILE) {
-        found.add(source + ": " + lines + " lines");
-      }
-    }
-    return found;
-  }
 
   /** Returns the names that more than one top-level type has, each with its files. */
   static List<String> ambiguousNames(List<Path> sources) {

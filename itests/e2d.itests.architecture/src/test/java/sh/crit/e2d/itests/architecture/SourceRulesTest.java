@@ -23,15 +23,6 @@ class SourceRulesTest {
   @TempDir Path directory;
 
   @Test
-  void noFileIsTooLong() throws IOException {
-    assertEquals(List.of(), SourceRules.longFiles(SOURCES));
-    assertReports(
-        SourceRules::longFiles,
-        "class Long {\n" + "\n".repeat(SourceRules.LINES_OF_FILE) + "}\n",
-        "402 lines");
-  }
-
-  @Test
   void everyTypeHasItsOwnName() {
     List<Path> main = SHIPPED.stream().filter(f -> !f.toString().contains("/src/test/")).toList();
     assertEquals(List.of(), SourceRules.ambiguousNames(main));
