@@ -22,6 +22,7 @@
     <module>e2d.brain</module>
     <module>e2d.client</module>
     <module>e2d.core</module>
+    <module>e2d.standby</module>
     <module>e2d.etcd</module>
     <module>e2d.gossip</module>
     <module>e2d.crypto</module>

@@ -34,6 +34,7 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.brain</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.core</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.standby</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.gossip</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.crypto</artifactId></dependency>

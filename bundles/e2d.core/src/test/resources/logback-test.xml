@@ -2,6 +2,5 @@
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} - %msg%n</pattern></encoder>
   </appender>
-  <logger name="sh.crit.e2d.core.internal.standby" level="OFF"/>
   <root level="WARN"><appender-ref ref="console"/></root>
 </configuration>

@@ -31,6 +31,7 @@ import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.OrderService;
+import sh.crit.e2d.core.internal.order.OrderWait;
 import sh.crit.e2d.core.internal.order.SpaceMaintenance;
 import sh.crit.e2d.core.internal.service.ApplianceService;
 import sh.crit.e2d.core.internal.state.StateStore;
@@ -208,8 +209,17 @@ public final class OrderBench {
   /** The service for commands and monitoring, after the engine has observed everything. */
   public ApplianceService service() {
     DiscoveryView nobody = new DiscoveryView("static", List.of(), List.of(), List.of(), "", 1);
+    Engine engine = engine();
+    OrderService orders = new OrderService(parts(), engine, OrderWait.REAL);
     return new ApplianceService(
-        parts(), engine(), List::of, List::of, () -> nobody, Optional::empty, () -> certificates);
+        parts(),
+        engine,
+        orders,
+        List::of,
+        List::of,
+        () -> nobody,
+        Optional::empty,
+        () -> certificates);
   }
 
   private EngineConfig config() {

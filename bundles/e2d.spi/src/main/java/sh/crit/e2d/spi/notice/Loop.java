@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -47,6 +48,7 @@ public final class Loop implements AutoCloseable {
   private final String name;
   private final long patience;
   private final BiConsumer<String, Throwable> log;
+  private final AtomicBoolean woken = new AtomicBoolean();
   private volatile Thread turning;
   private volatile Thread repeating;
   private volatile long movedNanos;
@@ -55,6 +57,16 @@ public final class Loop implements AutoCloseable {
   private boolean interrupted;
   private long suspectedNanos;
   private volatile boolean closed;
+
+  /** A turn that chooses the pause after it. */
+  public interface PacedTurn {
+    /**
+     * Does the work, and returns the pause before the next turn.
+     *
+     * @param woken whether {@link Loop#wake} was called since the last turn began
+     */
+    Duration take(boolean woken);
+  }
 
   /** The turns that have failed since the last good one. */
   private record Failures(int count, String last) {}
@@ -145,19 +157,38 @@ public final class Loop implements AutoCloseable {
     turns(first, () -> pause, work).run();
   }
 
-  /** Between its turns it needs no memory. */
+  /**
+   * Repeats turns on this thread until {@link #close}, the first one at once.
+   *
+   * @param afterFailure the pause after a turn that has failed
+   */
+  public void repeat(PacedTurn work, Duration afterFailure) {
+    pacedTurns(Duration.ZERO, work, afterFailure).run();
+  }
+
+  /** Ends the pause of a loop that has a thread. During a turn, it ends the pause after that. */
+  public void wake() {
+    woken.set(true);
+    LockSupport.unpark(repeating);
+  }
+
   private Runnable turns(Duration first, Supplier<Duration> pause, Runnable work) {
-    Duration usual = pause.get();
-    Supplier<Duration> each =
-        () -> {
+    PacedTurn each =
+        early -> {
           work.run();
           return pause.get();
         };
+    return pacedTurns(first, each, pause.get());
+  }
+
+  /** Between its turns it needs no memory. */
+  private Runnable pacedTurns(Duration first, PacedTurn work, Duration afterFailure) {
+    Supplier<Duration> each = () -> work.take(woken.getAndSet(false));
     return () -> {
       repeating = Thread.currentThread();
       Duration next = first;
       while (isOpenAfter(next)) {
-        next = turn(each, usual);
+        next = turn(each, afterFailure);
       }
     };
   }
@@ -167,8 +198,8 @@ public final class Loop implements AutoCloseable {
     do {
       // Work may leave its thread interrupted; only closing ends the loop.
       boolean unused = Thread.interrupted();
-      if (closed) {
-        return false;
+      if (closed || woken.get()) {
+        break;
       }
       LockSupport.parkNanos(end - System.nanoTime());
     } while (end - System.nanoTime() > 0);

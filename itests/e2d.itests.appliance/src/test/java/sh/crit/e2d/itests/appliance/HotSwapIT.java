@@ -34,6 +34,7 @@ class HotSwapIT {
           "e2d.config",
           "e2d.etcd",
           "e2d.brain",
+          "e2d.standby",
           "e2d.core");
 
   @TempDir Path dir;

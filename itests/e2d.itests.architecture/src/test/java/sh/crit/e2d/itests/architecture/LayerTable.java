@@ -36,6 +36,7 @@ final class LayerTable {
               Map.entry("spi", Set.of("api")),
               Map.entry("brain", Set.of("api")),
               Map.entry("core", Set.of("api", "spi", "files", "brain")),
+              Map.entry("standby", PROVIDER),
               Map.entry("contracts", PROVIDER),
               Map.entry("client", Set.of("files")),
               Map.entry("commands", Set.of()),

@@ -20,6 +20,7 @@ import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.spi.order.PreparedOrder;
 
 /**
  * The order to defragment this node's member, or all members with the leader last, so that

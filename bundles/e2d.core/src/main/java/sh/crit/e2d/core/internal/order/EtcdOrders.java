@@ -11,6 +11,7 @@ import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** Orders to restart the local etcd, with the current configuration or as another version. */
 final class EtcdOrders {

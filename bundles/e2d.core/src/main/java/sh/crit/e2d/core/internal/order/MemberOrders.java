@@ -10,6 +10,7 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** Orders about members of a cluster that has a quorum. */
 final class MemberOrders {

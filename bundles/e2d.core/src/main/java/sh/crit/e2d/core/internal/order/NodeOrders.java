@@ -16,6 +16,7 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
+import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** Orders about this node and its data. */
 final class NodeOrders {

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.PastOrderView;
+import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** The last orders and their outcomes. Any thread. */
 final class OrderLog {

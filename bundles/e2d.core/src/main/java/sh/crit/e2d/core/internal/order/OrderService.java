@@ -16,6 +16,8 @@ import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.standby.StandbyOrders;
 
 /**
  * Receives the operator's orders. Each call makes a new plan, and carries it out if it is the plan
@@ -35,14 +37,20 @@ public final class OrderService {
   private final Defragmentation defragmentation;
   private final DefragOrder defrag;
   private final SpaceMaintenance space;
-  private volatile Optional<StandbyOrders> standby = Optional.empty();
+  private final Optional<StandbyOrders> standby;
 
-  public OrderService(EngineParts parts, Engine engine) {
-    this(parts, engine, OrderWait.REAL);
+  public OrderService(EngineParts parts, Engine engine, StandbyOrders standby) {
+    this(parts, engine, OrderWait.REAL, Optional.of(standby));
   }
 
-  /** With another way to wait, for simulators. */
+  /** With another way to wait and without standbys, for simulators. */
   public OrderService(EngineParts parts, Engine engine, OrderWait wait) {
+    this(parts, engine, wait, Optional.empty());
+  }
+
+  private OrderService(
+      EngineParts parts, Engine engine, OrderWait wait, Optional<StandbyOrders> standby) {
+    this.standby = standby;
     NodeControl control = new NodeControl(parts, engine, wait);
     this.log = new OrderLog(parts.scheduler()::wallClock);
     this.backup = new PreOrderBackup(parts.preChangeBackup(), control);
@@ -69,11 +77,6 @@ public final class OrderService {
     defrag.close();
     turn.close();
     defragmentation.close();
-  }
-
-  /** Takes the orders for standbys from now on. */
-  public void accept(StandbyOrders orders) {
-    standby = Optional.of(orders);
   }
 
   /** Plans to replace the cluster's data by a backup of the store that it follows. */

@@ -14,6 +14,7 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.CompetingNodes;
+import sh.crit.e2d.spi.order.PreparedOrder;
 
 /**
  * Continues a cluster with this node's data alone, when the operator knows that the others are

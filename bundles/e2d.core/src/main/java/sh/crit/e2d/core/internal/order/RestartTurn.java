@@ -11,6 +11,7 @@ import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.spi.order.PreparedOrder;
 
 /**
  * Keeps two nodes from stopping their etcds at once, also when the database is too full for the

@@ -18,6 +18,8 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
 import sh.crit.e2d.core.internal.engine.RestoreOffers;
 import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.spi.order.OversizedBackup;
+import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** Restores a backup in place of the running cluster, or one that nodes without data refuse. */
 final class RestoreOrder {

@@ -29,7 +29,6 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.Restorer;
-import sh.crit.e2d.core.internal.standby.FollowedBackups;
 import sh.crit.e2d.files.DurableFile;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.Sha256;
@@ -38,6 +37,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.standby.Standbys;
 
 /**
  * Restores backups with the services of the snapshot bundle. One call at a time.
@@ -59,7 +59,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final SharedDatabase shared;
   private final PeerBackups peers;
   private final RestoreReadiness readiness;
-  private volatile Listener listener = (backup, database, fetched) -> {};
+  private final Listener listener;
   private volatile Optional<BackupState.Offer> announced = Optional.empty();
 
   /** Learns which backup this node is about to start with. */
@@ -93,12 +93,14 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
       Supplier<Optional<Snapshots>> snapshots,
       EtcdRestore restore,
       EtcdContent content,
-      Peers others) {
+      Peers others,
+      Listener listener) {
     this.files = files;
     this.backups = backups;
     this.snapshots = snapshots;
     this.restore = restore;
     this.content = content;
+    this.listener = listener;
     this.shared =
         new SharedDatabase(
             files.restoreDatabase(),
@@ -115,11 +117,6 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             backup -> backups().probe(backup, files.restore()),
             this::newest,
             files.restoreDatabase());
-  }
-
-  /** Tells each prepared backup from now on. */
-  public void tell(Listener next) {
-    listener = next;
   }
 
   @Override
@@ -209,7 +206,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public Known find(String backup) throws E2dException {
-    if (FollowedBackups.isFollowed(backup)) {
+    if (Standbys.isFollowed(backup)) {
       // Whoever names one has just found it in the other store.
       return new Known(backup, Instant.EPOCH.toString(), 0, 0, true);
     }

@@ -3,8 +3,8 @@ package sh.crit.e2d.core.internal.restore;
 import java.time.Duration;
 import java.time.Instant;
 import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.core.internal.standby.FollowedBackups;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.standby.Standbys;
 
 /** How a restore makes up for what has happened since its backup. */
 final class TimeShift {
@@ -38,7 +38,7 @@ final class TimeShift {
   /** Depends only on the ballot and the backup, so that all founders get the same result. */
   static Duration age(Ballot ballot, Backups.Fetched fetched) {
     // On a standby only the primary ends leases.
-    if (ballot.time() == 0 || FollowedBackups.isFollowed(ballot.backup())) {
+    if (ballot.time() == 0 || Standbys.isFollowed(ballot.backup())) {
       return Duration.ZERO;
     }
     Duration age =

@@ -75,6 +75,7 @@ public final class ApplianceService implements Appliance {
   public ApplianceService(
       EngineParts parts,
       Engine engine,
+      OrderService orders,
       Supplier<List<String>> warnings,
       Supplier<List<String>> lostFiles,
       Supplier<DiscoveryView> discovery,
@@ -83,7 +84,7 @@ public final class ApplianceService implements Appliance {
     BackupReport backups = new BackupReport(engine, snapshots);
     this.parts = parts;
     this.engine = engine;
-    this.orders = new OrderService(parts, engine);
+    this.orders = orders;
     this.completion = new OrderCompletion(engine::snapshot, OrderWait.REAL);
     this.reconciler = new ConfigReconciler(parts, engine, orders);
     this.space = orders.space();
@@ -98,11 +99,6 @@ public final class ApplianceService implements Appliance {
     this.health = new HealthReport(parts, () -> engine.config().clientUrl(), lostFiles, backups);
     this.discovery = discovery;
     this.members = new MemberReport(parts.cluster());
-  }
-
-  /** What carries out the operator's orders. */
-  public OrderService orders() {
-    return orders;
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class LostFiles {
   }
 
   /** Checks once, and restores the node's state if it is missing. */
-  public void look() {
+  public void check() {
     List<String> found = new ArrayList<>();
     restoreState(found);
     boolean before = missing;

@@ -69,7 +69,14 @@ class StoreRestorerTest {
   private StoreRestorer restorer(NodeFiles home, Optional<Backups> backups) {
     StoreRestorer.Peers nobody =
         new StoreRestorer.Peers(new Table(), Asker.CLUSTER, List::of, Optional::empty, () -> 0);
-    return new StoreRestorer(home, () -> backups, Optional::empty, new Tool(), null, nobody);
+    return new StoreRestorer(
+        home,
+        () -> backups,
+        Optional::empty,
+        new Tool(),
+        null,
+        nobody,
+        (backup, database, fetched) -> {});
   }
 
   private String look(String backup) throws E2dException {

@@ -24,28 +24,28 @@ class LostFilesTest {
     lost = new LostFiles(files, new FileStateStore(files.state()), () -> running);
   }
 
-  private List<String> look() {
-    lost.look();
+  private List<String> check() {
+    lost.check();
     return lost.warnings();
   }
 
   @Test
   void newEtcdCreatesItsDirectoryItself() throws Exception {
-    assertEquals(List.of(), look());
+    assertEquals(List.of(), check());
     Files.createDirectories(files.member());
-    assertEquals(List.of(), look());
+    assertEquals(List.of(), check());
   }
 
   @Test
   void warnsAboutDataMissingWhileEtcdRuns() throws Exception {
     Files.createDirectories(files.member());
-    assertEquals(List.of(), look());
+    assertEquals(List.of(), check());
     Files.delete(files.member());
-    look();
-    assertTrue(look().toString().contains("was deleted while etcd runs"));
+    check();
+    assertTrue(check().toString().contains("was deleted while etcd runs"));
 
     Files.createDirectories(files.member());
-    assertEquals(List.of(), look());
+    assertEquals(List.of(), check());
   }
 
   @Test
@@ -53,14 +53,14 @@ class LostFilesTest {
     long[] free = {72L << 20};
     DataDirSpace room = new DataDirSpace(dir, path -> free[0]);
     lost = new LostFiles(files, new FileStateStore(files.state()), () -> false, room);
-    assertEquals(List.of(), look());
+    assertEquals(List.of(), check());
 
     free[0]--;
-    assertEquals(1, look().size());
-    assertTrue(look().get(0).startsWith("less than 72 MiB are free on the file system of " + dir));
+    assertEquals(1, check().size());
+    assertTrue(check().get(0).startsWith("less than 72 MiB are free on the file system of " + dir));
 
     free[0]++;
-    assertEquals(List.of(), look());
+    assertEquals(List.of(), check());
   }
 
   @Test
@@ -72,7 +72,7 @@ class LostFilesTest {
   @Test
   void nothingIsMissingWithoutAnEtcd() {
     running = false;
-    look();
-    assertEquals(List.of(), look());
+    check();
+    assertEquals(List.of(), check());
   }
 }

@@ -1,0 +1,201 @@
+package sh.crit.e2d.core.internal.osgi;
+
+import static sh.crit.e2d.spi.notice.Loop.BRIEF;
+import static sh.crit.e2d.spi.notice.Loop.LASTING;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.brain.Brain;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.core.internal.engine.Engine;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.ThreadScheduler;
+import sh.crit.e2d.core.internal.order.OrderService;
+import sh.crit.e2d.core.internal.restore.StoreBackup;
+import sh.crit.e2d.core.internal.restore.StoreRestorer;
+import sh.crit.e2d.core.internal.service.ApplianceService;
+import sh.crit.e2d.core.internal.state.FileStateStore;
+import sh.crit.e2d.core.internal.state.LostFiles;
+import sh.crit.e2d.spi.crypto.NodeCertificates;
+import sh.crit.e2d.spi.gossip.Questions.Asker;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.standby.StandbyControl;
+
+/** Builds the parts of core from the services and the configuration, and starts and ends them. */
+final class CoreAssembly implements AutoCloseable {
+  private final String instance = UUID.randomUUID().toString();
+  private final ThreadScheduler scheduler = new ThreadScheduler();
+  private final ProviderRegistry providers =
+      new ProviderRegistry(System::nanoTime, () -> ThreadLocalRandom.current().nextDouble());
+  private final CoreServices services;
+  private final boolean secured;
+  private final StandbyControl standby;
+  private final LostFiles lost;
+  private final StoreRestorer restorer;
+  private final Engine engine;
+  private final OrderService orders;
+  private final ApplianceService appliance;
+  private volatile CoreConfig config;
+
+  CoreAssembly(CoreServices services, CoreConfig config) {
+    this.services = services;
+    this.config = config;
+    secured = services.gossip().state().secured();
+    NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
+    FileStateStore store = new FileStateStore(files.state());
+    standby = services.standbys().open(files, new EngineHost(this, services));
+    restorer = restorer(files);
+    lost = new LostFiles(files, store, () -> standby.process().state().running());
+    selectDiscovery();
+    EngineParts parts = engineParts(store);
+    engine = new Engine(EngineConfigs.of(config, instance, secured), parts, Brain::decide);
+    orders = new OrderService(parts, engine, standby);
+    appliance =
+        new ApplianceService(
+            parts,
+            engine,
+            orders,
+            this::warnings,
+            lost::warnings,
+            providers::look,
+            services.snapshots(),
+            () -> services.certificates().get().map(NodeCertificates::state).orElse(List.of()));
+  }
+
+  /**
+   * If etcd requires client certificates, backups are sent only to nodes that prove to belong to
+   * the cluster.
+   */
+  private StoreRestorer restorer(NodeFiles files) {
+    Asker asker = EngineConfigs.isGuarded(config) ? Asker.CLUSTER : Asker.ANYBODY;
+    return new StoreRestorer(
+        files,
+        () -> services.backups().get().map(standby::backups),
+        services.snapshots(),
+        services.restore(),
+        services.content(),
+        new StoreRestorer.Peers(
+            services.questions(), asker, services::heard, this::seen, System::nanoTime),
+        standby::restoring);
+  }
+
+  private EngineParts engineParts(FileStateStore store) {
+    return new EngineParts(
+        scheduler,
+        standby.process(),
+        services.data(),
+        services.cluster(),
+        services.lock(),
+        services.gossip(),
+        providers,
+        store,
+        restorer,
+        new StoreBackup(() -> !config.backupUrl().isEmpty(), services.snapshots()),
+        services.questions());
+  }
+
+  void start() {
+    standby.start();
+    providers.serve(engine::providersChanged, this::addresses, services.gossip()::sightings);
+    engine.start();
+    scheduler.repeat("the watch over loops", Duration.ofSeconds(15), BRIEF, Loop::interruptStuck);
+    scheduler.repeat("the check of the files", Duration.ofSeconds(5), BRIEF, this::checkFiles);
+    scheduler.repeat(
+        "the restart for new settings",
+        Duration.ofSeconds(3),
+        LASTING,
+        appliance::followConfiguration);
+    scheduler.repeat(
+        "the care of space", Duration.ofSeconds(15), LASTING, appliance::lookAfterSpace);
+  }
+
+  /** Passes a changed configuration to the running parts. */
+  void reconfigure(CoreConfig changed) {
+    config = changed;
+    try {
+      selectDiscovery();
+    } finally {
+      engine.reconfigure(EngineConfigs.of(changed, instance, secured));
+    }
+  }
+
+  private void selectDiscovery() {
+    providers.select(
+        config.discoveryType(),
+        ProviderRegistry.matches(config.discoveryMatches()),
+        EngineConfigs.gossip(config).port());
+  }
+
+  /** Addresses of this node and of all nodes heard. */
+  private List<HostPort> addresses() {
+    return Stream.concat(
+            Stream.of(engine.config().gossip()), services.heard().stream().map(NodeInfo::gossip))
+        .toList();
+  }
+
+  private void checkFiles() {
+    lost.check();
+    restorer.tidyShared();
+  }
+
+  private List<String> warnings() {
+    return Stream.of(
+            Loop.problems().stream(),
+            lost.warnings().stream(),
+            providers.warnings().stream(),
+            standby.view().map(StandbyView::problem).filter(line -> !line.isEmpty()).stream(),
+            services.warnings().get().stream().flatMap(source -> source.warnings().stream()))
+        .flatMap(each -> each)
+        .toList();
+  }
+
+  Optional<Observation> seen() {
+    // Other nodes may ask before an engine exists.
+    return Optional.ofNullable(engine).flatMap(Engine::snapshot).map(EngineState::seen);
+  }
+
+  CoreConfig config() {
+    return config;
+  }
+
+  Engine engine() {
+    return engine;
+  }
+
+  OrderService orders() {
+    return orders;
+  }
+
+  ProviderRegistry providers() {
+    return providers;
+  }
+
+  ApplianceService appliance() {
+    return appliance;
+  }
+
+  StandbyControl standby() {
+    return standby;
+  }
+
+  /** Ends all work; etcd keeps running. */
+  @Override
+  public void close() {
+    orders.close();
+    standby.close();
+    engine.close();
+    restorer.close();
+    scheduler.close();
+    providers.close();
+  }
+}

@@ -1,0 +1,46 @@
+package sh.crit.e2d.core.internal.osgi;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.spi.crypto.NodeCertificates;
+import sh.crit.e2d.spi.etcd.DataDirectory;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.standby.Standbys;
+
+/**
+ * The services of other bundles that core uses. Those behind a supplier may come and go while it
+ * runs.
+ *
+ * <p>The etcd process is left out on purpose. Core gets it from {@code standbys}, so that it cannot
+ * start a writable etcd on the data of a standby or of a fenced primary.
+ */
+record CoreServices(
+    Standbys standbys,
+    DataDirectory data,
+    EtcdCluster cluster,
+    EtcdLock lock,
+    EtcdRestore restore,
+    EtcdContent content,
+    Gossip gossip,
+    Questions questions,
+    Supplier<Optional<Backups>> backups,
+    Supplier<Optional<Snapshots>> snapshots,
+    Supplier<Optional<NodeCertificates>> certificates,
+    Supplier<List<WarningSource>> warnings) {
+
+  /** The other nodes, including those that are silent now. */
+  List<NodeInfo> heard() {
+    return gossip.sightings().stream().map(PeerSighting::info).toList();
+  }
+}

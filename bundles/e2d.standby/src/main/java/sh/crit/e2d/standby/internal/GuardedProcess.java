@@ -1,0 +1,104 @@
+package sh.crit.e2d.standby.internal;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.etcd.EtcdProgram;
+import sh.crit.e2d.spi.etcd.RestartPermit;
+
+/** The local etcd, started read-only where the role of its cluster says so. */
+final class GuardedProcess implements EtcdProcess {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedProcess.class);
+
+  /**
+   * For a change of the role all members restart at once. An orderly end would wait seconds for a
+   * member to take the lead, and for watches to end; etcd has synced all that it has acknowledged.
+   */
+  private static final Duration AT_ONCE = Duration.ZERO;
+
+  private final EtcdProcess process;
+  private final Standby standby;
+  private final Supplier<List<String>> endpoints;
+  private final BooleanSupplier changingRole;
+
+  GuardedProcess(
+      EtcdProcess process,
+      Standby standby,
+      Supplier<List<String>> endpoints,
+      BooleanSupplier changingRole) {
+    this.process = process;
+    this.standby = standby;
+    this.endpoints = endpoints;
+    this.changingRole = changingRole;
+  }
+
+  /** Keeps etcd from starting before the node has looked at its role, if that matters. */
+  synchronized void guard() {
+    try {
+      if (standby.guardsStart()) {
+        process.forbidRestart();
+      }
+    } catch (E2dException e) {
+      LOG.debug("etcd may still start before the framework", e);
+    }
+  }
+
+  @Override
+  public void start(EtcdLaunch launch) throws E2dException {
+    boolean readOnly =
+        standby.isReadOnlyAtStart(launch.mode(), endpoints.get(), changingRole.getAsBoolean());
+    process.start(
+        new EtcdLaunch(
+            launch.name(), launch.mode(), launch.initialCluster(), launch.token(), readOnly));
+  }
+
+  @Override
+  public void stop(Duration timeout) throws E2dException {
+    process.stop(changingRole.getAsBoolean() ? AT_ONCE : timeout);
+  }
+
+  @Override
+  public synchronized void permitRestart(RestartPermit permit) throws E2dException {
+    if (!standby.guardsStart() && !process.isReadOnly()) {
+      process.permitRestart(permit);
+    }
+  }
+
+  @Override
+  public void forbidRestart() throws E2dException {
+    process.forbidRestart();
+  }
+
+  @Override
+  public EtcdProcessState state() {
+    return process.state();
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return process.isReadOnly();
+  }
+
+  @Override
+  public String version() throws E2dException {
+    return process.version();
+  }
+
+  @Override
+  public EtcdProgram program() {
+    return process.program();
+  }
+
+  @Override
+  public Subscription onChange(Runnable listener) {
+    return process.onChange(listener);
+  }
+}

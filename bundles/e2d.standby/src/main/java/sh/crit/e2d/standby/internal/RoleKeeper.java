@@ -1,0 +1,134 @@
+package sh.crit.e2d.standby.internal;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.standby.internal.Succession.Stage;
+
+/**
+ * Makes this node's etcd what the role of its cluster says: read-only or not, and with the leases
+ * of a standby kept alive. It waits for no store once the cluster has a role. One thread at a time.
+ */
+final class RoleKeeper {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RoleKeeper.class);
+  private static final Duration SOON = Duration.ofMillis(200);
+  private static final Duration OFTEN = Duration.ofSeconds(1);
+  private static final Duration SELDOM = Duration.ofSeconds(30);
+
+  /**
+   * The fence holds at once. The restart that follows ends watches, which would never get another
+   * change, and gives clients a plain reason.
+   */
+  private static final Duration BEFORE_RESTART = Duration.ofSeconds(5);
+
+  /** The other nodes read the new role meanwhile; afterwards they would wait for an election. */
+  private static final long OTHERS_READ_MILLIS = 200;
+
+  private final StandbyParts parts;
+  private final StandbyNode node;
+  private Optional<EtcdStandby.Leases> leases = Optional.empty();
+  private OptionalLong succeeded = OptionalLong.empty();
+  private boolean checked;
+
+  RoleKeeper(StandbyParts parts) {
+    this.parts = parts;
+    this.node = parts.node();
+  }
+
+  /**
+   * Takes a turn, and returns the pause before the next.
+   *
+   * @param woken whether etcd has started, or another node has changed something
+   */
+  Duration turn(boolean woken) throws E2dException {
+    StandbyMemory.Content known = parts.memory().get();
+    checked &= !woken;
+    if (checked && known.equals(StandbyMemory.Content.NONE) && !node.isReadOnly()) {
+      return SELDOM;
+    }
+    if (!node.runs()) {
+      close();
+      return OFTEN;
+    }
+    State state = parts.state();
+    checked = true;
+    Optional<ClusterRole> role = ClusterRole.of(state);
+    if (role.isEmpty() && known.origin() != null) {
+      keepLeases();
+      begin(state, known.origin());
+      return Duration.ZERO;
+    }
+    if (role.filter(r -> !r.isStandby() && !r.isPrimary()).isPresent()) {
+      new Promotion(parts).complete(state, role.get());
+      return Duration.ZERO;
+    }
+    parts.memory().adopt(role);
+    return align(state);
+  }
+
+  private Duration align(State state) throws E2dException {
+    StandbyMemory.Content known = parts.memory().get();
+    boolean isFinal = known.isStopped() && known.seen().stage() == Stage.SUCCEEDED;
+    succeeded = isFinal ? OptionalLong.of(succeeded.orElse(node.nanos())) : OptionalLong.empty();
+    boolean due = isFinal && parts.isOver(succeeded.getAsLong(), BEFORE_RESTART);
+    boolean stopped = known.isStopped() || !state.fences().isEmpty();
+    boolean readOnly = known.standby() || due || (stopped && node.isReadOnly());
+    if (!known.standby()) {
+      close();
+    }
+    if (readOnly != node.isReadOnly()) {
+      node.pause(OTHERS_READ_MILLIS);
+      return node.restart() ? SOON : OFTEN;
+    }
+    if (known.standby()) {
+      keepLeases();
+    }
+    return known.standby() || stopped ? OFTEN : SELDOM;
+  }
+
+  private void keepLeases() throws E2dException {
+    if (leases.isEmpty()) {
+      leases = Optional.of(parts.etcd().leases(node.clientUrl()));
+    }
+    leases.get().keep();
+  }
+
+  /** Gives a standby that was just restored its role. */
+  private void begin(State state, StandbyMemory.Origin origin) throws E2dException {
+    StandbySpace.requireRoomToBegin(parts, state.revision());
+    String source =
+        FollowedBackups.source(parts)
+            .orElseThrow(
+                () -> StandbyParts.refused("this standby does not know its primary: set follow"));
+    StandbyStore store = parts.store();
+    ClusterRole role =
+        new ClusterRole(
+            HexId.format(state.clusterId()),
+            source,
+            store.call(source, () -> store.replication().history(source, origin.backup())),
+            store.read(source).record().serial(),
+            parts.memory().get().seen().id(),
+            null,
+            0,
+            null);
+    if (parts
+        .etcd()
+        .setRole(node.clientUrl(), state, role.text(), Optional.of(origin.position()))) {
+      LOG.info("this cluster follows {} from revision {}", source, origin.position().revision());
+      node.wake();
+    }
+  }
+
+  /** Lets the leases run out. */
+  void close() {
+    leases.ifPresent(EtcdStandby.Leases::close);
+    leases = Optional.empty();
+  }
+}

@@ -1,0 +1,229 @@
+package sh.crit.e2d.standby.internal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.standby.Standbys;
+
+/**
+ * A node's part in standbys: two loops, the orders, and what is decided before etcd starts. It has
+ * no threads of its own, so that a simulator can run it.
+ */
+final class Standby {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
+  private static final Duration RETRY = Duration.ofMillis(500);
+  private static final Duration WITHOUT_STORE = Duration.ofSeconds(30);
+
+  /** How long a start waits for the bundle that reads stores, which starts after core. */
+  private static final Duration START_BUNDLE = Duration.ofMinutes(1);
+
+  /** How long it then tries to read the store, whose plugin or network may be later still. */
+  private static final Duration START_CHECK = Duration.ofSeconds(10);
+
+  private final StandbyParts parts;
+  private final StandbyNode node;
+  private final RoleKeeper keeper;
+  private final StandbyDuties following;
+  private final PrimaryDuties leading;
+
+  Standby(StandbyParts parts) {
+    this.parts = parts;
+    this.node = parts.node();
+    this.keeper = new RoleKeeper(parts);
+    this.following = new StandbyDuties(parts);
+    this.leading = new PrimaryDuties(parts);
+  }
+
+  /** A turn of the loop that looks at etcd; returns the pause before the next. */
+  Duration keepRole(boolean woken) {
+    try {
+      return keeper.turn(woken);
+    } catch (E2dException e) {
+      LOG.debug("the cluster's role is not known now", e);
+      if (parts.memory().get().origin() != null) {
+        following.lag().failing(e.getMessage());
+      }
+      return RETRY;
+    }
+  }
+
+  /** A turn of the loop that looks at stores; returns the pause before the next. */
+  Duration watchStore(boolean woken) {
+    try {
+      if (!parts.memory().get().standby()) {
+        return node.ownStore().isEmpty() ? WITHOUT_STORE : leading.turn(woken);
+      }
+      if (!node.runs()) {
+        return RETRY;
+      }
+      State state = parts.state();
+      Optional<ClusterRole> role = ClusterRole.of(state);
+      if (role.isEmpty()) {
+        following.lag().starting();
+        return RETRY;
+      }
+      return role.get().isStandby() ? following.turn(state, role.get(), woken) : RETRY;
+    } catch (E2dException e) {
+      LOG.debug("a turn with the store has failed", e);
+      return RETRY;
+    }
+  }
+
+  /** Whether etcd must not start before {@link #isReadOnlyAtStart} was asked. */
+  boolean guardsStart() {
+    StandbyMemory.Content known = parts.memory().get();
+    return known.standby() || known.isStopped() || known.seen().hasStandby(node.now());
+  }
+
+  /** Notes the backup that this node is about to start with. */
+  void restoring(String backup, Path database, Optional<Instant> asOf) throws E2dException {
+    if (!Standbys.isFollowed(backup)) {
+      leading.restoring();
+      parts.memory().begin(Optional.empty());
+      return;
+    }
+    long millis = asOf.map(Instant::toEpochMilli).orElse(0L);
+    EtcdStandby.Position position =
+        new EtcdStandby.Position(parts.etcd().revision(database), millis);
+    parts
+        .memory()
+        .begin(Optional.of(new StandbyMemory.Origin(FollowedBackups.plain(backup), position)));
+  }
+
+  /**
+   * Decides how etcd starts. A primary with standbys first reads its store, because one of them may
+   * have taken over while it was off; if that fails, it serves.
+   *
+   * @param others the client URLs of the cluster that this node joins
+   * @param current whether the node has just looked at its role
+   */
+  boolean isReadOnlyAtStart(EtcdLaunch.Mode mode, List<String> others, boolean current)
+      throws E2dException {
+    if (mode == EtcdLaunch.Mode.FOUND) {
+      parts.memory().begin(Optional.empty());
+    } else if (mode == EtcdLaunch.Mode.JOIN) {
+      join(others);
+    } else if (!current
+        && !node.follow().isEmpty()
+        && parts.memory().get().equals(StandbyMemory.Content.NONE)) {
+      parts.memory().doubt();
+    } else if (!current && !parts.memory().get().standby() && guardsStart()) {
+      awaitRecord();
+    }
+    StandbyMemory.Content known = parts.memory().get();
+    return known.standby() || known.isStopped();
+  }
+
+  /** A standby that was just restored has no role yet. */
+  private void join(List<String> others) throws E2dException {
+    Optional<ClusterRole> role = Optional.empty();
+    try {
+      role = ClusterRole.of(parts.etcd().read(others));
+    } catch (E2dException e) {
+      LOG.debug("the role of the cluster to join is not known", e);
+    }
+    boolean likely =
+        !node.follow().isEmpty()
+            || parts.memory().get().seen().stage() == Succession.Stage.FOLLOWING;
+    if (role.isEmpty() && likely) {
+      parts.memory().doubt();
+    } else {
+      parts.memory().adopt(role);
+    }
+  }
+
+  private void awaitRecord() throws E2dException {
+    long begun = node.nanos();
+    while (needsRecord()
+        && parts.store().service().get().isEmpty()
+        && !parts.isOver(begun, START_BUNDLE)) {
+      node.pause(100);
+    }
+    begun = node.nanos();
+    while (needsRecord()) {
+      try {
+        Duration left = START_CHECK.minusNanos(node.nanos() - begun);
+        boolean unused =
+            parts.memory().see(parts.store().within(left).read(node.ownStore()).record());
+        return;
+      } catch (E2dException e) {
+        if (parts.isOver(begun, START_CHECK.minus(RETRY.multipliedBy(2)))) {
+          LOG.warn("etcd starts although a standby may have taken over: {}", e.getMessage());
+          return;
+        }
+        node.pause(RETRY.toMillis());
+      }
+    }
+  }
+
+  private boolean needsRecord() {
+    return !node.ownStore().isEmpty() && !parts.memory().get().isStopped();
+  }
+
+  /** Plans {@link Order.Kind#TAKEOVER}. */
+  PreparedOrder takeover(boolean force) throws E2dException {
+    if (node.ownStore().isEmpty() && !parts.memory().get().standby()) {
+      throw StandbyParts.refused("this cluster is no standby");
+    }
+    if (!node.runs()) {
+      throw StandbyParts.refused("etcd does not run on this node; e2d status says why");
+    }
+    State state = stateWithQuorum();
+    Optional<ClusterRole> role = ClusterRole.of(state);
+    if (role.filter(ClusterRole::isStandby).isPresent()) {
+      return new TakeoverOrder(parts, following.lag(), state, role.get(), force).prepare();
+    }
+    if (role.isPresent() ? !role.get().isPrimary() : parts.memory().get().standby()) {
+      throw StandbyParts.refused(
+          StandbySpace.obstacle(node.status())
+              .orElse("this cluster is changing its role; try again shortly"));
+    }
+    return new TakeBackOrder(parts, force).prepare(state);
+  }
+
+  private State stateWithQuorum() throws E2dException {
+    try {
+      return parts.state();
+    } catch (E2dException e) {
+      String why =
+          "this cluster could take no writes (%s); e2d status says what it needs; nothing was changed";
+      throw new E2dException(
+          e.code(), "standby.takeover", e.subject(), why.formatted(e.getMessage()), e);
+    }
+  }
+
+  /** Plans {@link Order.Kind#FOLLOW}. */
+  PreparedOrder follow(String url) throws E2dException {
+    if (node.ownStore().isEmpty()) {
+      throw StandbyParts.refused("a standby needs a store of its own: set snapshot.file");
+    }
+    if (!node.runs()) {
+      throw StandbyParts.refused("etcd does not run on this node; e2d status says why");
+    }
+    return new FollowOrder(parts).prepare(url);
+  }
+
+  boolean isStandby() {
+    return parts.memory().get().standby();
+  }
+
+  Optional<StandbyView> view() {
+    return isStandby() ? Optional.of(following.lag().view()) : leading.view();
+  }
+
+  /** Called after the loops have ended. */
+  void close() {
+    keeper.close();
+  }
+}

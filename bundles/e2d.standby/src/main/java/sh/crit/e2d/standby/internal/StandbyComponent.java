@@ -1,0 +1,47 @@
+package sh.crit.e2d.standby.internal;
+
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.standby.StandbyControl;
+import sh.crit.e2d.spi.standby.StandbyHost;
+import sh.crit.e2d.spi.standby.Standbys;
+
+/** Offers {@link Standbys}. It has no configuration: core passes on the keys of its own. */
+@Component(service = Standbys.class, immediate = true)
+public final class StandbyComponent implements Standbys {
+  private final StandbyService.Services services;
+
+  /** Null until the bundle for backups has started, which is after core. */
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  private volatile Replication replication;
+
+  @Activate
+  public StandbyComponent(
+      @Reference EtcdProcess process,
+      @Reference EtcdStandby etcd,
+      @Reference EtcdCluster cluster,
+      @Reference Gossip gossip,
+      @Reference Questions questions) {
+    services =
+        new StandbyService.Services(
+            process, etcd, cluster, gossip, questions, () -> Optional.ofNullable(replication));
+  }
+
+  @Override
+  public StandbyControl open(NodeFiles files, StandbyHost host) {
+    return new StandbyService(services, files, host);
+  }
+}

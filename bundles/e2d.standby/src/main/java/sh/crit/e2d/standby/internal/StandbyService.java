@@ -1,0 +1,159 @@
+package sh.crit.e2d.standby.internal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.standby.StandbyControl;
+import sh.crit.e2d.spi.standby.StandbyHost;
+
+/** Runs the two loops of {@link Standby}, and wakes them when etcd or another node has news. */
+final class StandbyService implements StandbyControl {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StandbyService.class);
+  private static final String WAKE = "standby.wake";
+  private static final Duration WAKE_DEADLINE = Duration.ofSeconds(5);
+  private static final Duration STORE = Duration.ofSeconds(20);
+  private static final Duration AFTER_MISTAKE = Duration.ofSeconds(5);
+
+  private final Services services;
+  private final StandbyParts parts;
+  private final Standby standby;
+  private final GuardedProcess process;
+  private final StandbyThreads threads = new StandbyThreads();
+  private final Loop roleLoop =
+      new Loop("the watch over the cluster's role", Loop.LASTING, LOG::error);
+  private final Loop storeLoop =
+      new Loop("the exchange between primary and standby", Loop.LASTING, LOG::error);
+  private final List<Runnable> endings = new CopyOnWriteArrayList<>();
+
+  /**
+   * The services that it uses.
+   *
+   * @param replication the current service; empty while no bundle makes backups
+   */
+  record Services(
+      EtcdProcess process,
+      EtcdStandby etcd,
+      EtcdCluster cluster,
+      Gossip gossip,
+      Questions questions,
+      Supplier<Optional<Replication>> replication) {}
+
+  StandbyService(Services services, NodeFiles files, StandbyHost host) {
+    this.services = services;
+    HostedNode node = new HostedNode(host, services, files.home(), threads, this::wakeAll);
+    StandbyStore store = new StandbyStore(services.replication(), threads, node::now, STORE);
+    StandbyMemory memory = new StandbyMemory(new StandbyMemory.FileDisk(files.standby()));
+    this.parts = new StandbyParts(node, services.etcd(), store, memory);
+    this.standby = new Standby(parts);
+    this.process =
+        new GuardedProcess(services.process(), standby, host::endpoints, node::isChangingRole);
+  }
+
+  @Override
+  public void start() {
+    Questions.Responder wake =
+        text -> {
+          wakeLoops();
+          return "";
+        };
+    endings.add(services.questions().answer(WAKE, Questions.Asker.ANYBODY, wake)::close);
+    endings.add(services.process().onChange(roleLoop::wake)::close);
+    threads.execute(
+        () -> {
+          roleLoop.repeat(this::keepRole, AFTER_MISTAKE);
+          standby.close();
+        });
+    threads.execute(() -> storeLoop.repeat(standby::watchStore, AFTER_MISTAKE));
+  }
+
+  private Duration keepRole(boolean woken) {
+    boolean was = standby.isStandby();
+    process.guard();
+    Duration pause = standby.keepRole(woken);
+    if (standby.isStandby() != was || pause.isZero()) {
+      storeLoop.wake();
+    }
+    return pause;
+  }
+
+  private void wakeLoops() {
+    roleLoop.wake();
+    storeLoop.wake();
+  }
+
+  private void wakeAll() {
+    for (PeerSighting peer : services.gossip().sightings()) {
+      threads.execute(() -> wake(peer.info()));
+    }
+    wakeLoops();
+  }
+
+  /** Nobody waits for the answer: a node that misses this looks by itself a little later. */
+  private void wake(NodeInfo peer) {
+    Future<?> unused = services.questions().ask(peer, WAKE, "", WAKE_DEADLINE);
+  }
+
+  @Override
+  public EtcdProcess process() {
+    return process;
+  }
+
+  @Override
+  public Backups backups(Backups own) {
+    return new FollowedBackups(parts, own);
+  }
+
+  @Override
+  public void restoring(String backup, Path database, Backups.Fetched fetched) throws E2dException {
+    standby.restoring(backup, database, fetched.asOf());
+  }
+
+  @Override
+  public Optional<StandbyView> view() {
+    return standby.view();
+  }
+
+  @Override
+  public PreparedOrder takeover(boolean force) throws E2dException {
+    return standby.takeover(force);
+  }
+
+  @Override
+  public PreparedOrder follow(String url) throws E2dException {
+    return standby.follow(url);
+  }
+
+  @Override
+  public boolean isStandby() {
+    return standby.isStandby();
+  }
+
+  @Override
+  public void close() {
+    endings.forEach(Runnable::run);
+    roleLoop.close();
+    storeLoop.close();
+    threads.close();
+  }
+}

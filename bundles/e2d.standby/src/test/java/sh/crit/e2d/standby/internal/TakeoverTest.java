@@ -1,0 +1,346 @@
+package sh.crit.e2d.standby.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.storage.Condition;
+
+/** A primary and a new standby in the simulator, with one kind of trouble at a time. */
+class TakeoverTest {
+
+  private static final String NO_LOSS = "no write is lost";
+
+  private final SimRegions world;
+  private final SimRegion primary;
+  private final SimRegion standby;
+  private final SimMachine node;
+
+  TakeoverTest(@TempDir Path dir) throws E2dException {
+    world = new SimRegions(1, dir);
+    primary = new SimRegion(world, "a", "");
+    primary.found();
+    world.pass(2000);
+    standby = new SimRegion(world, "b", primary.url());
+    node = standby.machines.get(1);
+    standby.restore(FollowedBackups.newest(node.parts(), primary.url()).id(), node);
+    world.pass(1500);
+  }
+
+  private PreparedOrder plan(boolean force, String words) throws E2dException {
+    PreparedOrder plan = node.standby().takeover(force);
+    assertTrue(String.join("\n", plan.effects()).contains(words), plan.effects().toString());
+    return plan;
+  }
+
+  private void assertTakesOverWithAllWrites(PreparedOrder plan) throws E2dException {
+    List<String> done = plan.action().run();
+    assertTrue(standby.takesWrites(), done.toString());
+    assertFalse(primary.takesWrites());
+    assertTrue(standby.etcd.keys.keySet().containsAll(primary.etcd.acknowledged.keySet()));
+  }
+
+  private static void assertFails(Executable order, String words) {
+    String message = assertThrows(E2dException.class, order).getMessage();
+    assertTrue(message.contains(words), message);
+  }
+
+  private static StandbyView view(SimRegion region) {
+    return region.machines.get(1).standby().view().orElseThrow();
+  }
+
+  private void powerOffThePrimary() {
+    primary.machines.forEach(machine -> machine.power(false));
+  }
+
+  @Test
+  void aPrimaryThatHasNotNoticedItsStandbyIsAsked() throws E2dException {
+    assertFalse(node.parts().store().heartbeat(primary.url()).exists());
+
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PT15S", "-PT15S", "PT2H", "-PT2H", "P9D", "-P9D"})
+  void clocksDecideNothing(Duration skew) throws E2dException {
+    primary.machines.forEach(machine -> machine.skew = skew);
+    world.pass(90_000);
+
+    assertEquals("", view(standby).problem());
+    assertTrue(view(standby).secondsBehind() < 5, view(standby).summary());
+    assertEquals(standby.url(), view(primary).store());
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+    world.pass(10_000);
+    String summary = standby.machines.get(0).standby().view().orElseThrow().summary();
+    assertTrue(summary.contains("which has stopped"), summary);
+  }
+
+  @Test
+  void aLostPrimaryIsWaitedForOnceAlsoIfItsClockWasAhead() throws E2dException {
+    primary.machines.forEach(machine -> machine.skew = Duration.ofHours(1));
+    world.pass(20_000);
+    powerOffThePrimary();
+    world.pass(70_000);
+    assertTrue(view(standby).problem().contains("has not been heard"), view(standby).problem());
+    assertEquals(72, view(standby).secondsBehind(), 3);
+    long begun = world.millis();
+
+    String basis = plan(false, "was asked, and did not answer within 20 s").basis();
+    PreparedOrder confirmed = plan(false, "at most this is lost");
+
+    assertEquals(basis, confirmed.basis());
+    assertEquals(21_000, (double) (world.millis() - begun), 1000);
+    List<String> unused = confirmed.action().run();
+    assertTrue(standby.takesWrites());
+  }
+
+  @Test
+  void onlyForceGivesUpWritesThatALostPrimaryHasBackedUp() throws E2dException {
+    world.pass(20_000);
+    powerOffThePrimary();
+    world.pass(10_000);
+    primary.store.late = true;
+
+    assertFails(plan(false, "at most this is lost").action()::run, "only a newer backup goes on");
+    assertFalse(standby.takesWrites());
+
+    List<String> unused = plan(true, "at most this is lost").action().run();
+    assertTrue(standby.takesWrites());
+  }
+
+  @Test
+  void aPrimaryThatIsBackBeforeTheConfirmationIsNotLost() throws E2dException {
+    world.pass(20_000);
+    powerOffThePrimary();
+    world.pass(10_000);
+    PreparedOrder lost = plan(false, "at most this is lost");
+    primary.machines.forEach(machine -> machine.power(true));
+    world.pass(5000);
+
+    assertFails(lost.action()::run, "the primary has just answered");
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+
+  @Test
+  void aPrimaryAnswersWithoutTheNodeOfItsLeader() {
+    primary.machines.get(primary.leader).detached = true;
+    primary.records = false;
+
+    assertFails(
+        () -> node.standby().takeover(false).action().run(),
+        "the primary has not stored its changes");
+    assertEquals(0, primary.etcd.fenced);
+  }
+
+  @Test
+  void aStandbyThatIsFarBehindCatchesUpBeforeThePrimaryStops() throws E2dException {
+    standby.store.cutFrom.add(standby);
+    primary.store.cutFrom.add(standby);
+    world.pass(200_000);
+    standby.etcd.applyMillis = 100;
+    standby.store.cutFrom.clear();
+    primary.store.cutFrom.clear();
+    PreparedOrder plan = plan(false, "s behind; the primary stops only when");
+    long[] lastWrite = new long[1];
+    primary.acknowledges = region -> lastWrite[0] = world.millis();
+    long begun = world.millis();
+
+    assertTakesOverWithAllWrites(plan);
+
+    assertTrue(lastWrite[0] - begun > 45_000, "the primary stopped too early");
+    assertTrue(world.millis() - lastWrite[0] < 10_000, "nobody took writes for too long");
+  }
+
+  @Test
+  void aStandbyThatIsTooSlowNeverStopsThePrimary() throws E2dException {
+    standby.etcd.applyMillis = 1000;
+    world.pass(60_000);
+
+    assertFails(plan(false, NO_LOSS).action()::run, "this standby has not applied");
+    assertEquals(0, primary.etcd.fenced);
+  }
+
+  @Test
+  void aStuckStandbySaysSoAndStartsOverWithTheNextBackup() throws E2dException {
+    SimEtcd stuck = standby.etcd;
+    stuck.indigestible = primary.etcd.revision + 1;
+    world.pass(20_000);
+    assertFails(() -> node.standby().takeover(false), "this standby applies no changes");
+    world.pass(120_000);
+    assertSame(stuck, standby.etcd);
+    assertEquals(0, primary.etcd.fenced);
+
+    primary.store.backUp(primary.etcd);
+    world.pass(30_000);
+
+    assertNotSame(stuck, standby.etcd);
+    assertEquals("", view(standby).problem());
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+
+  @Test
+  void aBackupThatDoesNotHelpIsFollowedByTheNextWithoutAPause() {
+    for (int round = 0; round < 2; round++) {
+      SimEtcd stuck = standby.etcd;
+      stuck.indigestible =
+          round == 0
+              ? primary.etcd.revision + 1
+              : primary.store.newest().orElseThrow().revision() + 1;
+      world.pass(5000);
+      primary.store.backUp(primary.etcd);
+      // The next cluster gets no further than its backup either.
+      long end = world.millis() + 120_000;
+      while (stuck.equals(standby.etcd) && world.millis() < end) {
+        world.pass(1);
+      }
+      assertNotSame(stuck, standby.etcd);
+    }
+  }
+
+  @Test
+  void aWithdrawalBlamesTheStandbyThatGotStuckAtTheLastMoment() throws E2dException {
+    world.pass(20_000);
+    PreparedOrder plan = plan(false, NO_LOSS);
+    primary.records = false;
+    world.pass(1500);
+    standby.etcd.indigestible = primary.etcd.revision;
+    primary.records = true;
+
+    assertFails(plan.action()::run, "still a standby, because this standby applies no changes");
+    world.pass(2000);
+    assertTrue(primary.takesWrites());
+  }
+
+  @Test
+  void allStoredChangesAreAppliedHoweverLongThatTakes() throws E2dException {
+    primary.store.cutFrom.add(standby);
+    world.pass(100_000);
+    primary.store.record(primary.etcd);
+    powerOffThePrimary();
+    standby.etcd.applyMillis = 2000;
+    primary.store.cutFrom.clear();
+    long begun = world.millis();
+
+    assertTakesOverWithAllWrites(plan(true, "however long that takes"));
+
+    assertTrue(world.millis() - begun > 180_000);
+  }
+
+  @Test
+  void aForcedTakeoverWithDoubtsOutlastsAShortFailureOfTheStore() throws E2dException {
+    primary.store.cutFrom.add(standby);
+    world.pass(20_000);
+    primary.store.record(primary.etcd);
+    powerOffThePrimary();
+    standby.etcd.applyMillis = 200;
+    standby.paused = List.of("other");
+    primary.store.cutFrom.clear();
+    PreparedOrder plan = plan(true, "despite this: node other is paused");
+    primary.store.cutFrom.add(standby);
+    long mended = world.millis() + 5000;
+    world.every(
+        () -> {
+          primary.store.cutFrom.removeIf(any -> world.millis() > mended);
+          return Duration.ofSeconds(1);
+        });
+
+    assertTakesOverWithAllWrites(plan);
+  }
+
+  @Test
+  void aFullStandbyTakesOverNotEvenByForceAndMendsItself() throws E2dException {
+    world.pass(20_000);
+    PreparedOrder earlier = plan(true, "at most this is lost");
+    world.mutant = SimMutant.KEEPS_ITS_HISTORY;
+    standby.etcd.ballast = SimEtcd.QUOTA / 2;
+    world.pass(60_000);
+
+    assertTrue(view(standby).problem().contains("database is full"), view(standby).problem());
+    assertFails(() -> node.standby().takeover(true), "database is full");
+    assertFails(earlier.action()::run, "database is full");
+    assertEquals(0, primary.etcd.fenced);
+
+    world.mutant = SimMutant.NONE;
+    standby.machines.forEach(machine -> machine.power(false));
+    standby.machines.forEach(machine -> machine.power(true));
+    world.pass(20_000);
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+
+  @Test
+  void aStandbyThatIsRestoredFullSaysSoAndDropsItsHistory() throws E2dException {
+    world.pass(20_000);
+    standby.restore(FollowedBackups.newest(node.parts(), primary.url()).id(), node);
+    standby.fill();
+    standby.etcd.full = true;
+    standby.etcd.applied.add(standby.etcd.revision - 1);
+    world.pass(20_000);
+
+    assertFalse(standby.etcd.applied.contains(standby.etcd.revision - 1));
+    assertEquals("standby, starting", view(standby).summary());
+    assertTrue(view(standby).problem().contains("database is full"), view(standby).problem());
+    assertFails(() -> node.standby().takeover(false), "database is full");
+
+    standby.etcd.ballast = 0;
+    world.pass(20_000);
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+
+  @Test
+  void aStandbyIsNotBlamedForTheStoreOfItsPrimary() throws E2dException {
+    world.pass(20_000);
+    PreparedOrder plan = plan(false, NO_LOSS);
+    primary.store.withholds = true;
+    world.pass(20_000);
+
+    assertFails(plan.action()::run, "because the changes cannot be read from");
+  }
+
+  @Test
+  void aFullStandbyStartsOverOnOrder() throws E2dException {
+    standby.etcd.ballast = SimEtcd.QUOTA;
+    world.pass(20_000);
+    assertTrue(standby.etcd.full);
+
+    List<String> unused = node.standby().follow("").action().run();
+
+    world.pass(10_000);
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+
+  @Test
+  void aStandbyWithoutQuorumSaysThatItCouldNotWrite() {
+    standby.machines.get(0).power(false);
+    standby.machines.get(2).power(false);
+
+    assertFails(() -> node.standby().takeover(true), "could take no writes (no quorum)");
+  }
+
+  @Test
+  void aRecordOfAnEarlierReleaseIsUnderstood() throws E2dException {
+    long now = world.now().toEpochMilli();
+    String record =
+        "{\"serial\":%d,\"stage\":\"PRIMARY\",\"id\":0,\"successor\":\"\",\"cluster\":\"\",\"revision\":0,"
+            + "\"planned\":false,\"followed\":%d,\"owner\":\"\",\"withdrawn\":[5]}";
+    primary.store.write("succession.json", record.formatted(now, now), Condition.NONE);
+    world.pass(20_000);
+
+    assertEquals("primary, with a standby that backs up to sim://b", view(primary).summary());
+    assertEquals(List.of(5L), node.parts().store().read(primary.url()).record().withdrawn());
+    assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+}
