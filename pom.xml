@@ -81,7 +81,6 @@
     <aws.version>2.41.28</aws.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <prometheus.version>1.3.6</prometheus.version>
-    <asm.version>9.8</asm.version>
     <uplot.version>1.6.30</uplot.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.38</logback.version>
@@ -132,7 +131,6 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.contracts</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.desugar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId><version>${osgi.core.version}</version><scope>provided</scope></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><version>8.1.0</version><scope>provided</scope></dependency>
@@ -312,8 +310,6 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-exports</arg>
             <arg>-Werror</arg>
-            <!-- Texts are put together without invokedynamic, whose set-up costs each start time. -->
-            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
       </plugin>

@@ -48,7 +48,6 @@
     <module>e2d.db.service</module>
     <module>e2d.web</module>
     <module>e2d.launcher</module>
-    <module>e2d.desugar</module>
     <module>e2d.testkit</module>
   </modules>
 

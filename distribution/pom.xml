@@ -80,9 +80,6 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.hetzner</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.kubernetes</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.cloud.openstack</artifactId><version>${project.version}</version></dependency>
-
-    <!-- A tool of this build; the scope keeps it out of the appliance and its bill of materials. -->
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.desugar</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -142,22 +139,6 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <id>desugar</id>
-            <phase>prepare-package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <classpathScope>test</classpathScope>
-              <arguments>
-                <argument>-cp</argument>
-                <classpath/>
-                <argument>sh.crit.e2d.desugar.Desugar</argument>
-                <argument>${project.build.directory}/e2d-${project.version}/lib</argument>
-                <argument>${project.build.directory}/e2d-${project.version}/bundles</argument>
-              </arguments>
-            </configuration>
-          </execution>
           <execution>
             <id>finish</id>
             <phase>prepare-package</phase>

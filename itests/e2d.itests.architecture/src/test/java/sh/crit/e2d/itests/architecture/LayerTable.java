@@ -40,7 +40,6 @@ final class LayerTable {
               Map.entry("contracts", PROVIDER),
               Map.entry("client", Set.of("files")),
               Map.entry("commands", Set.of()),
-              Map.entry("desugar", Set.of()),
               Map.entry("etcd", PROVIDER_WITH_CLIENT),
               Map.entry("gossip", PROVIDER),
               Map.entry("crypto", PROVIDER_WITH_CLIENT),
