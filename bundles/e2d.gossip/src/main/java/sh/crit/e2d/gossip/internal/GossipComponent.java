@@ -9,9 +9,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.osgi.util.tracker.ServiceTracker;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -32,40 +30,18 @@ import sh.crit.e2d.spi.gossip.Questions;
     immediate = true,
     configurationPid = "sh.crit.e2d.gossip",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = GossipComponent.Config.class)
+@Designate(ocd = GossipSettings.Config.class)
 public final class GossipComponent implements Gossip, Questions {
   private static final long KEYS_TIMEOUT_MILLIS = 2_000;
 
   private final ServiceTracker<ClusterKeys, ClusterKeys> keys;
   private final GossipNode node;
 
-  /** The configuration with the PID {@code sh.crit.e2d.gossip}. */
-  @ObjectClassDefinition(name = "e2d gossip")
-  public @interface Config {
-    @AttributeDefinition(description = "The host to listen on; 0.0.0.0 and :: mean all interfaces")
-    String bindHost() default "0.0.0.0";
-
-    @AttributeDefinition(description = "The TCP port to listen on")
-    int bindPort() default 7980;
-
-    @AttributeDefinition(description = "The host that peers connect to")
-    String advertisedHost() default "";
-
-    @AttributeDefinition(description = "The port that peers connect to")
-    int advertisedPort() default 7980;
-
-    @AttributeDefinition(description = "PEM file of the CA key; empty: gossip is not secured")
-    String caKey() default "";
-
-    @AttributeDefinition(description = "Whether nodes without a CA key are accepted as well")
-    boolean plaintext() default false;
-  }
-
   /**
    * @throws E2dException BAD_CONFIGURATION for an invalid host or port
    */
   @Activate
-  public GossipComponent(BundleContext context, Config config) throws E2dException {
+  public GossipComponent(BundleContext context, GossipSettings.Config config) throws E2dException {
     GossipSettings settings = GossipSettings.of(config);
     this.keys = new ServiceTracker<>(context, ClusterKeys.class, null);
     keys.open();

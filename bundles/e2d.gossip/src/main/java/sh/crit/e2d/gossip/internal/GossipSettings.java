@@ -2,6 +2,8 @@ package sh.crit.e2d.gossip.internal;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
@@ -21,10 +23,9 @@ record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, 
     this(bind, advertised, caKey, false);
   }
 
-  static GossipSettings of(GossipComponent.Config config) throws E2dException {
-    String bindHost = config.bindHost().isBlank() ? "0.0.0.0" : config.bindHost().trim();
+  static GossipSettings of(Config config) throws E2dException {
     return new GossipSettings(
-        address("listen.gossip", bindHost, config.bindPort()),
+        address("listen.gossip", config.bindHost().trim(), config.bindPort()),
         address("host", config.advertisedHost().trim(), config.advertisedPort()),
         config.caKey().isBlank() ? Optional.empty() : Optional.of(Path.of(config.caKey())),
         config.plaintext());
@@ -41,5 +42,27 @@ record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, 
           key + " '" + host + "' with port " + port + " is not an address: " + e.getMessage(),
           e);
     }
+  }
+
+  /** The configuration with the PID {@code sh.crit.e2d.gossip}. */
+  @ObjectClassDefinition(name = "e2d gossip")
+  public @interface Config {
+    @AttributeDefinition(description = "The host to listen on; 0.0.0.0 and :: mean all interfaces")
+    String bindHost();
+
+    @AttributeDefinition(description = "The TCP port to listen on")
+    int bindPort();
+
+    @AttributeDefinition(description = "The host that peers connect to")
+    String advertisedHost() default "";
+
+    @AttributeDefinition(description = "The port that peers connect to")
+    int advertisedPort();
+
+    @AttributeDefinition(description = "PEM file of the CA key; empty: gossip is not secured")
+    String caKey() default "";
+
+    @AttributeDefinition(description = "Whether nodes without a CA key are accepted as well")
+    boolean plaintext();
   }
 }

@@ -100,7 +100,7 @@ class BackupSharingIT {
 
   /** Creates the appliance's own component, as the framework would. */
   private static Gossip gossip(HostPort address) throws ReflectiveOperationException {
-    Class<?> settings = Class.forName(COMPONENT + "$Config");
+    Class<?> settings = Class.forName("sh.crit.e2d.gossip.internal.GossipSettings$Config");
     Object config =
         answering(
             settings,
@@ -108,6 +108,7 @@ class BackupSharingIT {
                 switch (method.getName()) {
                   case "bindHost", "advertisedHost" -> address.host();
                   case "bindPort", "advertisedPort" -> address.port();
+                  case "plaintext" -> false;
                   default -> method.getDefaultValue();
                 });
     BundleContext context = answering(BundleContext.class, (proxy, method, arguments) -> null);

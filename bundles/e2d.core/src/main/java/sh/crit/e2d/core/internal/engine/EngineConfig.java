@@ -1,10 +1,16 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.files.LastMachine;
 
 /**
  * The configuration of the engine.
@@ -41,5 +47,97 @@ public record EngineConfig(
     return backupUrl.isEmpty() || backupUrl.startsWith(FILE_SCHEME)
         ? ""
         : UUID.nameUUIDFromBytes(backupUrl.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  /**
+   * Converts the properties of Config Admin.
+   *
+   * @param instance tells this run of the appliance from others
+   * @param secured whether gossip is encrypted and authenticated
+   */
+  public static EngineConfig of(CoreConfig config, String instance, boolean secured) {
+    return new EngineConfig(
+        config.name(),
+        instance,
+        MachineId.read(Path.of("/etc/machine-id"), gossip(config).host()),
+        config.peerUrl(),
+        config.clientUrl(),
+        gossip(config),
+        ClusterSpec.of(
+                config.requiredClusterSize(),
+                config.clusterToken(),
+                Duration.ofMillis(config.bootstrapTimeoutMillis()),
+                Duration.ofMillis(config.healthCheckTimeoutMillis()))
+            .withOperatorRecovering(config.recovery().equals("manual"))
+            .withSendingBackups(!isGuarded(config) || secured)
+            .withDataOfAnotherMachine(
+                LastMachine.isAnother(new NodeFiles(Path.of(config.dataDir())).machine())),
+        config.backupUrl(),
+        Duration.ofMillis(config.healthCheckIntervalMillis()),
+        config.defragmenting());
+  }
+
+  /** Whether etcd requires client certificates. */
+  public static boolean isGuarded(CoreConfig config) {
+    return Stream.of(config.peerUrl(), config.clientUrl()).anyMatch(u -> u.startsWith("https:"));
+  }
+
+  /** The advertised gossip address. The property always includes the port. */
+  public static HostPort gossip(CoreConfig config) {
+    return HostPort.parse(config.gossipAddress(), 1);
+  }
+
+  /** The configuration of core from Config Admin. Durations are in milliseconds. */
+  @ObjectClassDefinition(name = "e2d core", description = "The node and its cluster")
+  public @interface CoreConfig {
+    @AttributeDefinition(
+        description = "etcd member name; empty keeps the current one or makes one up")
+    String name() default "";
+
+    @AttributeDefinition(description = "absolute path of the data directory")
+    String dataDir();
+
+    @AttributeDefinition(description = "1, 3, 5 or 7")
+    int requiredClusterSize();
+
+    @AttributeDefinition(description = "separates clusters whose nodes can reach each other")
+    String clusterToken();
+
+    @AttributeDefinition(
+        description = "time without a cluster until the node asks for the operator")
+    long bootstrapTimeoutMillis();
+
+    @AttributeDefinition(description = "interval between checks of a healthy cluster")
+    long healthCheckIntervalMillis();
+
+    @AttributeDefinition(description = "time after which an unreachable member is removed")
+    long healthCheckTimeoutMillis();
+
+    @AttributeDefinition(description = "recovery from a lost majority: automatic or manual")
+    String recovery();
+
+    @AttributeDefinition(description = "advertised etcd peer URL")
+    String peerUrl();
+
+    @AttributeDefinition(description = "advertised etcd client URL")
+    String clientUrl();
+
+    @AttributeDefinition(description = "advertised gossip address, host:port")
+    String gossipAddress();
+
+    @AttributeDefinition(description = "the discovery provider's type")
+    String discoveryType();
+
+    @AttributeDefinition(description = "selects nodes in discovery, key=value")
+    String[] discoveryMatches() default {};
+
+    @AttributeDefinition(description = "where backups are stored; empty for none")
+    String backupUrl() default "";
+
+    @AttributeDefinition(description = "the store of the primary, for a standby; empty for none")
+    String follow() default "";
+
+    @AttributeDefinition(description = "whether the node defragments etcd's database by itself")
+    boolean defragmenting();
   }
 }

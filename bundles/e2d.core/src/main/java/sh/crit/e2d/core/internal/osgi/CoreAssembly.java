@@ -17,6 +17,8 @@ import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.Engine;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineConfig.CoreConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.ThreadScheduler;
@@ -58,7 +60,7 @@ final class CoreAssembly implements AutoCloseable {
     lost = new LostFiles(files, store, () -> standby.process().state().running());
     selectDiscovery();
     EngineParts parts = engineParts(store);
-    engine = new Engine(EngineConfigs.of(config, instance, secured), parts, Brain::decide);
+    engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
     orders = new OrderService(parts, engine, standby);
     appliance =
         new ApplianceService(
@@ -77,7 +79,7 @@ final class CoreAssembly implements AutoCloseable {
    * the cluster.
    */
   private StoreRestorer restorer(NodeFiles files) {
-    Asker asker = EngineConfigs.isGuarded(config) ? Asker.CLUSTER : Asker.ANYBODY;
+    Asker asker = EngineConfig.isGuarded(config) ? Asker.CLUSTER : Asker.ANYBODY;
     return new StoreRestorer(
         files,
         () -> services.backups().get().map(standby::backups),
@@ -125,7 +127,7 @@ final class CoreAssembly implements AutoCloseable {
     try {
       selectDiscovery();
     } finally {
-      engine.reconfigure(EngineConfigs.of(changed, instance, secured));
+      engine.reconfigure(EngineConfig.of(changed, instance, secured));
     }
   }
 
@@ -133,7 +135,7 @@ final class CoreAssembly implements AutoCloseable {
     providers.select(
         config.discoveryType(),
         ProviderRegistry.matches(config.discoveryMatches()),
-        EngineConfigs.gossip(config).port());
+        EngineConfig.gossip(config).port());
   }
 
   /** Addresses of this node and of all nodes heard. */

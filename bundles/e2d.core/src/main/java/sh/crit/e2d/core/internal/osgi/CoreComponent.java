@@ -29,6 +29,7 @@ import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.core.internal.engine.EngineConfig.CoreConfig;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.etcd.DataDirectory;

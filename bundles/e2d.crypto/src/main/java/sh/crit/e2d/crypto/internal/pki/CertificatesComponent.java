@@ -89,7 +89,7 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
     String[] serverNames() default {};
 
     @AttributeDefinition(description = "Validity of issued certificates; 0: none are issued")
-    long lifeMillis() default 0;
+    long lifeMillis();
   }
 
   /** Starts at once in the background; {@link #await} waits for the certificates. */

@@ -3,8 +3,14 @@ package sh.crit.e2d.snapshot.internal.make;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
+import sh.crit.e2d.snapshot.internal.codec.Compression;
+import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 
 /**
@@ -27,8 +33,141 @@ public record BackupSettings(
     Duration drillInterval,
     RetentionPolicy retention,
     Duration deltaInterval) {
+  /** The lowest levels, to leave the processor to etcd. */
+  private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
+
+  private static final CompressionSettings ZSTD = new CompressionSettings(Compression.ZSTD, 1);
+
+  /**
+   * Converts the properties of Config Admin.
+   *
+   * @throws E2dException BAD_CONFIGURATION with the name of the invalid key
+   */
+  public static BackupSettings of(SnapshotConfig config) throws E2dException {
+    Optional<Path> caKey =
+        config.caKey().isEmpty() ? Optional.empty() : Optional.of(Path.of(config.caKey()));
+    if (config.encryption() && caKey.isEmpty()) {
+      throw wrong("snapshot.encryption", "true", "needs caKey, the key for encryption");
+    }
+    Duration interval = interval("snapshot.interval", config.intervalMillis());
+    Duration drills = interval("snapshot drill interval", config.drillIntervalMillis());
+    Duration deltas = interval("snapshot.deltaInterval", config.deltaIntervalMillis());
+    if (interval.isZero() && !deltas.isZero()) {
+      throw wrong(
+          "snapshot.deltaInterval",
+          config.deltaIntervalMillis() + " ms",
+          "needs backups, but snapshot.interval is 0");
+    }
+    return new BackupSettings(
+        config.url(),
+        interval,
+        form(config),
+        caKey,
+        new NodeFiles(Path.of(config.dataDir())),
+        config.clientUrl(),
+        drills,
+        retention(config),
+        deltas);
+  }
+
+  private static Duration interval(String key, long millis) throws E2dException {
+    if (millis < 0) {
+      throw wrong(key, millis + " ms", "is negative");
+    }
+    return Duration.ofMillis(millis);
+  }
+
+  private static BackupFormat form(SnapshotConfig config) throws E2dException {
+    BackupFormat.Family family =
+        switch (config.format()) {
+          case "sealed" -> BackupFormat.Family.OWN;
+          case "e2d" -> BackupFormat.Family.E2D;
+          default -> throw wrong("snapshot.format", config.format(), "must be sealed or e2d");
+        };
+    CompressionSettings packing =
+        switch (config.compression()) {
+          case "none" -> CompressionSettings.NONE;
+          case "gzip" -> GZIP;
+          case "zstd" -> ZSTD;
+          default ->
+              throw wrong(
+                  "snapshot.compression", config.compression(), "must be none, gzip or zstd");
+        };
+    if (family == BackupFormat.Family.E2D && packing.compression() == Compression.ZSTD) {
+      throw wrong(
+          "snapshot.compression",
+          "zstd",
+          "cannot be read by the Go program; use gzip with format e2d");
+    }
+    return new BackupFormat(family, config.encryption(), packing);
+  }
+
+  private static RetentionPolicy retention(SnapshotConfig config) throws E2dException {
+    try {
+      return new RetentionPolicy(
+          Duration.ofMillis(config.keepAllMillis()),
+          Duration.ofMillis(config.keepHourlyMillis()),
+          Duration.ofMillis(config.keepDailyMillis()),
+          config.keepAtLeast());
+    } catch (IllegalArgumentException e) {
+      throw wrong("snapshot retention", "as configured", "is invalid: " + e.getMessage());
+    }
+  }
+
+  private static E2dException wrong(String key, String value, String what) {
+    return new E2dException(
+        ErrorCode.BAD_CONFIGURATION, "snapshot.config", key, key + ": '" + value + "' " + what);
+  }
+
   /** Whether the store is a folder, so that each node may have its own. */
   public boolean isFolder() {
     return url.startsWith("file:");
+  }
+
+  /** The properties in Config Admin. Durations are in milliseconds. */
+  @ObjectClassDefinition(name = "e2d backups", description = "Location and format of backups")
+  public @interface SnapshotConfig {
+    @AttributeDefinition(description = "snapshot.file: the URL of the newest backup")
+    String url();
+
+    @AttributeDefinition(description = "time between backups; 0 for manual backups only")
+    long intervalMillis();
+
+    @AttributeDefinition(description = "none, gzip or zstd")
+    String compression();
+
+    @AttributeDefinition(description = "whether backups are encrypted; needs caKey")
+    boolean encryption();
+
+    @AttributeDefinition(description = "sealed, or e2d for backups that the Go program can restore")
+    String format();
+
+    @AttributeDefinition(description = "PEM file of the CA's key; empty for none")
+    String caKey() default "";
+
+    @AttributeDefinition(description = "the data directory, absolute")
+    String dataDir();
+
+    @AttributeDefinition(description = "client URL of this node's own etcd")
+    String clientUrl();
+
+    @AttributeDefinition(description = "time between restore tests; 0 for none")
+    long drillIntervalMillis();
+
+    @AttributeDefinition(description = "how long every backup is kept")
+    long keepAllMillis();
+
+    @AttributeDefinition(description = "how long one backup an hour is kept")
+    long keepHourlyMillis();
+
+    @AttributeDefinition(description = "how long one backup a day is kept")
+    long keepDailyMillis();
+
+    @AttributeDefinition(description = "how many verified backups are kept regardless of age")
+    int keepAtLeast();
+
+    @AttributeDefinition(
+        description = "how soon changes are stored between backups, for example 2000; 0 for never")
+    long deltaIntervalMillis();
   }
 }

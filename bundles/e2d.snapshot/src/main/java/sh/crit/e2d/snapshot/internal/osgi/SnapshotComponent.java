@@ -23,6 +23,8 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings.SnapshotConfig;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.service.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
@@ -66,7 +68,7 @@ public final class SnapshotComponent {
     this.context = context;
     node =
         new BackupNode(
-            ConfigReader.read(config),
+            BackupSettings.of(config),
             new BackupNode.Parts(
                 stores, cluster, content, restore, changes, cipher, this::leads, this::name),
             Runtime.getRuntime().availableProcessors(),

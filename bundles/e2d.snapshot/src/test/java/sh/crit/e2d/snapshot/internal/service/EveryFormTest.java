@@ -26,6 +26,7 @@ import sh.crit.e2d.snapshot.internal.testing.CtlEtcd;
 import sh.crit.e2d.snapshot.internal.testing.RealParts;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.storage.file.internal.FileStorage;
+import sh.crit.e2d.storage.s3.internal.S3Settings;
 import sh.crit.e2d.storage.s3.internal.S3Storage;
 import sh.crit.e2d.testkit.cloud.RealS3;
 
@@ -110,10 +111,10 @@ class EveryFormTest {
     Map<String, Object> values =
         Map.of("endpoint", endpoint, "spacesEndpoint", endpoint, "pathStyle", true);
     return new S3Storage(
-        (S3Storage.Config)
+        (S3Settings.Config)
             Proxy.newProxyInstance(
                 S3Storage.class.getClassLoader(),
-                new Class<?>[] {S3Storage.Config.class},
+                new Class<?>[] {S3Settings.Config.class},
                 (proxy, method, arguments) ->
                     values.getOrDefault(method.getName(), method.getDefaultValue())));
   }

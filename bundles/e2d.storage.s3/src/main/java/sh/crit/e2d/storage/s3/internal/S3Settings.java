@@ -4,6 +4,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Optional;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
@@ -20,7 +22,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * @param copyPart larger objects are copied in parts of this size, because a copy sends nothing
  *     before its end and must not take long
  */
-record S3Settings(
+public record S3Settings(
     Optional<String> region,
     Optional<URI> endpoint,
     Optional<URI> spacesEndpoint,
@@ -40,6 +42,12 @@ record S3Settings(
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
   private static final int PART = 8 << 20;
   private static final long COPY_PART = 512L << 20;
+
+  static S3Settings of(Config config) throws E2dException {
+    return of(config.region(), config.endpoint(), config.pathStyle())
+        .withSpaces(config.spacesEndpoint())
+        .withRole(config.roleArn(), config.roleSessionName());
+  }
 
   static S3Settings of(String region, String endpoint, boolean pathStyle) throws E2dException {
     return new S3Settings(
@@ -102,5 +110,27 @@ record S3Settings(
   private S3Settings with(Optional<URI> spaces, Role assumed, Duration waiting) {
     return new S3Settings(
         region, endpoint, spaces, pathStyle, assumed, waiting, partSize, copyPart);
+  }
+
+  /** The configuration; every value may be empty. */
+  @ObjectClassDefinition(name = "e2d storage in S3")
+  public @interface Config {
+    @AttributeDefinition(description = "of the bucket; else that of the environment or machine")
+    String region() default "";
+
+    @AttributeDefinition(description = "https://host:port of another S3 server than Amazon's")
+    String endpoint() default "";
+
+    @AttributeDefinition(description = "the same of another server than DigitalOcean's")
+    String spacesEndpoint() default "";
+
+    @AttributeDefinition(description = "the bucket is in the path, not in the host name")
+    boolean pathStyle();
+
+    @AttributeDefinition(description = "of the role to assume first")
+    String roleArn() default "";
+
+    @AttributeDefinition(description = "the name of the role's sessions")
+    String roleSessionName() default "";
   }
 }

@@ -4,9 +4,7 @@ import java.time.Clock;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.http.Proxies;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -21,40 +19,15 @@ import sh.crit.e2d.spi.storage.Store;
     configurationPid = "sh.crit.e2d.storage.s3",
     // Without its configuration, the component would call the wrong server.
     configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = S3Storage.Config.class)
+@Designate(ocd = S3Settings.Config.class)
 public final class S3Storage implements StorageProvider {
   private final S3Settings settings;
   private final S3Connection shared = new S3Connection(Proxies.ofEnvironment());
 
-  /** The configuration; every value may be empty. */
-  @ObjectClassDefinition(name = "e2d storage in S3")
-  public @interface Config {
-    @AttributeDefinition(description = "of the bucket; else that of the environment or machine")
-    String region() default "";
-
-    @AttributeDefinition(description = "https://host:port of another S3 server than Amazon's")
-    String endpoint() default "";
-
-    @AttributeDefinition(description = "the same of another server than DigitalOcean's")
-    String spacesEndpoint() default "";
-
-    @AttributeDefinition(description = "the bucket is in the path, not in the host name")
-    boolean pathStyle() default false;
-
-    @AttributeDefinition(description = "of the role to assume first")
-    String roleArn() default "";
-
-    @AttributeDefinition(description = "the name of the role's sessions")
-    String roleSessionName() default "";
-  }
-
   /** Used by the framework, anew for a changed configuration. */
   @Activate
-  public S3Storage(Config config) throws E2dException {
-    this(
-        S3Settings.of(config.region(), config.endpoint(), config.pathStyle())
-            .withSpaces(config.spacesEndpoint())
-            .withRole(config.roleArn(), config.roleSessionName()));
+  public S3Storage(S3Settings.Config config) throws E2dException {
+    this(S3Settings.of(config));
   }
 
   S3Storage(S3Settings settings) {

@@ -1,4 +1,4 @@
-package sh.crit.e2d.snapshot.internal.osgi;
+package sh.crit.e2d.snapshot.internal.make;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,11 +13,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings.SnapshotConfig;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
-class ConfigReaderTest {
+class BackupSettingsTest {
   private final Map<String, Object> values =
       new HashMap<>(
           Map.of(
@@ -25,8 +25,16 @@ class ConfigReaderTest {
               "dataDir", "/var/lib/etcd",
               "clientUrl", "http://127.0.0.1:2379"));
 
+  BackupSettingsTest() {
+    values.putAll(Map.of("compression", "gzip", "format", "sealed", "encryption", false));
+    values.putAll(
+        Map.of("intervalMillis", 300_000L, "drillIntervalMillis", 0L, "deltaIntervalMillis", 0L));
+    values.putAll(Map.of("keepAllMillis", 3_600_000L, "keepHourlyMillis", 86_400_000L));
+    values.putAll(Map.of("keepDailyMillis", 2_592_000_000L, "keepAtLeast", 3));
+  }
+
   private BackupSettings read() throws E2dException {
-    return ConfigReader.read(
+    return BackupSettings.of(
         (SnapshotConfig)
             Proxy.newProxyInstance(
                 SnapshotConfig.class.getClassLoader(),
@@ -36,15 +44,15 @@ class ConfigReaderTest {
   }
 
   private void refused(String key, Object value, String message) {
-    values.put(key, value);
+    Object before = values.put(key, value);
     E2dException thrown = assertThrows(E2dException.class, this::read);
     assertEquals(ErrorCode.BAD_CONFIGURATION, thrown.code());
     assertEquals(message, thrown.getMessage());
-    values.remove(key);
+    values.put(key, before);
   }
 
   @Test
-  void theDefaults() throws Exception {
+  void propertiesBecomeSettings() throws Exception {
     BackupSettings settings = read();
 
     assertEquals(Duration.ofMinutes(5), settings.interval());

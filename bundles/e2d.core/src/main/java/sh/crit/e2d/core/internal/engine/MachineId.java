@@ -1,4 +1,4 @@
-package sh.crit.e2d.core.internal.osgi;
+package sh.crit.e2d.core.internal.engine;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

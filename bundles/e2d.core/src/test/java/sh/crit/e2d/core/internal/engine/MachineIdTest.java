@@ -1,4 +1,4 @@
-package sh.crit.e2d.core.internal.osgi;
+package sh.crit.e2d.core.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
