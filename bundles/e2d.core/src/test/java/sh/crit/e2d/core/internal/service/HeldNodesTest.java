@@ -191,4 +191,14 @@ class HeldNodesTest {
                 + " fails, nobody can write"),
         warnings("not answering"));
   }
+
+  @Test
+  void aVoterWithoutANameIsCalledNew() {
+    Member unstarted = new Member(3, "", List.of("http://10.0.0.3:2380"), List.of(), false);
+    bench.etcds.reading =
+        Optional.of(BenchEtcds.cluster(BenchEtcds.voter(1), BenchEtcds.voter(2), unstarted));
+    bench.etcds.answering = Set.of(1L, 2L);
+
+    assertEquals(1, warnings("not answering: a new member (http://10.0.0.3:2380)").size());
+  }
 }
