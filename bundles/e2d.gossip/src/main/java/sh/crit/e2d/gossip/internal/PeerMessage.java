@@ -75,7 +75,7 @@ record PeerMessage(Kind kind, long id, long heard, String topic, String text, By
 
   /**
    * Reads a question or a reply. Characters that could forge a line of a log or steer a terminal
-   * are replaced; only questions and answers keep their line ends.
+   * are replaced; only answers keep their line ends.
    *
    * @throws IOException with the problem in one line
    */
@@ -110,7 +110,7 @@ record PeerMessage(Kind kind, long id, long heard, String topic, String text, By
   }
 
   private String printableText() {
-    return kind == Kind.QUESTION || kind == Kind.ANSWERED
+    return kind == Kind.ANSWERED
         ? Arrays.stream(text.split("\n", -1))
             .map(GossipMessage::printable)
             .collect(Collectors.joining("\n"))

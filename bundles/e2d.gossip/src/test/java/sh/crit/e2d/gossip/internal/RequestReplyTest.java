@@ -98,10 +98,10 @@ class RequestReplyTest {
   @Test
   void aQuestionIsAnsweredByTheResponderOfItsTopic() {
     connect(true, GossipMessage.SCHEMA);
-    answerer.answer("echo", Asker.ANYBODY, text -> "<" + text + "> äö\u0001");
+    answerer.answer("echo", Asker.ANYBODY, text -> "<" + text + ">\näö\u0001");
     answerer.answer("other", Asker.CLUSTER, text -> "other");
 
-    assertEquals(new Reply(Outcome.ANSWERED, "<x\n> äö?"), ask("echo", "x\n").join());
+    assertEquals(new Reply(Outcome.ANSWERED, "<x?>\näö?"), ask("echo", "x\n").join());
     assertEquals(new Reply(Outcome.ANSWERED, "other"), ask("other", "").join());
   }
 

@@ -19,7 +19,7 @@ import sh.crit.e2d.api.model.NodeInfo;
  * <p>Guarantees: a question is answered at most once, only by the peer that was asked, and never
  * long after it was asked; questions that only the cluster may ask are refused if gossip is not
  * secured. {@link Outcome#SILENT} does not show whether the peer has done what it was asked for.
- * Control characters in texts arrive as {@code ?}, except line ends in questions and answers.
+ * Control characters in texts arrive as {@code ?}, except line ends in answers.
  */
 public interface Questions {
   /** The maximum length of a question or an answer, in bytes of UTF-8. */

@@ -182,7 +182,7 @@ final class DefragOrder implements AutoCloseable {
   private static String text(Member member, Reply reply) throws E2dException {
     String label = CurrentCluster.label(member);
     if (reply.outcome() == Outcome.ANSWERED) {
-      return reply.text();
+      return reply.text().replace('\n', '?');
     }
     throw new E2dException(
         reply.outcome() == Outcome.SILENT ? ErrorCode.UNREACHABLE : ErrorCode.PRECONDITION_FAILED,

@@ -139,8 +139,14 @@ final class PeerBackups {
       NodeInfo node = each.getKey();
       Reply reply = await(each.getValue());
       if (reply.outcome() == Outcome.ANSWERED && !reply.text().isEmpty()) {
-        Description database = gson.fromJson(reply.text(), Description.class);
-        return Optional.of(new Holder(node, database));
+        try {
+          Description database = gson.fromJson(reply.text(), Description.class);
+          Backups.Fetched unused = database.fetched();
+          return Optional.of(new Holder(node, database));
+        } catch (RuntimeException e) {
+          // The parsers' messages quote the peer's text, with the control characters it escaped.
+          refusals.add(node.name() + " gave an unreadable answer");
+        }
       } else if (reply.outcome() == Outcome.ANSWERED) {
         busy = Optional.of(node);
       } else if (reply.outcome() == Outcome.REFUSED) {

@@ -243,4 +243,11 @@ class DefragOrderTest {
     String unused = bench.questions.responders.get("defrag").answer("run");
     assertEquals(List.of(1L), bench.etcds.defragmented);
   }
+
+  @Test
+  void theAnswerOfAnotherNodeStaysOneLine() throws Exception {
+    bench.questions.answers.put("n2 defrag run", "done\nERROR");
+
+    assertEquals("n2: done?ERROR", bench.order(Kind.DEFRAG, "all").effects().get(0));
+  }
 }

@@ -389,4 +389,11 @@ class PeerBackupsTest {
     etcdRuns = true;
     assertThrows(E2dException.class, () -> peers.prove("b1", lacking));
   }
+
+  @Test
+  void anUnreadableDescriptionIsARefusalAndIsNotQuoted() {
+    onTheWay = any -> new Reply(Outcome.ANSWERED, "{\"asOf\":\"x\\nERROR\"}");
+    String why = assertThrows(E2dException.class, () -> peers.prove("b1", lacking)).getMessage();
+    assertTrue(why.endsWith("n1 gave an unreadable answer"), why);
+  }
 }
