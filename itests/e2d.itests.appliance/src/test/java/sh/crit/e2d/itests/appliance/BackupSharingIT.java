@@ -72,7 +72,13 @@ class BackupSharingIT {
 
   private static void assertRefused(Gossip asker, String topic, String question) {
     NodeInfo node = asker.sightings().get(0).info();
-    Reply reply = ((Questions) asker).ask(node, topic, question, Node.PATIENCE).join();
+    // Nodes hear each other before they are in one group, and only then take questions.
+    Reply reply =
+        await()
+            .atMost(Node.PATIENCE)
+            .until(
+                () -> ((Questions) asker).ask(node, topic, question, Node.PATIENCE).join(),
+                told -> told.outcome() != Outcome.SILENT);
 
     assertEquals(Outcome.REFUSED, reply.outcome(), reply.text());
     assertTrue(reply.text().contains("only to nodes that restore it"), reply.text());

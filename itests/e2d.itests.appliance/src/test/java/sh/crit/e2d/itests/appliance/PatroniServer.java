@@ -130,11 +130,15 @@ final class PatroniServer implements AutoCloseable {
   /** Transfers the role of the primary to another server, like an operator's order. */
   void switchTo(PatroniServer other) throws IOException {
     String order = "{\"leader\": \"%s\", \"candidate\": \"%s\"}".formatted(name, other.name);
+    HttpRequest request =
+        HttpRequest.newBuilder(api("/switchover"))
+            .POST(HttpRequest.BodyPublishers.ofString(order))
+            .build();
+    // Patroni refuses with 412 until the other server has announced itself in a restored etcd.
     HttpResponse<String> answer =
-        ask(
-            HttpRequest.newBuilder(api("/switchover"))
-                .POST(HttpRequest.BodyPublishers.ofString(order))
-                .build());
+        await(other.name + " to be a candidate")
+            .atMost(Node.PATIENCE)
+            .until(() -> ask(request), told -> told.statusCode() != 412);
     if (answer.statusCode() != 200) {
       throw new AssertionError(answer.body() + "\n" + output());
     }
