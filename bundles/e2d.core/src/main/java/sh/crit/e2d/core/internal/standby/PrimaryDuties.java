@@ -206,7 +206,8 @@ final class PrimaryDuties {
     if (fence != reported || isAsked(record) || parts.isOver(beatNanos, BEAT)) {
       long millis = node.now().toEpochMilli();
       State now = parts.state();
-      if (fence != 0) {
+      // A standby that asks may be about to take over, and should not wait for the next chunk.
+      if (fence != 0 || isAsked(record)) {
         parts.store().replication().flush(now.revision());
       }
       Heartbeat heartbeat =

@@ -178,7 +178,9 @@ final class StandbyLag {
   /** How far the standby is behind, for people. */
   synchronized String behind() {
     String unit = revisions() == 1 ? "revision" : "revisions";
-    return String.format(Locale.ROOT, "%d %s and %.1f s", revisions(), unit, millis() / 1e3);
+    String count =
+        watch.last().exists() ? revisions() + " " + unit : "an unknown number of revisions";
+    return String.format(Locale.ROOT, "%s and %.1f s", count, millis() / 1e3);
   }
 
   synchronized StandbyView view() {

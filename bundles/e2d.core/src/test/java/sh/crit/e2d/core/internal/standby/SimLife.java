@@ -110,6 +110,7 @@ final class SimLife implements StandbyNode, Replication {
   @Override
   public void flush(long revision) {
     // The model's recorder keeps its pace, which is the harder case.
+    region.flushed = revision;
   }
 
   @Override

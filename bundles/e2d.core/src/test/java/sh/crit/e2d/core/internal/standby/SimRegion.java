@@ -27,6 +27,10 @@ final class SimRegion {
 
   int leader;
   boolean records = true;
+
+  /** The last revision that its recorder was asked to store at once. */
+  long flushed;
+
   List<String> paused = List.of();
 
   /** When it was last unable to answer a standby; negative if never. */

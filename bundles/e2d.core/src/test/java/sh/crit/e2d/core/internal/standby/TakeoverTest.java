@@ -70,8 +70,18 @@ class TakeoverTest {
   @Test
   void aPrimaryThatHasNotNoticedItsStandbyIsAsked() throws E2dException {
     assertFalse(node.parts().store().heartbeat(primary.url()).exists());
+    assertTrue(view(standby).summary().contains("an unknown number"), view(standby).summary());
 
     assertTakesOverWithAllWrites(plan(false, NO_LOSS));
+  }
+
+  @Test
+  void aPrimaryThatIsAskedStoresItsChangesAtOnce() throws E2dException {
+    long revision = primary.etcd.revision;
+
+    PreparedOrder unused = plan(false, NO_LOSS);
+
+    assertTrue(primary.flushed >= revision, () -> primary.flushed + " of " + revision);
   }
 
   @ParameterizedTest
