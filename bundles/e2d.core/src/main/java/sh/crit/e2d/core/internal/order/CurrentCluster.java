@@ -54,7 +54,8 @@ final class CurrentCluster {
           ErrorCode.NO_QUORUM,
           "order",
           "",
-          "refused: no etcd member of this cluster is known; nothing was changed");
+          "refused: this node's etcd does not run, and no other member is known; nothing was"
+              + " changed. e2d status tells why, and e2d resume starts the etcd of a paused node");
     }
     try {
       return new CurrentCluster(
