@@ -20,6 +20,12 @@ public interface Snapshots {
   /** The state of backups on this node, without using the store. */
   State state();
 
+  /**
+   * Stores the changes that this node has recorded and still holds back, because its etcd is about
+   * to stop. Returns within a few seconds, also if that fails.
+   */
+  default void storeChanges() {}
+
   /** All backups, newest first. */
   List<BackupView> list() throws E2dException;
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,25 @@ class LostDiskIT {
     assertEquals(before, Content.of(node));
     assertNotEquals(cluster, ThreeNodes.clusterId(node));
     assertNoSecret();
+  }
+
+  @Test
+  void anOrderlyStopStoresTheLatestChanges() throws IOException {
+    String url = Files.createDirectories(dir.resolve("store")).toUri() + "etcd.snapshot";
+    node.configure(
+        authority() + "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 5m}%n".formatted(url));
+    String backup = awaitBackup(url).get("id").getAsString();
+    await("the recording")
+        .atMost(Node.PATIENCE)
+        .until(() -> node.output().contains("recording changes after revision"));
+    node.put("after", backup);
+
+    node.stop().orFail();
+    LostCluster.delete(node.dataDir());
+    node.run();
+
+    node.awaitServing(1);
+    assertEquals(backup, node.get("after"));
   }
 
   private void assertNoSecret() throws IOException {

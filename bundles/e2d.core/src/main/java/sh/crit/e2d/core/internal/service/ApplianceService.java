@@ -61,6 +61,7 @@ public final class ApplianceService implements Appliance {
   private final SpaceMaintenance space;
   private final MemberReport members;
   private final Supplier<DiscoveryView> discovery;
+  private final Supplier<Optional<Snapshots>> snapshots;
   private volatile boolean stopping;
 
   /**
@@ -97,6 +98,7 @@ public final class ApplianceService implements Appliance {
             reconciler);
     this.health = new HealthReport(parts, () -> engine.config().clientUrl(), lostFiles, backups);
     this.discovery = discovery;
+    this.snapshots = snapshots;
     this.members = new MemberReport(parts.cluster());
   }
 
@@ -243,6 +245,8 @@ public final class ApplianceService implements Appliance {
   /** Waits for the current step first, because that may be starting etcd. */
   @Override
   public void shutdown() throws E2dException {
+    // A node that says it is stopping records no changes any more.
+    snapshots.get().ifPresent(Snapshots::storeChanges);
     stopping = true;
     orders.close();
     try {

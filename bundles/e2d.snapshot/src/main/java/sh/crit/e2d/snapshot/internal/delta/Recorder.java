@@ -169,6 +169,7 @@ public final class Recorder {
       beginning = base.get().id();
       Chain chain = ends.whole(catalog, base.get());
       session = Optional.of(open(catalog, listing, chain));
+      reach.reached(session.get().restorable().stored());
       if (sources.chunks().hasOtherFormThan(base.get())) {
         backupWanted.run();
       }
@@ -365,10 +366,7 @@ public final class Recorder {
     }
   }
 
-  /**
-   * Requests a new backup, and tries the chain again after a pause, because the problem may be
-   * temporary.
-   */
+  /** Requests a new backup, and tries the chain again later, because the problem may pass. */
   private Duration giveUp(String base, String why) {
     pause = Optional.of(RetryPause.after(pause, base, clock.instant()));
     LOG.warn(

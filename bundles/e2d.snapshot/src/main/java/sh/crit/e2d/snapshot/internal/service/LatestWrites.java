@@ -3,6 +3,8 @@ package sh.crit.e2d.snapshot.internal.service;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
@@ -10,6 +12,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.delta.RecorderReach;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
@@ -20,10 +23,14 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  */
 record LatestWrites(
     KnownStore known, OwnMember member, Points points, Optional<Recorder> recorder) {
+  private static final Logger LOG = LoggerFactory.getLogger(LatestWrites.class);
   private static final String OPERATION = "snapshot.catchUp";
 
   /** How long this node's recorder is waited for. */
   private static final Duration RECORDER = Duration.ofSeconds(10);
+
+  /** A service manager gives a stop little time, and etcd needs most of it. */
+  private static final Duration BEFORE_STOP = Duration.ofSeconds(2);
 
   /** Has this node's recorder, if it records, store the changes that it holds back. */
   void flush() throws E2dException {
@@ -35,6 +42,25 @@ record LatestWrites(
       Thread.currentThread().interrupt();
       throw new E2dException(
           ErrorCode.CANCELLED, OPERATION, known.url(), "interrupted while changes were stored", e);
+    }
+  }
+
+  /** Flushes in little time and without a quorum, since the other members may have stopped. */
+  void flushBeforeStop() {
+    Optional<RecorderReach> reach = recorder.map(Recorder::reach).filter(r -> r.stored() > 0);
+    if (reach.isEmpty()) {
+      return;
+    }
+    try {
+      long revision = member.cluster().status(member.endpoint(), BEFORE_STOP).revision();
+      reach.get().await(revision, BEFORE_STOP);
+      if (reach.get().stored() < revision) {
+        LOG.warn("etcd is stopped although its revision {} is not in the store yet", revision);
+      }
+    } catch (E2dException e) {
+      LOG.warn("the latest changes may not be in the store: {}", e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -66,6 +66,11 @@ public final class SnapshotService implements Snapshots {
     return status.state(clock.instant(), turn.isProgressing());
   }
 
+  @Override
+  public void storeChanges() {
+    tools.copier().latest().flushBeforeStop();
+  }
+
   /** From now on, gives up a backup that has stopped making progress. */
   void watch() {
     turn.watch();
