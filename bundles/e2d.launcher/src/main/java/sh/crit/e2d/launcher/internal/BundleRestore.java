@@ -38,7 +38,6 @@ import sh.crit.e2d.spi.recovery.RecoveryFiles.Contents;
  */
 final class BundleRestore {
   private static final String VARIABLE = "E2D_BUNDLE_PASSPHRASE";
-  private static final Path SYSTEM_WIDE = Path.of("/etc/e2d.yaml");
   private static final Path SYSTEM_KEYS = Path.of("/etc/e2d/pki");
   private static final Pattern DATA_DIR = Pattern.compile("(?m)^dataDir: (/.*)$");
 
@@ -178,7 +177,7 @@ final class BundleRestore {
             call.value(Flag.HOST),
             call.value(Flag.PEERS),
             dataDir,
-            config.equals(SYSTEM_WIDE) ? SYSTEM_KEYS : config.resolveSibling("pki"),
+            config.equals(ProgramContext.SYSTEM_WIDE) ? SYSTEM_KEYS : config.resolveSibling("pki"),
             store
                 .map(at -> at.resolve(RecoveryFiles.STORE_NAME).toUri().toString())
                 .orElseGet(former::store));
@@ -291,7 +290,7 @@ final class BundleRestore {
               + checked.host()
               + ")");
     }
-    boolean service = plan.config().equals(SYSTEM_WIDE) && owner.equals("e2d");
+    boolean service = plan.config().equals(ProgramContext.SYSTEM_WIDE) && owner.equals("e2d");
     next.add(
         "start every node, which restores the backup: "
             + (service ? "systemctl enable --now e2d" : "e2d start -c " + plan.config()));

@@ -146,7 +146,7 @@ class OrdersTest {
   }
 
   private static ClientTimeouts timeout(String... words) throws E2dException {
-    return Program.timeout(CommandLine.parse(List.of(words)));
+    return RemoteCommands.timeout(CommandLine.parse(List.of(words)));
   }
 
   /** Treats every configuration as that of the same node. */

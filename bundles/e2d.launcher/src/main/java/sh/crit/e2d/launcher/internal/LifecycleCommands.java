@@ -1,0 +1,124 @@
+package sh.crit.e2d.launcher.internal;
+
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.commands.Flag;
+import sh.crit.e2d.launcher.internal.cli.Invocation;
+import sh.crit.e2d.launcher.internal.node.ArchiveTraining;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.launcher.internal.node.DataDisks;
+import sh.crit.e2d.launcher.internal.node.Detacher;
+import sh.crit.e2d.launcher.internal.node.EtcdFirst;
+import sh.crit.e2d.launcher.internal.node.LaunchLogging;
+import sh.crit.e2d.launcher.internal.node.NodeRun;
+import sh.crit.e2d.launcher.internal.node.StartChecks;
+import sh.crit.e2d.launcher.internal.node.Starter;
+import sh.crit.e2d.launcher.internal.node.Stopper;
+
+/** The commands that start and end the process of a node. */
+final class LifecycleCommands {
+  /** A temporary failure (EX_TEMPFAIL), after which service managers start e2d again at once. */
+  private static final int DETACHED = 75;
+
+  private final ProcessEnvironment around;
+  private final ConfigurationChecker checker;
+  private final ProgramContext context;
+
+  LifecycleCommands(
+      ProcessEnvironment around, ConfigurationChecker checker, ProgramContext context) {
+    this.around = around;
+    this.checker = checker;
+    this.context = context;
+  }
+
+  int runNode(Invocation call) throws E2dException, InterruptedException {
+    ConfigurationChoice choice = context.choice(call);
+    context.becomeNode();
+    Checked node = checker.check(choice);
+    boolean waited = false;
+    while (context.disks(node.files()).awaited().isPresent()) {
+      if (!context.disks(node.files()).await(context::say)) {
+        return ProgramContext.SUCCESS;
+      }
+      waited = true;
+      node = checker.check(choice);
+    }
+    EtcdFirst first = new EtcdFirst(around.layout().home(), choice, around.environment());
+    first.start(node.files(), node.isolated());
+    boolean background = call.has(Flag.BACKGROUND);
+    if (!background || waited) {
+      requireStartable(node);
+    } else {
+      // The process that started this one has just checked the rest.
+      StartChecks.require(node.files());
+    }
+    context.disks(node.files()).remember();
+    LaunchLogging.appliance(around.layout(), background ? node.files().logs() : null);
+    first.report();
+    NodeRun.End end = new NodeRun(around.layout(), Versions.own()).run(node, choice);
+    return end == NodeRun.End.DETACHED ? DETACHED : ProgramContext.SUCCESS;
+  }
+
+  int start(Invocation call) throws E2dException, InterruptedException {
+    ConfigurationChoice choice = context.choice(call);
+    if (choice.text().isPresent()) {
+      throw usage("start cannot read standard input; use e2d run -c -, or start -c FILE");
+    }
+    Checked node = checker.check(choice);
+    DataDisks disks = context.disks(node.files());
+    Starter starter = new Starter(around.layout(), node.files(), disks, context::say);
+    Optional<Starter.Outcome> running = starter.alreadyRunning();
+    boolean late = disks.awaited().isPresent();
+    if (running.isEmpty()) {
+      if (!late) {
+        requireStartable(node);
+      }
+      choice
+          .file()
+          .filter(file -> !context.last().remember(file))
+          .ifPresent(
+              file ->
+                  context.warn(
+                      file
+                          + " cannot be saved as the default here, so every command needs -c "
+                          + file));
+    }
+    Starter.Outcome outcome = running.isPresent() ? running.get() : starter.start(choice, late);
+    String text = running.isPresent() ? "already started: " + outcome.text() : outcome.text();
+    around.out().println(call.json() ? outcome.json() : text);
+    return outcome.serves() ? ProgramContext.SUCCESS : ProgramContext.DEGRADED;
+  }
+
+  private void requireStartable(Checked node) throws E2dException {
+    StartChecks.require(node.files());
+    node.preflight().forEach(context::warn);
+  }
+
+  int stop(Invocation call) throws E2dException, InterruptedException {
+    NodeFiles files = checker.files(context.choice(call));
+    Stopper.Stopped stopped = new Stopper(files).stop();
+    around.out().println(StopReport.of(stopped, files, call.json()));
+    return ProgramContext.SUCCESS;
+  }
+
+  int detach(Invocation call) throws E2dException, InterruptedException {
+    NodeFiles files = checker.files(context.choice(call));
+    Stopper.Stopped ended = new Detacher(files).detach();
+    around.out().println(StopReport.ofDetached(ended, files, call.json()));
+    return ProgramContext.SUCCESS;
+  }
+
+  int train() throws E2dException, InterruptedException {
+    LaunchLogging.appliance(around.layout(), null);
+    new ArchiveTraining(around.layout(), Versions.own()).run(checker);
+    return ProgramContext.SUCCESS;
+  }
+
+  private static E2dException usage(String message) {
+    return new E2dException(ErrorCode.BAD_USAGE, "cli", "arguments", message);
+  }
+}
