@@ -25,10 +25,10 @@ public final class Brain {
     Memory now = EventMemory.update(seen, memory, nowNanos);
     RuleContext context = new RuleContext(spec, seen, now, nowNanos);
     Decision decision = RuleSelector.decide(context);
-    return seen.state().stance() == Stance.PAUSED ? held(decision) : decision;
+    return seen.state().stance() == Stance.PAUSED ? paused(decision) : decision;
   }
 
-  private static Decision held(Decision decision) {
+  private static Decision paused(Decision decision) {
     List<String> waitingFor = new ArrayList<>();
     waitingFor.add(
         "the operator: this node is paused, use e2d resume to continue"

@@ -8,7 +8,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 /**
  * What to do, why, and what to remember.
  *
- * @param situation the number of the situation in the operator's manual, 0 for none of them
+ * @param situation what the rules have recognised
  * @param status what the node is doing
  * @param reason one line
  * @param step the one thing to do now; empty to do nothing
@@ -17,7 +17,7 @@ import sh.crit.e2d.api.model.NodeStatus;
  * @param memory passed to the next decision
  */
 public record Decision(
-    int situation,
+    Situation situation,
     NodeStatus status,
     String reason,
     Optional<Step> step,

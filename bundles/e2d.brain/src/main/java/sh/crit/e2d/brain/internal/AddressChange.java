@@ -11,6 +11,7 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -43,7 +44,7 @@ final class AddressChange {
             && DuplicateMembers.lines(context).isEmpty();
     return due
         ? Optional.of(
-                new DecisionBuilder(context, 22)
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
                     .step(
                         NodeStatus.RUNNING,
                         "the address of this node has changed",
@@ -65,7 +66,7 @@ final class AddressChange {
         .findFirst()
         .map(
             m ->
-                new DecisionBuilder(context, 22)
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
                     .wait(
                         NodeStatus.STARTING,
                         "the cluster lists this member at " + String.join(",", m.peerUrls()),
@@ -87,7 +88,7 @@ final class AddressChange {
         .filter(m -> context.readingIsAfterLastStep())
         .map(
             m ->
-                new DecisionBuilder(context, 22)
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
                     .step(
                         NodeStatus.JOINING,
                         "the data is that of a member on another machine, which is gone",
@@ -114,7 +115,7 @@ final class AddressChange {
     }
     if (isGone(context, cluster, occupant.get())) {
       return Optional.of(
-          new DecisionBuilder(context, 22)
+          new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
               .step(
                   NodeStatus.STARTING,
                   "a member whose data is gone is listed at this node's new address",
@@ -122,7 +123,7 @@ final class AddressChange {
     }
     return isFirstOfRing(context, cluster, occupant.get())
         ? Optional.of(
-            new DecisionBuilder(context, 22)
+            new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
                 .step(
                     NodeStatus.JOINING,
                     "several members have each other's former addresses",
@@ -135,7 +136,7 @@ final class AddressChange {
    * data is a copy.
    */
   static Optional<Decision> ofLearner(RuleContext context, ClusterReading cluster) {
-    DecisionBuilder builder = new DecisionBuilder(context, 22);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.ADDRESS_CHANGED);
     String why = "the address of this learner has changed";
     return cluster
         .member(context.data().memberId())
@@ -160,7 +161,7 @@ final class AddressChange {
         .filter(m -> runs > context.spec().healthTimeout().toNanos())
         .map(
             m ->
-                new DecisionBuilder(context, 22)
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
                     .step(
                         NodeStatus.LEARNER,
                         "the address of this learner has changed, and it does not catch up",
@@ -181,7 +182,7 @@ final class AddressChange {
                 || isNothingKnown(context));
     return due
         ? Optional.of(
-            new DecisionBuilder(context, 22)
+            new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
                 .step(
                     NodeStatus.DEGRADED,
                     "no quorum since etcd started; its data has to show where the members were",
@@ -276,7 +277,7 @@ final class AddressChange {
   /** Waits for another member to leave this node's address. */
   static Decision awaitOccupant(RuleContext context, Member occupant) {
     String name = occupant.name().isEmpty() ? HexId.format(occupant.id()) : occupant.name();
-    return new DecisionBuilder(context, 22)
+    return new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
         .wait(
             "the cluster still lists member " + name + " at this node's new address",
             "the new address of " + name + " in the cluster");

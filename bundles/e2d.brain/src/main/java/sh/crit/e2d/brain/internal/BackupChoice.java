@@ -16,6 +16,7 @@ import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.Situation;
 
 /**
  * Chooses the backup that a new cluster starts with, or none: the best that any present node can
@@ -140,7 +141,7 @@ final class BackupChoice {
     return context.seen().backup().value().isPresent() || KnownBackups.best(context).isPresent()
         ? Optional.empty()
         : Optional.of(
-            new DecisionBuilder(context, 4)
+            new DecisionBuilder(context, Situation.NO_USABLE_BACKUP)
                 .wait(
                     "a backup is configured, so this node founds no empty cluster by itself",
                     "the backup store: "
@@ -190,7 +191,7 @@ final class BackupChoice {
                     NodeStatus.WAITING,
                     "all nodes are looking for the newest backup",
                     lines(untold, then))
-            : new DecisionBuilder(context, 4)
+            : new DecisionBuilder(context, Situation.NO_USABLE_BACKUP)
                 .wait(
                     NodeStatus.WAITING,
                     "there may be a backup, so no empty cluster is founded",

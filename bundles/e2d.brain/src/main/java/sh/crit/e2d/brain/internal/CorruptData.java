@@ -8,6 +8,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -33,8 +34,8 @@ final class CorruptData {
     List<String> refused = List.of("to start etcd with data that it cannot use: " + detail);
     String reason = "the data directory is corrupt";
     return context.size() == 1
-        ? new DecisionBuilder(context, 8).refuse(reason, refused)
-        : new DecisionBuilder(context, 8)
+        ? new DecisionBuilder(context, Situation.CORRUPT_DATA).refuse(reason, refused)
+        : new DecisionBuilder(context, Situation.CORRUPT_DATA)
             .hold(reason, refused, "a quorum of its cluster, so that this node can join again");
   }
 
@@ -50,10 +51,10 @@ final class CorruptData {
     }
     List<String> refusals = Joining.refusals(context, cluster);
     if (!refusals.isEmpty()) {
-      return new DecisionBuilder(context, 19)
+      return new DecisionBuilder(context, Situation.CONTRADICTION)
           .refuse("this node's configuration contradicts the running cluster", refusals);
     }
-    DecisionBuilder builder = new DecisionBuilder(context, 8);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.CORRUPT_DATA);
     if (!context.readingIsAfterLastStep()) {
       return builder.wait(
           NodeStatus.JOINING,
@@ -79,7 +80,7 @@ final class CorruptData {
 
   private static Decision leave(
       RuleContext context, ClusterReading cluster, Member listed, String detail) {
-    DecisionBuilder builder = new DecisionBuilder(context, 8);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.CORRUPT_DATA);
     if (listed.id() == cluster.leaderId()) {
       return builder.wait(
           NodeStatus.WAITING,

@@ -6,14 +6,15 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /** Builds decisions, with the parts that all of them have in common. */
 final class DecisionBuilder {
   private final RuleContext context;
-  private final int situation;
+  private final Situation situation;
 
-  DecisionBuilder(RuleContext context, int situation) {
+  DecisionBuilder(RuleContext context, Situation situation) {
     this.context = context;
     this.situation = situation;
   }

@@ -10,6 +10,7 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 
 /**
  * Two continuations of one cluster (situation 15). A recovery keeps the cluster's ID, so when the
@@ -78,7 +79,7 @@ final class DivergedClusters {
             r ->
                 r.isBehind(context.data())
                     ? refuse(context, "the nodes that recovered it without this one", WRITES_BEYOND)
-                    : new DecisionBuilder(context, 7)
+                    : new DecisionBuilder(context, Situation.REMOVED)
                         .wait(
                             "the cluster was recovered without this member, and includes all"
                                 + " of its data",
@@ -116,7 +117,7 @@ final class DivergedClusters {
     return unheard.isEmpty() || !early
         ? Optional.empty()
         : Optional.of(
-            new DecisionBuilder(context, 2)
+            new DecisionBuilder(context, Situation.SINGLE_RESTARTS)
                 .wait("this node is the only member in its data", String.join(", ", unheard)));
   }
 
@@ -161,7 +162,7 @@ final class DivergedClusters {
    * between them: it may be the abandoned cluster, whose disks have come back.
    */
   static Decision refuseOther(RuleContext context, long here, long there) {
-    return new DecisionBuilder(context, 15)
+    return new DecisionBuilder(context, Situation.TWO_CLUSTERS)
         .refuse(
             "two different clusters: " + HexId.format(here) + " and " + HexId.format(there),
             List.of(
@@ -179,7 +180,7 @@ final class DivergedClusters {
             + ": "
             + why
             + "; move the unwanted data directory away and start again";
-    return new DecisionBuilder(context, 15)
+    return new DecisionBuilder(context, Situation.TWO_CLUSTERS)
         .refuse(
             "two continuations of cluster " + HexId.format(context.data().clusterId()),
             List.of(choice));

@@ -7,6 +7,7 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 
 /**
  * The data of one member on two present nodes (situation 19): a copied directory, or a machine that
@@ -22,7 +23,7 @@ final class DuplicateMembers {
     return lines.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new DecisionBuilder(context, 19)
+            new DecisionBuilder(context, Situation.CONTRADICTION)
                 .refuse(
                     "two nodes hold the data of member " + HexId.format(context.data().memberId()),
                     lines));

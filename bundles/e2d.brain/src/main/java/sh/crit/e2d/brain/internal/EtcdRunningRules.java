@@ -10,6 +10,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /** Rules while the local etcd runs. Usually nothing is to be done, except to promote a learner. */
@@ -61,9 +62,9 @@ final class EtcdRunningRules {
             || AbandonedCopies.byOthers(context).isPresent()
             || runs > context.spec().healthTimeout().toNanos();
     return unaware && context.data().isIntact() && context.readingIsAfterLastStep()
-        ? new DecisionBuilder(context, 7)
+        ? new DecisionBuilder(context, Situation.REMOVED)
             .step(NodeStatus.DEGRADED, reason + ", and etcd does not detect that", new Step.Halt())
-        : new DecisionBuilder(context, 7)
+        : new DecisionBuilder(context, Situation.REMOVED)
             .wait(NodeStatus.DEGRADED, reason, List.of("etcd to detect that it was removed"));
   }
 
@@ -73,7 +74,7 @@ final class EtcdRunningRules {
       return moved.get();
     }
     if (!cluster.endpoint().equals(context.self().clientUrl())) {
-      return new DecisionBuilder(context, 18)
+      return new DecisionBuilder(context, Situation.NO_QUORUM)
           .wait(
               NodeStatus.DEGRADED,
               "the cluster has a quorum, but the local etcd is not connected to it",
@@ -83,7 +84,7 @@ final class EtcdRunningRules {
     others.addAll(DivergedClusters.runningApart(context, cluster));
     List<String> duplicates = DuplicateMembers.lines(context);
     if (others.isEmpty() && !duplicates.isEmpty()) {
-      return new DecisionBuilder(context, 19)
+      return new DecisionBuilder(context, Situation.CONTRADICTION)
           .contest(
               "voting member of cluster "
                   + HexId.format(cluster.clusterId())
@@ -92,7 +93,7 @@ final class EtcdRunningRules {
     }
     if (!others.isEmpty()) {
       others.addAll(duplicates);
-      return new DecisionBuilder(context, 15)
+      return new DecisionBuilder(context, Situation.TWO_CLUSTERS)
           .contest(
               "voting member of cluster "
                   + HexId.format(cluster.clusterId())
@@ -103,7 +104,7 @@ final class EtcdRunningRules {
         .or(() -> MemberCleanup.decide(context, cluster))
         .orElseGet(
             () ->
-                new DecisionBuilder(context, 0)
+                new DecisionBuilder(context, Situation.NONE)
                     .goal("voting member of cluster " + HexId.format(cluster.clusterId())));
   }
 
@@ -124,7 +125,7 @@ final class EtcdRunningRules {
   }
 
   private static Decision learner(RuleContext context, ClusterReading cluster, Member me) {
-    DecisionBuilder builder = new DecisionBuilder(context, 5);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.JOINS);
     if (AbandonedCopies.byOthers(context).isPresent()) {
       return builder.wait(
           NodeStatus.LEARNER,
@@ -152,7 +153,7 @@ final class EtcdRunningRules {
 
   private static Decision withoutQuorum(RuleContext context) {
     if (context.lockout().isPresent()) {
-      return new DecisionBuilder(context, 18)
+      return new DecisionBuilder(context, Situation.NO_QUORUM)
           .wait(
               NodeStatus.DEGRADED,
               "etcd does not let this node see the cluster, so it changes nothing",
@@ -171,7 +172,7 @@ final class EtcdRunningRules {
         missing.isEmpty()
             ? "a quorum: " + context.clusterFact().problem()
             : "members not present: " + String.join(", ", missing);
-    return new DecisionBuilder(context, young ? 10 : 18)
+    return new DecisionBuilder(context, young ? Situation.POWER_CYCLE : Situation.NO_QUORUM)
         .wait(
             young ? NodeStatus.STARTING : NodeStatus.DEGRADED,
             young ? "etcd is starting" : "etcd runs, but sees no quorum; this node changes nothing",

@@ -9,6 +9,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 
 /**
  * Data of a member that belongs to another node: a copy, or two directories that were mixed up. If
@@ -62,7 +63,7 @@ final class ForeignData {
         .map(
             why ->
                 early
-                    ? new DecisionBuilder(context, 14)
+                    ? new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
                         .wait(
                             "this member was at "
                                 + String.join(",", member.peerUrls())
@@ -216,7 +217,7 @@ final class ForeignData {
   }
 
   private static Decision refuse(RuleContext context, Member member, Reason reason) {
-    return new DecisionBuilder(context, 19)
+    return new DecisionBuilder(context, Situation.CONTRADICTION)
         .refuse(
             "the data on this node is that of member "
                 + label(member)

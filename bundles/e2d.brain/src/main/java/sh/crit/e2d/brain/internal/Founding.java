@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -53,7 +54,7 @@ final class Founding {
     DecisionBuilder builder = new DecisionBuilder(context, FoundingFromBackup.situation(context));
     List<String> missing = NonFounders.missing(context, Founding::isEmpty);
     if (!missing.isEmpty()) {
-      return new DecisionBuilder(context, 14)
+      return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(NodeStatus.WAITING, presence(context, all), missing);
     }
     List<String> twice = claimedTwice(all);

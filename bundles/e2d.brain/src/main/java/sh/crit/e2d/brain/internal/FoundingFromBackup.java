@@ -10,6 +10,7 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Observation.StepReport;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -21,17 +22,17 @@ import sh.crit.e2d.brain.Step;
 final class FoundingFromBackup {
   private FoundingFromBackup() {}
 
-  /** The number of the situation: founding with or without a backup, with one node or more. */
-  static int situation(RuleContext context) {
+  /** The situation of a founding: with or without a backup, with one node or more. */
+  static Situation situation(RuleContext context) {
     return situation(context, BackupChoice.kind(context) == BackupState.Kind.HOLDS);
   }
 
-  static int situation(RuleContext context, boolean restores) {
+  static Situation situation(RuleContext context, boolean restores) {
     boolean alone = context.size() == 1;
     if (restores) {
-      return alone ? 3 : 12;
+      return alone ? Situation.SINGLE_RESTORES : Situation.ALL_RESTORE;
     }
-    return alone ? 1 : 13;
+    return alone ? Situation.SINGLE_FOUNDS : Situation.FOUND_TOGETHER;
   }
 
   /** The next step of a founder towards the cluster that all founders have promised. */

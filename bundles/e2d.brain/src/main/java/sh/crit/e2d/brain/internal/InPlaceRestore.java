@@ -14,6 +14,7 @@ import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.RestoreProgress;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -70,7 +71,7 @@ final class InPlaceRestore {
     if (own.isEmpty()) {
       return heard(context).or(() -> removedMembersData(context));
     }
-    DecisionBuilder builder = new DecisionBuilder(context, 21);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.RESTORE_ORDERED);
     if (own.get().decided()) {
       return decided(context, own.get(), builder);
     }
@@ -137,7 +138,7 @@ final class InPlaceRestore {
         .filter(r -> r.concerns(context.self().peerUrl()))
         .filter(r -> context.etcd().running())
         .findFirst()
-        .map(r -> standBy(new DecisionBuilder(context, 21), r));
+        .map(r -> standBy(new DecisionBuilder(context, Situation.RESTORE_ORDERED), r));
   }
 
   /**
@@ -157,7 +158,7 @@ final class InPlaceRestore {
                             context.clusterPeers().stream().anyMatch(p -> movedDataAside(p, m, r))))
         .map(
             r ->
-                new DecisionBuilder(context, 21)
+                new DecisionBuilder(context, Situation.RESTORE_ORDERED)
                     .step(NodeStatus.RESTORING, reason(r), new Step.MoveAside("made-way")));
   }
 

@@ -9,6 +9,7 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /** Rules for a node without data while a cluster has a quorum (situations 5, 9, 19). */
@@ -22,11 +23,11 @@ final class Joining {
     }
     List<String> refusals = refusals(context, cluster);
     if (!refusals.isEmpty()) {
-      return new DecisionBuilder(context, 19)
+      return new DecisionBuilder(context, Situation.CONTRADICTION)
           .refuse("this node's configuration contradicts the running cluster", refusals);
     }
     if (!context.readingIsAfterLastStep()) {
-      return new DecisionBuilder(context, 5)
+      return new DecisionBuilder(context, Situation.JOINS)
           .wait(
               NodeStatus.JOINING,
               "joining cluster " + HexId.format(cluster.clusterId()),
@@ -53,7 +54,7 @@ final class Joining {
         .findFirst()
         .map(
             m ->
-                new DecisionBuilder(context, 22)
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
                     .step(
                         NodeStatus.JOINING,
                         "the data of this node's former member is gone, and its address has changed",
@@ -101,7 +102,7 @@ final class Joining {
           late.get());
     }
     if (context.memory().joining().orElse(0) == listed.id() && !listed.started()) {
-      return new DecisionBuilder(context, 5)
+      return new DecisionBuilder(context, Situation.JOINS)
           .step(
               NodeStatus.JOINING,
               "joining cluster " + HexId.format(cluster.clusterId()) + " as an existing member",
@@ -130,13 +131,14 @@ final class Joining {
   private static Decision removeFormerMember(
       RuleContext context, ClusterReading cluster, Member listed) {
     if (listed.id() == cluster.leaderId()) {
-      return new DecisionBuilder(context, 9)
+      return new DecisionBuilder(context, Situation.ADDRESS_TAKEN_OVER)
           .wait(
               "the cluster's leader has this node's peer URL, but no etcd runs here",
               "another leader, or another address for this node");
     }
     boolean otherName = !listed.name().isEmpty() && !listed.name().equals(context.self().name());
-    DecisionBuilder builder = new DecisionBuilder(context, otherName ? 9 : 5);
+    DecisionBuilder builder =
+        new DecisionBuilder(context, otherName ? Situation.ADDRESS_TAKEN_OVER : Situation.JOINS);
     Optional<String> alive = MemberElsewhere.reasonToWait(context, cluster, listed);
     if (alive.isPresent()) {
       return builder.wait(
@@ -156,7 +158,7 @@ final class Joining {
   }
 
   private static Decision asNewMember(RuleContext context, ClusterReading cluster) {
-    DecisionBuilder builder = new DecisionBuilder(context, 5);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.JOINS);
     String id = HexId.format(cluster.clusterId());
     if (cluster.members().size() >= context.size()) {
       return builder.wait(

@@ -10,6 +10,7 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -43,7 +44,7 @@ final class Leaving {
     }
     return running
         ? wait(context, "the cluster has removed this member", "etcd to detect it")
-        : new DecisionBuilder(context, 7)
+        : new DecisionBuilder(context, Situation.REMOVED)
             .step(
                 NodeStatus.WAITING,
                 "the cluster has removed this member",
@@ -74,7 +75,7 @@ final class Leaving {
   private static Decision withoutData(RuleContext context) {
     Optional<ClusterReading> cluster = context.cluster();
     if (cluster.isEmpty()) {
-      return new DecisionBuilder(context, 0)
+      return new DecisionBuilder(context, Situation.NONE)
           .wait(
               NodeStatus.WAITING,
               "this node has no data and was ordered to leave its cluster",
@@ -145,10 +146,10 @@ final class Leaving {
   }
 
   private static Decision step(RuleContext context, String reason, Step step) {
-    return new DecisionBuilder(context, 0).step(NodeStatus.DEGRADED, reason, step);
+    return new DecisionBuilder(context, Situation.NONE).step(NodeStatus.DEGRADED, reason, step);
   }
 
   private static Decision wait(RuleContext context, String reason, String what) {
-    return new DecisionBuilder(context, 0).wait(reason, what);
+    return new DecisionBuilder(context, Situation.NONE).wait(reason, what);
   }
 }

@@ -10,6 +10,7 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -45,7 +46,7 @@ final class MemberCleanup {
         .findFirst()
         .map(
             r ->
-                new DecisionBuilder(context, 17)
+                new DecisionBuilder(context, Situation.STALLED_LEARNER)
                     .step(
                         NodeStatus.RUNNING,
                         "learner " + label(learner) + " was given up by the recovery",
@@ -74,7 +75,7 @@ final class MemberCleanup {
             + " since "
             + seconds(now - (gone ? absent : learning));
     return Optional.of(
-        new DecisionBuilder(context, 17)
+        new DecisionBuilder(context, Situation.STALLED_LEARNER)
             .step(NodeStatus.RUNNING, why, new Step.RemoveMember(cluster, learner, gone)));
   }
 
@@ -94,7 +95,7 @@ final class MemberCleanup {
     String since =
         seconds(now - context.memory().memberFailures().absentSince().get(dead.get().id()));
     String why = "member " + label(dead.get()) + " has been unreachable for " + since;
-    DecisionBuilder builder = new DecisionBuilder(context, 16);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.DEAD_VOTER);
     if (cluster.voters() - 1 < ClusterSpec.quorum(context.size())) {
       return Optional.of(
           builder.wait(
@@ -140,7 +141,7 @@ final class MemberCleanup {
             .filter(m -> nodeOf(context, m).filter(p -> agrees(context, p)).isEmpty())
             .map(m -> "node " + label(m) + " to be configured with " + context.size() + " members")
             .toList();
-    DecisionBuilder builder = new DecisionBuilder(context, 20);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.SIZE_REDUCED);
     String why =
         "the cluster has " + cluster.voters() + " voters, and " + context.size() + " are wanted";
     if (!undecided.isEmpty()) {

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -29,7 +30,7 @@ final class NoClusterRules {
     }
     List<String> clashes = ConfigurationConflicts.all(context);
     if (!clashes.isEmpty()) {
-      return new DecisionBuilder(context, 19)
+      return new DecisionBuilder(context, Situation.CONTRADICTION)
           .refuse("the nodes' configurations contradict each other", clashes);
     }
     Optional<Decision> recovery = Recovery.decide(context);
@@ -59,7 +60,7 @@ final class NoClusterRules {
             + cluster
             + ", to join it; or, if it is lost for good, the operator: e2d bootstrap --new, after"
             + " which this node takes part again in founding or restoring a cluster");
-    return new DecisionBuilder(context, 14)
+    return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
         .wait(
             NodeStatus.WAITING,
             "cluster " + cluster + " removed this node and may still run, unreachable from here",
@@ -70,7 +71,7 @@ final class NoClusterRules {
     List<String> hindrances = survivors(context);
     if (!hindrances.isEmpty()) {
       context.lockout().ifPresent(why -> hindrances.add(0, "a user of etcd: " + why));
-      return new DecisionBuilder(context, 14)
+      return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(
               NodeStatus.WAITING,
               "a cluster exists, and no quorum has answered this node",
@@ -78,7 +79,7 @@ final class NoClusterRules {
     }
     List<String> unknowns = unknowns(context);
     if (!unknowns.isEmpty()) {
-      return new DecisionBuilder(context, 14)
+      return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(NodeStatus.WAITING, "some nodes that may hold data are unknown", unknowns);
     }
     Optional<Decision> unknownStore = BackupChoice.waitForStore(context);
@@ -86,7 +87,7 @@ final class NoClusterRules {
       return unknownStore.get();
     }
     if (context.memory().hadData() && BackupChoice.kind(context) != BackupState.Kind.HOLDS) {
-      return new DecisionBuilder(context, 14)
+      return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(
               "this node has lost the data of a cluster that may still run on other nodes",
               "the cluster, to join it, or the data: restore the member directory; or, to found"

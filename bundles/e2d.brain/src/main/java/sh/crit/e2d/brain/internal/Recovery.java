@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.QuorumLossState;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
@@ -201,7 +202,7 @@ final class Recovery {
         .filter(since -> !unread.isEmpty() && !isOverdue(context, since))
         .mapToObj(
             since ->
-                new DecisionBuilder(context, 11)
+                new DecisionBuilder(context, Situation.MAJORITY_LOST)
                     .wait(NodeStatus.WAITING, "the nodes compare their data", unread))
         .findFirst();
   }
@@ -216,7 +217,7 @@ final class Recovery {
     if (!loss.isCertain()) {
       return Optional.empty();
     }
-    DecisionBuilder builder = new DecisionBuilder(context, 11);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.MAJORITY_LOST);
     if (context.spec().operatorRecovers()) {
       return Optional.of(
           builder.wait(

@@ -7,6 +7,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.Situation;
 
 /** Chooses the rules for the state of the local etcd and its data. */
 public final class RuleSelector {
@@ -42,7 +43,7 @@ public final class RuleSelector {
     DataDescriptor data = context.data();
     return switch (data.state()) {
       case UNKNOWN ->
-          new DecisionBuilder(context, 0)
+          new DecisionBuilder(context, Situation.NONE)
               .wait(
                   NodeStatus.STARTING,
                   "the data directory is not known yet",

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /** Rules for intact data without a running etcd (situations 2, 6, 7, 10, 14, 15). */
@@ -21,7 +22,7 @@ final class StoppedMemberRules {
 
   static Decision decide(RuleContext context) {
     if (neverTookPart(context.data())) {
-      return new DecisionBuilder(context, 13)
+      return new DecisionBuilder(context, Situation.FOUND_TOGETHER)
           .step(
               NodeStatus.JOINING,
               "etcd was stopped before it wrote the first entry of its log; such data is useless",
@@ -65,7 +66,7 @@ final class StoppedMemberRules {
     if (occupied.isPresent()) {
       return occupied.get();
     }
-    return new DecisionBuilder(context, 6)
+    return new DecisionBuilder(context, Situation.MEMBER_RESTARTS)
         .step(
             NodeStatus.STARTING,
             "the cluster has a quorum and lists this member",
@@ -73,7 +74,7 @@ final class StoppedMemberRules {
   }
 
   private static Decision removed(RuleContext context) {
-    return new DecisionBuilder(context, 7)
+    return new DecisionBuilder(context, Situation.REMOVED)
         .step(
             NodeStatus.JOINING,
             "the cluster has a quorum and no longer lists this member",
@@ -82,7 +83,7 @@ final class StoppedMemberRules {
 
   private static Decision alone(RuleContext context) {
     if (wasJustRemoved(context.etcd().process(), context.nowNanos())) {
-      return new DecisionBuilder(context, 7)
+      return new DecisionBuilder(context, Situation.REMOVED)
           .wait(
               "etcd says that this member was removed from its cluster",
               "a quorum that confirms it; until then the data stays where it is");
@@ -106,14 +107,14 @@ final class StoppedMemberRules {
   private static Decision byMajority(RuleContext context, DataMembers dataMembers) {
     String cluster = HexId.format(context.data().clusterId());
     if (!dataMembers.listed()) {
-      return new DecisionBuilder(context, 7)
+      return new DecisionBuilder(context, Situation.REMOVED)
           .wait(
               "a fresher copy of cluster " + cluster + " does not list this member",
               "a quorum that confirms it; until then the data stays where it is");
     }
     if (dataMembers.voters() == 1 && dataMembers.majorityHere()) {
       return DivergedClusters.beforeSoleVoter(context)
-          .or(() -> Successors.await(context, 2))
+          .or(() -> Successors.await(context, Situation.SINGLE_RESTARTS))
           .orElseGet(() -> single(context, cluster));
     }
     Optional<Decision> moved = whileMoved(context);
@@ -122,14 +123,14 @@ final class StoppedMemberRules {
     }
     if (dataMembers.majorityHere()) {
       return AddressChange.unlessCopied(context, context.data().members())
-          .or(() -> Successors.await(context, 10))
+          .or(() -> Successors.await(context, Situation.POWER_CYCLE))
           .orElseGet(() -> majority(context, dataMembers));
     }
     return Recovery.decide(context).orElseGet(() -> minority(context, dataMembers));
   }
 
   private static Decision majority(RuleContext context, DataMembers dataMembers) {
-    return new DecisionBuilder(context, 10)
+    return new DecisionBuilder(context, Situation.POWER_CYCLE)
         .step(
             NodeStatus.STARTING,
             dataMembers.holders()
@@ -153,13 +154,13 @@ final class StoppedMemberRules {
           .or(
               () ->
                   Optional.of(
-                      new DecisionBuilder(context, 22)
+                      new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
                           .wait(NodeStatus.WAITING, loss.describe(), loss.doubts())));
     }
     List<String> unknown = AddressChange.unknownEtcds(context);
     if (!unknown.isEmpty()) {
       return Optional.of(
-          new DecisionBuilder(context, 22)
+          new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
               .wait(
                   NodeStatus.WAITING, "no member is where the data of this one lists it", unknown));
     }
@@ -187,13 +188,13 @@ final class StoppedMemberRules {
               data.lastTerm(),
               data.index(),
               "");
-      return new DecisionBuilder(context, 11)
+      return new DecisionBuilder(context, Situation.MAJORITY_LOST)
           .step(
               NodeStatus.STARTING,
               "the recovery of cluster " + cluster + " was interrupted",
               new Step.Recover(again));
     }
-    return new DecisionBuilder(context, 2)
+    return new DecisionBuilder(context, Situation.SINGLE_RESTARTS)
         .step(
             NodeStatus.STARTING,
             "intact data of the single-member cluster " + cluster,
@@ -202,7 +203,7 @@ final class StoppedMemberRules {
 
   private static Decision minority(RuleContext context, DataMembers dataMembers) {
     String cluster = HexId.format(context.data().clusterId());
-    return new DecisionBuilder(context, 14)
+    return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
         .wait(
             NodeStatus.WAITING,
             "only "

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.Situation;
 
 /**
  * While a cluster was switched off, its backup may have been restored at other addresses. Its own
@@ -57,7 +58,7 @@ final class Successors {
   }
 
   /** Waits while other nodes may have a cluster that replaces this one. */
-  static Optional<Decision> await(RuleContext context, int situation) {
+  static Optional<Decision> await(RuleContext context, Situation situation) {
     if (!wasOff(context)) {
       return Optional.empty();
     }

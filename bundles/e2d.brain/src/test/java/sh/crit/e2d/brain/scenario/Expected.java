@@ -47,7 +47,7 @@ final class Expected {
   void check(Decision decision) {
     assertAll(
         "the decision " + decision,
-        () -> assertEquals(situation.orElseThrow(), decision.situation(), "situation"),
+        () -> assertEquals(situation.orElseThrow(), decision.situation().number(), "situation"),
         () -> assertEquals(status.orElseThrow(), decision.status(), "status"),
         () ->
             assertEquals(

@@ -26,6 +26,7 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -244,7 +245,7 @@ public final class OrderBench {
             parts(),
             (spec, seen, memory, now) ->
                 new Decision(
-                    0,
+                    Situation.NONE,
                     NodeStatus.WAITING,
                     "watching",
                     Optional.empty(),

@@ -8,6 +8,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdServer;
@@ -156,7 +157,7 @@ final class FinalChecks {
     return machine
         .snapshot()
         .map(EngineState::decision)
-        .filter(d -> d.situation() == 15 && d.status() == NodeStatus.REFUSED)
+        .filter(d -> d.situation() == Situation.TWO_CLUSTERS && d.status() == NodeStatus.REFUSED)
         .isPresent();
   }
 
@@ -268,7 +269,7 @@ final class FinalChecks {
           .ifPresent(
               s ->
                   text.append(" situation ")
-                      .append(s.decision().situation())
+                      .append(s.decision().situation().number())
                       .append(' ')
                       .append(s.decision().status())
                       .append(": ")

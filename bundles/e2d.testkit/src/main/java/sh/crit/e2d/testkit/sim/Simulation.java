@@ -126,7 +126,7 @@ public final class Simulation {
     return (spec, seen, memory, now) -> {
       Decision d = decisionMaker.decide(spec, seen, memory, now);
       if (last[0] == null || !isSameDecision(last[0], d)) {
-        String mind = d.situation() + " " + d.status() + ", " + d.reason() + stepOf(d);
+        String mind = d.situation().number() + " " + d.status() + ", " + d.reason() + stepOf(d);
         world.note("n%d thinks: %s %s", node + 1, mind, d.waitingFor());
       }
       last[0] = d;

@@ -17,6 +17,7 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.DecisionMaker;
 
@@ -103,7 +104,7 @@ enum BrokenBrains implements DecisionMaker {
   RECOVERS_ALONE(4, "although a majority of") {
     @Override
     Optional<Step> instead(Observation seen, Decision right) {
-      boolean minority = right.situation() == 14 && !seen.etcd().running();
+      boolean minority = right.situation() == Situation.WAITS_FOR_NODES && !seen.etcd().running();
       return minority && right.step().isEmpty()
           ? seen.etcd().data().value().filter(d -> d.isIntact()).map(d -> recovery(seen, d))
           : right.step();
@@ -124,7 +125,7 @@ enum BrokenBrains implements DecisionMaker {
 
     @Override
     Optional<Step> instead(Observation seen, Decision right) {
-      boolean loss = right.situation() == 11 && !seen.etcd().running();
+      boolean loss = right.situation() == Situation.MAJORITY_LOST && !seen.etcd().running();
       return loss && right.step().isEmpty()
           ? seen.etcd().data().value().filter(d -> d.isIntact()).map(d -> recovery(seen, d))
           : right.step();
@@ -159,7 +160,7 @@ enum BrokenBrains implements DecisionMaker {
 
     @Override
     Optional<Step> instead(Observation seen, Decision right) {
-      boolean atTheFloor = right.situation() == 16 && right.step().isEmpty();
+      boolean atTheFloor = right.situation() == Situation.DEAD_VOTER && right.step().isEmpty();
       return atTheFloor ? seen.cluster().value().flatMap(c -> dead(c, right)) : right.step();
     }
 
@@ -255,7 +256,7 @@ enum BrokenBrains implements DecisionMaker {
 
     @Override
     Optional<Step> instead(Observation seen, Decision right) {
-      return right.situation() == 22 && !seen.etcd().running()
+      return right.situation() == Situation.ADDRESS_CHANGED && !seen.etcd().running()
           ? Optional.of(new Step.StartExisting())
           : right.step();
     }

@@ -45,7 +45,7 @@ final class ClusterWatch {
 
   void poll(
       Duration interval, boolean running, Optional<DataDescriptor> data, List<PeerSighting> heard) {
-    fact().value().ifPresent(lastVoter::look);
+    fact().value().ifPresent(lastVoter::settleIfAlone);
     List<Member> members = members();
     watch.poll(
         interval,

@@ -7,14 +7,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 
 /**
- * The last decisions, without repetitions. Written on the decision thread, read from any thread.
+ * The last decisions, without repetitions, for {@code explain} and for the log. Written on the
+ * decision thread, read from any thread.
  */
 final class DecisionHistory {
+  /** Operators know these lines, and set their level, by the engine's name. */
+  private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
+
   private static final int KEPT = 200;
 
   /** A measured time in an error message. */
@@ -24,13 +31,41 @@ final class DecisionHistory {
   private Optional<Decision> last = Optional.empty();
   private String lastSummary = "";
   private String lastStep = "";
+  private long round;
+
+  /** Counts a round, and records and logs its decision if that is new. */
+  void decided(Instant time, EngineState state) {
+    round++;
+    Decision decision = state.decision();
+    if (add(time, decision, () -> FactLines.of(state.seen(), state.atNanos()))) {
+      LOG.atInfo()
+          .addKeyValue("member", state.seen().self().name())
+          .addKeyValue("round", round)
+          .addKeyValue("situation", decision.situation().number())
+          .addKeyValue("status", decision.status())
+          .addKeyValue("step", decision.step().map(Step::describe).orElse("none"))
+          .addKeyValue("waitingFor", decision.waitingFor())
+          .addKeyValue("refused", decision.refused())
+          .log(decision.reason());
+    }
+  }
+
+  /** Records how a step has ended. The failure is null if it succeeded. */
+  void ended(String member, Step step, Exception failure) {
+    outcome(failure == null ? "done" : EngineErrors.line(failure));
+    if (failure != null && !EngineErrors.code(failure).retryable()) {
+      LOG.atWarn()
+          .addKeyValue("member", member)
+          .addKeyValue("operation", EngineErrors.operation(failure))
+          .log("could not {}: {}", step.describe(), EngineErrors.line(failure));
+    }
+  }
 
   /**
    * Adds the decision if it differs from the last one, and returns whether it did. A repeated step,
    * or the pause between two attempts, is no difference.
    */
-  synchronized boolean add(
-      long round, Instant time, Decision decision, Supplier<List<String>> facts) {
+  private synchronized boolean add(Instant time, Decision decision, Supplier<List<String>> facts) {
     Optional<Decision> before = last;
     last = Optional.of(decision);
     if (before.filter(b -> isRepetition(b, decision)).isPresent()) {
@@ -57,7 +92,7 @@ final class DecisionHistory {
         new ExplanationView(
             round,
             time.toString(),
-            decision.situation(),
+            decision.situation().number(),
             step,
             decision.reason(),
             decision.waitingFor(),
@@ -67,13 +102,20 @@ final class DecisionHistory {
   }
 
   /** Adds a step that the operator ordered. The next decision is always added. */
-  synchronized void ordered(long round, Instant time, Step step) {
+  synchronized void ordered(Instant time, Step step) {
     last = Optional.empty();
     lastSummary = "";
     lastStep = "";
     append(
         new ExplanationView(
-            round, time.toString(), 0, step.describe(), "ordered", List.of(), "", List.of()));
+            round,
+            time.toString(),
+            Situation.NONE.number(),
+            step.describe(),
+            "ordered",
+            List.of(),
+            "",
+            List.of()));
   }
 
   private void append(ExplanationView entry) {
@@ -106,7 +148,7 @@ final class DecisionHistory {
   }
 
   /** Adds the outcome to the newest entry. */
-  synchronized void outcome(String outcome) {
+  private synchronized void outcome(String outcome) {
     ExplanationView e = entries.removeFirst();
     entries.addFirst(
         new ExplanationView(

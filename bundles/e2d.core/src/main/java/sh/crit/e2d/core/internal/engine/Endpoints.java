@@ -85,4 +85,13 @@ public final class Endpoints {
     }
     return List.copyOf(found);
   }
+
+  /** The endpoint that gave a reading, then those of all its members. */
+  static List<String> of(ClusterReading basis) {
+    return Stream.concat(
+            Stream.of(basis.endpoint()),
+            basis.members().stream().flatMap(m -> m.clientUrls().stream()))
+        .distinct()
+        .toList();
+  }
 }

@@ -16,9 +16,6 @@ import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * The control loop: observes, lets the brain decide, carries out at most one step, and tells the
@@ -26,10 +23,6 @@ import sh.crit.e2d.spi.notice.Loop;
  */
 public final class Engine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
-  private static final Duration TICK = Duration.ofMillis(500);
-
-  /** While nothing is left to do or to wait for. What happens starts a round at once. */
-  private static final Duration REST_TICK = Duration.ofSeconds(3);
 
   private static final Duration START_RETRY = Duration.ofSeconds(5);
 
@@ -41,9 +34,9 @@ public final class Engine implements AutoCloseable {
   private final DecisionMaker decisionMaker;
   private final RestartPermits permits;
   private final StepSlot slot;
+  private final RoundTriggers triggers;
   private Observer observer;
   private final DecisionHistory history = new DecisionHistory();
-  private final Runnable nextTick = this::scheduleTick;
 
   private volatile EngineConfig config;
   private String name = "";
@@ -55,11 +48,6 @@ public final class Engine implements AutoCloseable {
   private boolean permitting;
   private long unsavedNanos = Long.MIN_VALUE;
   private boolean stopping;
-  private volatile boolean closed;
-  private boolean roundPending;
-  private long rounds;
-  private volatile EtcdProcess.Subscription processChanges;
-  private volatile Gossip.Subscription gossipChanges;
   private volatile Optional<EngineState> snapshot = Optional.empty();
   private volatile String startProblem = "";
 
@@ -71,6 +59,7 @@ public final class Engine implements AutoCloseable {
     this.decisionMaker = decisionMaker;
     this.permits = new RestartPermits(parts);
     this.slot = new StepSlot(scheduler, new StepRunner(parts, permits), this::round);
+    this.triggers = new RoundTriggers(parts, this::round, this::rests);
     this.observer = new Observer(config, parts, this::round);
     this.begun = scheduler.nanos();
     this.memory = Memory.fresh(begun);
@@ -82,7 +71,7 @@ public final class Engine implements AutoCloseable {
   }
 
   private void begin(Scheduler.Result<InitialState> result) {
-    if (closed) {
+    if (triggers.isClosed()) {
       return;
     }
     if (!result.ok()) {
@@ -95,42 +84,13 @@ public final class Engine implements AutoCloseable {
     name = result.value().state().name();
     state = result.value().state();
     result.value().data().ifPresent(observer::begin);
-    processChanges = parts.process().onChange(() -> scheduler.execute(this::round));
-    gossipChanges = parts.gossip().onChange(() -> scheduler.execute(this::wake));
-    if (closed) {
-      unsubscribe();
-      return;
-    }
     ready = true;
-    tick();
+    triggers.start();
   }
 
-  private void tick() {
-    try {
-      round();
-    } finally {
-      Loop.insist(nextTick);
-    }
-  }
-
-  private void scheduleTick() {
-    boolean hasTime = config.healthCheckInterval().compareTo(REST_TICK) >= 0;
-    boolean rests = hasTime && snapshot.filter(EngineState::isAtRest).isPresent();
-    if (!closed) {
-      scheduler.after(rests ? REST_TICK : TICK, this::tick);
-    }
-  }
-
-  /** Many changes at once cause one round. */
-  private void wake() {
-    if (!roundPending) {
-      scheduler.execute(
-          () -> {
-            roundPending = false;
-            round();
-          });
-      roundPending = true;
-    }
+  private boolean rests() {
+    boolean hasTime = config.healthCheckInterval().compareTo(RoundTriggers.REST_TICK) >= 0;
+    return hasTime && snapshot.filter(EngineState::isAtRest).isPresent();
   }
 
   private boolean isIdle() {
@@ -139,10 +99,10 @@ public final class Engine implements AutoCloseable {
 
   private void round() {
     slot.settle();
-    if (!ready || closed) {
+    if (!ready || triggers.isClosed()) {
       return;
     }
-    observer.lookAtProcess();
+    observer.readProcessState();
     Observation seen = observer.observe(self(), config, state, lastStep);
     if (isIdle() && !stopping) {
       rememberData(seen);
@@ -153,7 +113,8 @@ public final class Engine implements AutoCloseable {
       }
       Decision decision = decisionMaker.decide(config.spec(), seen, memory, scheduler.nanos());
       memory = decision.memory();
-      note(decision, seen);
+      snapshot = Optional.of(new EngineState(decision, seen, scheduler.nanos()));
+      history.decided(scheduler.wallClock(), snapshot.orElseThrow());
       decision
           .step()
           .ifPresentOrElse(s -> carryOut(s, new CompletableFuture<>()), this::permitRestart);
@@ -227,7 +188,7 @@ public final class Engine implements AutoCloseable {
             whenIdle(
                 done,
                 () -> {
-                  history.ordered(rounds, scheduler.wallClock(), step);
+                  history.ordered(scheduler.wallClock(), step);
                   carryOut(step, done);
                 }));
     return done;
@@ -235,13 +196,13 @@ public final class Engine implements AutoCloseable {
 
   /** Refuses to save before the saved state was read, because that would overwrite the promises. */
   private void whenIdle(CompletableFuture<Void> done, Runnable task) {
-    if (!ready || stopping || closed) {
+    if (!ready || stopping || triggers.isClosed()) {
       String why = ready ? "this node is stopping" : "this node has not started: " + startProblem;
       done.completeExceptionally(
           new E2dException(
               ErrorCode.PRECONDITION_FAILED, "core.order", name, why + "; nothing was changed"));
     } else if (!isIdle()) {
-      scheduler.after(TICK, () -> whenIdle(done, task));
+      scheduler.after(RoundTriggers.TICK, () -> whenIdle(done, task));
     } else {
       task.run();
     }
@@ -250,23 +211,6 @@ public final class Engine implements AutoCloseable {
   private LocalNode self() {
     return new LocalNode(
         name, config.instance(), config.peerUrl(), config.clientUrl(), config.gossip());
-  }
-
-  private void note(Decision decision, Observation seen) {
-    rounds++;
-    snapshot = Optional.of(new EngineState(decision, seen, scheduler.nanos()));
-    long nanos = scheduler.nanos();
-    if (history.add(rounds, scheduler.wallClock(), decision, () -> FactLines.of(seen, nanos))) {
-      LOG.atInfo()
-          .addKeyValue("member", name)
-          .addKeyValue("round", rounds)
-          .addKeyValue("situation", decision.situation())
-          .addKeyValue("status", decision.status())
-          .addKeyValue("step", decision.step().map(Step::describe).orElse("none"))
-          .addKeyValue("waitingFor", decision.waitingFor())
-          .addKeyValue("refused", decision.refused())
-          .log(decision.reason());
-    }
   }
 
   private void carryOut(Step step, CompletableFuture<Void> done) {
@@ -282,10 +226,7 @@ public final class Engine implements AutoCloseable {
     lastStep =
         Optional.of(
             new Observation.StepReport(step, code, message, outcome.added(), scheduler.nanos()));
-    history.outcome(failure == null ? "done" : message);
-    if (failure != null && !code.orElseThrow().retryable()) {
-      LOG.atWarn().addKeyValue("member", name).log("could not {}: {}", step.describe(), message);
-    }
+    history.ended(name, step, failure);
     if (StepSlot.changesData(step)) {
       observer.dataChanged();
     }
@@ -371,16 +312,6 @@ public final class Engine implements AutoCloseable {
   /** Ends the loop; etcd keeps running. */
   @Override
   public void close() {
-    closed = true;
-    unsubscribe();
-  }
-
-  private void unsubscribe() {
-    if (processChanges != null) {
-      processChanges.close();
-    }
-    if (gossipChanges != null) {
-      gossipChanges.close();
-    }
+    triggers.close();
   }
 }

@@ -24,6 +24,10 @@ final class EngineErrors {
     return failure instanceof E2dException known ? known.code() : ErrorCode.FAILED;
   }
 
+  static String operation(Exception failure) {
+    return failure instanceof E2dException known ? known.operation() : "core.step";
+  }
+
   /** Completes a result with a failure, or without one if that is null. */
   static void complete(CompletableFuture<Void> done, Exception failure) {
     if (failure == null) {
@@ -31,5 +35,10 @@ final class EngineErrors {
     } else {
       done.completeExceptionally(failure);
     }
+  }
+
+  /** The data directory is not what a step was decided on. */
+  static E2dException dataChanged(String message) {
+    return new E2dException(ErrorCode.PRECONDITION_FAILED, "core.confirm", "data", message);
   }
 }

@@ -1,5 +1,8 @@
 package sh.crit.e2d.core.internal.engine;
 
+import java.time.Duration;
+import java.util.List;
+import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.spi.etcd.DataDirectory;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -34,4 +37,12 @@ public record EngineParts(
     StateStore store,
     Restorer restorer,
     PreChangeBackup preChangeBackup,
-    Questions questions) {}
+    Questions questions) {
+  private static final Duration HEARD = Duration.ofSeconds(6);
+
+  /** The peers that were heard within the last seconds. */
+  List<NodeInfo> heard() {
+    long lately = scheduler.nanos() - HEARD.toNanos();
+    return CompetingNodes.heardSince(lately, gossip.sightings());
+  }
+}

@@ -1,9 +1,7 @@
 package sh.crit.e2d.core.internal.engine;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.DataDescriptor;
@@ -12,51 +10,41 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.brain.Step;
 
-/** Carries out the steps of a restore in place. */
+/** Carries out the steps of a restore in place. Each saves before it acts. */
 final class InPlaceRestoreSteps {
   private final EngineParts parts;
-  private final Duration haltTimeout;
-  private final Supplier<List<NodeInfo>> heard;
 
-  /**
-   * For one step.
-   *
-   * @param haltTimeout how long etcd may take to stop
-   * @param heard the peers heard just before etcd is asked
-   */
-  InPlaceRestoreSteps(EngineParts parts, Duration haltTimeout, Supplier<List<NodeInfo>> heard) {
+  InPlaceRestoreSteps(EngineParts parts) {
     this.parts = parts;
-    this.haltTimeout = haltTimeout;
-    this.heard = heard;
   }
 
-  /** Always saves before it acts. Ignores steps of other kinds. */
-  void run(Step step, SavedState saved) throws E2dException {
-    if (step instanceof Step.StandBy standBy) {
-      saved.save(saved.state().withRewind(Optional.of(standBy.rewind())));
-      parts.process().stop(haltTimeout);
-    } else if (step instanceof Step.Withdraw) {
-      saved.save(saved.state().withRewind(Optional.empty()));
-    } else if (step instanceof Step.MoveDataAsideForRestore moveDataAside) {
-      moveDataAside(moveDataAside.rewind(), saved);
-    }
+  void addTo(StepTable table) {
+    table.on(Step.StandBy.class, this::standBy);
+    table.on(
+        Step.Withdraw.class, (step, run) -> run.save(run.state().withRewind(Optional.empty())));
+    table.on(Step.MoveDataAsideForRestore.class, (step, run) -> moveDataAside(step.rewind(), run));
+  }
+
+  private void standBy(Step.StandBy step, StepRun run) throws E2dException {
+    run.save(run.state().withRewind(Optional.of(step.rewind())));
+    parts.process().stop(StepRunner.STOP_TIMEOUT);
   }
 
   /**
    * Saves the decision before it moves the data. This ends the promises for the old cluster, so
    * that no node can found that again.
    */
-  private void moveDataAside(Rewind rewind, SavedState saved) throws E2dException {
-    Optional<Rewind> before = saved.state().rewind();
+  private void moveDataAside(Rewind rewind, StepRun run) throws E2dException {
+    Optional<Rewind> before = run.state().rewind();
     if (before.filter(rewind::isSame).isEmpty()) {
       throw refused("the order to restore the backup is not saved");
     }
     // After the decision no etcd may acknowledge anything, including this node's.
-    parts.process().stop(haltTimeout);
+    parts.process().stop(StepRunner.STOP_TIMEOUT);
     if (!before.get().decided()) {
-      confirm(rewind, heard.get());
+      confirm(rewind, parts.heard());
     }
-    saved.save(saved.state().withoutPromises().withRewind(Optional.of(rewind)).withHeldData(false));
+    run.save(run.state().withoutPromises().withRewind(Optional.of(rewind)).withHeldData(false));
     confirmData(rewind, parts.data().inspect());
     parts.data().moveAside("made-way");
   }

@@ -32,7 +32,7 @@ final class LastVoter {
   }
 
   /** Handles a new cluster reading. After a failure, the next reading triggers another attempt. */
-  void look(ClusterReading now) {
+  void settleIfAlone(ClusterReading now) {
     Set<Long> members = now.members().stream().map(Member::id).collect(Collectors.toSet());
     if (now.voters() != 1) {
       settled = Set.of();

@@ -89,7 +89,7 @@ final class Observer {
   }
 
   /** Checks whether etcd was started or has stopped, which makes other facts outdated. */
-  void lookAtProcess() {
+  void readProcessState() {
     EtcdProcessState now = parts.process().state();
     if (now.running() == process.running() && now.sinceNanos() == process.sinceNanos()) {
       return;

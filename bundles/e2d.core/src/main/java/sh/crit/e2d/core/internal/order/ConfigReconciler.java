@@ -67,7 +67,7 @@ public final class ConfigReconciler {
    * Checks, and restarts etcd if it is time to. Called by one thread at a time; may block for
    * minutes.
    */
-  public void look() {
+  public void reconcile() {
     unkept = preserve();
     EtcdProgram.Difference difference = parts.process().program().difference();
     long now = parts.scheduler().nanos();

@@ -5,12 +5,15 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** The last orders and their outcomes. Any thread. */
 final class OrderLog {
+  private static final Logger LOG = LoggerFactory.getLogger(OrderLog.class);
   private static final int KEPT = 20;
 
   private final InstantSource clock;
@@ -36,6 +39,9 @@ final class OrderLog {
       return effects;
     } catch (E2dException e) {
       outcome = e.getMessage();
+      LOG.atInfo()
+          .addKeyValue("operation", e.operation())
+          .log("the order {} failed: {}", order, outcome);
       throw e;
     } finally {
       entry.set(new PastOrderView(time, order, outcome));

@@ -86,7 +86,7 @@ public final class SpaceMaintenance {
   }
 
   /** Checks, and acts if it is time to. Called by one thread at a time; may block for minutes. */
-  public void look() {
+  public void maintain() {
     Optional<Observation> seen = control.lastSeen().filter(s -> s.etcd().running());
     if (seen.isEmpty()) {
       view = Optional.empty();

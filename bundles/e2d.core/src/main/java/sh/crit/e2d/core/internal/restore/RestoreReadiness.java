@@ -53,7 +53,7 @@ public final class RestoreReadiness implements AutoCloseable {
   private final Gossip.Subscription telling;
 
   /** Checks whether a backup could be restored here. */
-  public interface Look {
+  public interface Probe {
     /**
      * Runs the check.
      *
@@ -80,7 +80,7 @@ public final class RestoreReadiness implements AutoCloseable {
    * @param newest finds the newest backup
    * @param received where a received backup would be written
    */
-  RestoreReadiness(Questions questions, Asker asker, Look own, Newest newest, Path received) {
+  RestoreReadiness(Questions questions, Asker asker, Probe own, Newest newest, Path received) {
     this.questions = questions;
     this.receiving =
         questions.answer(
@@ -113,7 +113,7 @@ public final class RestoreReadiness implements AutoCloseable {
     return newest;
   }
 
-  private String answer(Look own, String backup) throws E2dException {
+  private String answer(Probe own, String backup) throws E2dException {
     return checked(
         backup,
         () -> {

@@ -29,6 +29,7 @@ import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.Endpoints;
 import sh.crit.e2d.core.internal.engine.Engine;
@@ -173,7 +174,7 @@ public final class ApplianceService implements Appliance {
     Optional<Decision> decision = engine.plan();
     if (snapshot.isEmpty() || decision.isEmpty()) {
       return new PlanView(
-          0,
+          Situation.NONE.number(),
           "",
           "the node has just started",
           List.of("the first observation"),
@@ -182,7 +183,7 @@ public final class ApplianceService implements Appliance {
     }
     Decision next = decision.get();
     return new PlanView(
-        next.situation(),
+        next.situation().number(),
         next.step().map(Step::describe).orElse(""),
         next.reason(),
         Stream.of(next.waitingFor(), reconciler.waiting(), space.plan())
@@ -212,7 +213,7 @@ public final class ApplianceService implements Appliance {
    * Called by one thread at a time.
    */
   public void followConfiguration() {
-    reconciler.look();
+    reconciler.reconcile();
   }
 
   /**
@@ -220,7 +221,7 @@ public final class ApplianceService implements Appliance {
    * thread at a time.
    */
   public void lookAfterSpace() {
-    space.look();
+    space.maintain();
   }
 
   @Override

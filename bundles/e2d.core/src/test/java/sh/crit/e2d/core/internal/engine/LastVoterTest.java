@@ -25,7 +25,7 @@ class LastVoterTest {
 
   private void sees(ClusterReading... readings) {
     for (ClusterReading reading : readings) {
-      watch.look(reading);
+      watch.settleIfAlone(reading);
       bench.scheduler.run();
     }
   }

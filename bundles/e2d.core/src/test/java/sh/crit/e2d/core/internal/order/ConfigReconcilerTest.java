@@ -37,7 +37,7 @@ class ConfigReconcilerTest {
     bench.program.difference = new Difference(List.of(), List.of("a note"));
     ConfigReconciler reconciler = bench.reconciler();
 
-    reconciler.look();
+    reconciler.reconcile();
 
     assertEquals(List.of(), bench.launches);
     assertEquals(List.of(), reconciler.waiting());
@@ -50,7 +50,7 @@ class ConfigReconcilerTest {
     bench.program.room = false;
     ConfigReconciler reconciler = bench.reconciler();
 
-    reconciler.look();
+    reconciler.reconcile();
 
     assertEquals(List.of("its file was replaced", "no room for a copy"), reconciler.notices());
   }
@@ -61,12 +61,12 @@ class ConfigReconcilerTest {
     ConfigReconciler reconciler = bench.reconciler();
     assertWaits(reconciler, "(with --cert-file=/b): will be checked shortly");
 
-    reconciler.look();
+    reconciler.reconcile();
 
     assertWaits(reconciler, "(with --cert-file=/b): no answer from n3");
     bench.etcds.answering = Set.of(1L, 2L, 3L);
     bench.scheduler.pass(Duration.ofSeconds(11));
-    reconciler.look();
+    reconciler.reconcile();
     assertEquals(1, bench.launches.size());
 
     // Nothing is asked for any more, and no further look is needed to tell it.
@@ -87,7 +87,7 @@ class ConfigReconcilerTest {
           meanwhile.addAll(reconciler.waiting());
         };
 
-    reconciler.look();
+    reconciler.reconcile();
 
     assertTrue(meanwhile.toString().contains(": in progress"), meanwhile.toString());
     assertEquals(List.of(), reconciler.waiting());
@@ -98,12 +98,12 @@ class ConfigReconcilerTest {
     bench.etcds.reading = Optional.of(cluster(voter(1), voter(2), voter(3)));
     ConfigReconciler reconciler = bench.reconciler();
 
-    reconciler.look();
+    reconciler.reconcile();
 
     assertWaits(reconciler, "the leader waits for the other members to restart first");
     assertEquals(List.of(), bench.launches);
     bench.scheduler.pass(Duration.ofSeconds(16));
-    reconciler.look();
+    reconciler.reconcile();
     assertEquals(List.of(2L), bench.etcds.led);
     assertEquals(1, bench.launches.size());
   }
@@ -113,7 +113,7 @@ class ConfigReconcilerTest {
     bench.preChangeBackup.configured = true;
     bench.program.version = "3.6.4";
 
-    bench.reconciler().look();
+    bench.reconciler().reconcile();
 
     assertEquals(1, bench.preChangeBackup.made);
     assertEquals(1, bench.launches.size());

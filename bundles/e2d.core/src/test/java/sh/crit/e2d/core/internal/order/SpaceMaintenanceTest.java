@@ -45,7 +45,7 @@ class SpaceMaintenanceTest {
   }
 
   private List<Long> defragmented() {
-    bench.spaceKeeper().look();
+    bench.spaceKeeper().maintain();
     return bench.etcds.defragmented;
   }
 
@@ -100,11 +100,11 @@ class SpaceMaintenanceTest {
     bench.etcds.files.put(3L, HOLLOW);
     SpaceMaintenance keeper = bench.spaceKeeper();
 
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(), bench.etcds.defragmented);
 
     bench.scheduler.pass(Duration.ofMinutes(11));
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
   }
 
@@ -114,15 +114,15 @@ class SpaceMaintenanceTest {
     bench.etcds.files.put(2L, HOLLOW);
     bench.etcds.files.put(3L, HOLLOW);
     SpaceMaintenance keeper = bench.spaceKeeper();
-    keeper.look();
+    keeper.maintain();
 
     bench.scheduler.pass(Duration.ofMinutes(11));
     bench.etcds.files.remove(2L);
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(), bench.etcds.defragmented);
 
     bench.etcds.files.remove(3L);
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
     assertEquals(List.of(2L), bench.etcds.led);
   }
@@ -132,13 +132,13 @@ class SpaceMaintenanceTest {
     bench.etcds.reading = Optional.of(cluster(voter(1)));
     SpaceMaintenance keeper = bench.spaceKeeper();
 
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(), bench.etcds.defragmented);
     assertTrue(keeper.plan().get(0).contains("no client is served for about 4 s"));
 
     bench.scheduler.pass(Duration.ofSeconds(15));
-    keeper.look();
-    keeper.look();
+    keeper.maintain();
+    keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
     assertEquals(List.of(), keeper.plan());
   }
@@ -148,15 +148,15 @@ class SpaceMaintenanceTest {
     bench.etcds.reading = Optional.of(cluster(voter(1)));
     bench.etcds.leases.put(7L, Duration.ofSeconds(12));
     SpaceMaintenance keeper = bench.spaceKeeper();
-    keeper.look();
+    keeper.maintain();
     bench.scheduler.pass(Duration.ofHours(1));
-    keeper.look();
+    keeper.maintain();
 
     assertEquals(List.of(), bench.etcds.defragmented);
     assertTrue(keeper.plan().get(0).contains("could give up its lease of 12 s"));
 
     bench.etcds.files.put(1L, new DatabaseFile(1900 * MIB, 100 * MIB, QUOTA));
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
   }
 
@@ -165,13 +165,13 @@ class SpaceMaintenanceTest {
     bench.program.room = false;
     SpaceMaintenance keeper = bench.spaceKeeper();
 
-    keeper.look();
+    keeper.maintain();
     assertEquals(
         List.of("etcd's database should be defragmented: no room for a copy"), keeper.warnings());
     assertEquals(List.of(), bench.stops);
 
     bench.program.room = true;
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
     assertEquals(List.of(), keeper.warnings());
   }
@@ -188,13 +188,13 @@ class SpaceMaintenanceTest {
   void twoVotersAreDefragmentedOnlyWhenTheyAreFull() {
     bench.etcds.reading = Optional.of(cluster(voter(1), voter(2)));
     SpaceMaintenance keeper = bench.spaceKeeper();
-    keeper.look();
+    keeper.maintain();
     bench.scheduler.pass(Duration.ofMinutes(1));
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(), bench.etcds.defragmented);
 
     bench.etcds.problems = FULL;
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.online);
     assertEquals(List.of(2L), bench.etcds.led);
     assertEquals(List.of(), bench.stops);
@@ -209,34 +209,34 @@ class SpaceMaintenanceTest {
 
     assertEquals(List.of(1L), defragmented());
     assertEquals(List.of(), bench.stops);
-    bench.spaceKeeper().look();
+    bench.spaceKeeper().maintain();
     assertEquals(1, bench.etcds.accepted);
   }
 
   @Test
   void doesNotRepeatWhatGainsNothing() {
     SpaceMaintenance keeper = bench.spaceKeeper();
-    keeper.look();
+    keeper.maintain();
     bench.etcds.files.put(1L, HOLLOW);
 
     bench.scheduler.pass(Duration.ofHours(23));
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
 
     bench.scheduler.pass(Duration.ofHours(2));
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(1L, 1L), bench.etcds.defragmented);
   }
 
   @Test
   void aRestoredDatabaseDoesNotWaitForThePauseOfTheFormerOne() {
     SpaceMaintenance keeper = bench.spaceKeeper();
-    keeper.look();
+    keeper.maintain();
 
     bench.etcds.clusterId++;
     bench.etcds.problems = FULL;
     bench.etcds.files.put(1L, new DatabaseFile(2 * QUOTA, 100 * MIB, QUOTA));
-    keeper.look();
+    keeper.maintain();
 
     assertEquals(List.of(1L, 1L), bench.etcds.defragmented);
   }
@@ -248,14 +248,14 @@ class SpaceMaintenanceTest {
     SpaceMaintenance keeper = bench.spaceKeeper();
     for (int look = 0; look < 2; look++) {
       bench.etcds.problems = List.of("memberID:1 alarm:NOSPACE ");
-      keeper.look();
+      keeper.maintain();
     }
     assertEquals(List.of(), keeper.warnings());
 
     for (long size : List.of(QUOTA, 100 * MIB)) {
       bench.etcds.problems = FULL;
       bench.etcds.files.put(1L, new DatabaseFile(size, 100 * MIB, QUOTA));
-      keeper.look();
+      keeper.maintain();
     }
     assertEquals(List.of(), keeper.warnings());
   }
@@ -264,10 +264,10 @@ class SpaceMaintenanceTest {
   void triesAgainSoonAfterABackup() {
     SpaceMaintenance keeper = bench.spaceKeeper();
     bench.etcds.backedUp = true;
-    keeper.look();
+    keeper.maintain();
     bench.etcds.backedUp = false;
 
-    keeper.look();
+    keeper.maintain();
 
     assertEquals(List.of(1L), bench.etcds.defragmented);
   }
@@ -280,18 +280,18 @@ class SpaceMaintenanceTest {
     bench.etcds.files.put(2L, new DatabaseFile(QUOTA, QUOTA, QUOTA));
     SpaceMaintenance keeper = bench.spaceKeeper();
 
-    keeper.look();
+    keeper.maintain();
     bench.etcds.problems = FULL;
-    keeper.look();
+    keeper.maintain();
     assertEquals(1, bench.etcds.accepted, "member 2 has no room, and counts it once a minute");
 
     bench.etcds.files.remove(2L);
     leads(3);
-    keeper.look();
+    keeper.maintain();
     assertEquals(1, bench.etcds.accepted, "another node leads");
 
     leads(1);
-    keeper.look();
+    keeper.maintain();
     assertEquals(2, bench.etcds.accepted);
   }
 
@@ -301,12 +301,12 @@ class SpaceMaintenanceTest {
     bench.etcds.problems = FULL;
     bench.etcds.files.put(1L, new DatabaseFile(100 * MIB, 100 * MIB, QUOTA));
     SpaceMaintenance keeper = bench.spaceKeeper();
-    keeper.look();
+    keeper.maintain();
     assertEquals(List.of(), keeper.warnings());
 
     bench.scheduler.pass(Duration.ofSeconds(15));
     bench.etcds.problems = FULL;
-    keeper.look();
+    keeper.maintain();
 
     assertEquals(2, bench.etcds.accepted);
     String warning = keeper.warnings().get(0);
@@ -320,7 +320,7 @@ class SpaceMaintenanceTest {
     SpaceMaintenance keeper = bench.spaceKeeper();
     for (int hour = 0; hour <= 4; hour++) {
       bench.etcds.files.put(1L, new DatabaseFile(QUOTA, (1000 + 20 * hour) * MIB, QUOTA));
-      keeper.look();
+      keeper.maintain();
       bench.scheduler.pass(Duration.ofHours(1));
     }
 
@@ -335,7 +335,7 @@ class SpaceMaintenanceTest {
   void warnsOfADatabaseThatIsNearlyFull() {
     SpaceMaintenance keeper = bench.spaceKeeper();
     bench.etcds.files.put(1L, new DatabaseFile(QUOTA, 1700 * MIB, QUOTA));
-    keeper.look();
+    keeper.maintain();
 
     String warning = keeper.warnings().get(0);
     assertTrue(warning.startsWith("etcd's database uses 83 % of its quota"), warning);

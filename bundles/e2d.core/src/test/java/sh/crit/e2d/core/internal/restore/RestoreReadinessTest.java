@@ -52,7 +52,7 @@ class RestoreReadinessTest {
   private void require(long bytes) throws E2dException {
     bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = List.of(bench.sightings.get(0).info());
-    RestoreReadiness.Look lacking =
+    RestoreReadiness.Probe lacking =
         backup -> {
           throw new E2dException(ErrorCode.NOT_FOUND, "test", backup, "has no " + backup);
         };

@@ -20,6 +20,7 @@ import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.order.OrderWait;
@@ -57,7 +58,14 @@ class OrderCompletionTest {
 
   private void then(Observation seen, NodeStatus status, String reason) {
     Decision decision =
-        new Decision(0, status, reason, Optional.empty(), List.of(), List.of(), Memory.fresh(0));
+        new Decision(
+            Situation.NONE,
+            status,
+            reason,
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            Memory.fresh(0));
     states.add(new EngineState(decision, seen, 0));
   }
 

@@ -1,0 +1,62 @@
+package sh.crit.e2d.brain;
+
+/** The situations that the rules recognise, as {@code docs/behaviour.md} describes them. */
+public enum Situation {
+  /** None of the manual's situations, for example a healthy member. */
+  NONE(0),
+  /** The only node has neither data nor a backup. */
+  SINGLE_FOUNDS(1),
+  /** The only node has intact data. */
+  SINGLE_RESTARTS(2),
+  /** The only node has no data, but a backup. */
+  SINGLE_RESTORES(3),
+  /** No node has data, and the store has no usable backup or cannot be read. */
+  NO_USABLE_BACKUP(4),
+  /** A cluster runs, and this node is not one of its voters yet. */
+  JOINS(5),
+  /** A cluster runs and lists the member whose data is here. */
+  MEMBER_RESTARTS(6),
+  /** The cluster has removed the member whose data is here. */
+  REMOVED(7),
+  /** The local etcd cannot use its data. */
+  CORRUPT_DATA(8),
+  /** This node has no data, but another member is listed at its address. */
+  ADDRESS_TAKEN_OVER(9),
+  /** No cluster runs, but a majority of the members has intact data. */
+  POWER_CYCLE(10),
+  /** Only a minority of the members has its data, or they cannot find each other. */
+  MAJORITY_LOST(11),
+  /** No node has data, and at least one can read a backup. */
+  ALL_RESTORE(12),
+  /** No node has data or a backup. */
+  FOUND_TOGETHER(13),
+  /** Nodes, members or facts are missing. */
+  WAITS_FOR_NODES(14),
+  /** There is data of two clusters, or of two continuations of one. */
+  TWO_CLUSTERS(15),
+  /** A voter is gone, and a majority is healthy. */
+  DEAD_VOTER(16),
+  /** A learner is gone or does not catch up. */
+  STALLED_LEARNER(17),
+  /** The local etcd sees no quorum. */
+  NO_QUORUM(18),
+  /** The settings, names, addresses or data of two nodes contradict each other. */
+  CONTRADICTION(19),
+  /** All members agree on a smaller cluster. */
+  SIZE_REDUCED(20),
+  /** An operator has ordered the cluster back to a backup. */
+  RESTORE_ORDERED(21),
+  /** The cluster lists this member at an address that the node no longer has. */
+  ADDRESS_CHANGED(22);
+
+  private final int number;
+
+  Situation(int number) {
+    this.number = number;
+  }
+
+  /** The number in the manual, in the log and in JSON. Scripts rely on it, so it never changes. */
+  public int number() {
+    return number;
+  }
+}

@@ -1,0 +1,105 @@
+package sh.crit.e2d.core.internal.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.RecoveryBallot;
+import sh.crit.e2d.api.model.RecoveryRecord;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+
+/**
+ * Carries out the steps of a node that has lost its cluster: it goes on alone, or gives up its
+ * data.
+ */
+final class RecoverySteps {
+
+  private final EngineParts parts;
+
+  RecoverySteps(EngineParts parts) {
+    this.parts = parts;
+  }
+
+  void addTo(StepTable table) {
+    table.on(Step.Halt.class, (step, run) -> parts.process().stop(StepRunner.STOP_TIMEOUT));
+    table.on(Step.Recover.class, (step, run) -> recoverAlone(confirmUnchanged(step.ballot()), run));
+    table.on(Step.GoOnAlone.class, this::goOnAlone);
+    table.on(Step.MoveAside.class, this::moveAside);
+  }
+
+  private void goOnAlone(Step.GoOnAlone alone, StepRun run) throws E2dException {
+    parts.process().stop(StepRunner.STOP_TIMEOUT);
+    recoverAlone(confirmFreshest(alone), run);
+  }
+
+  /**
+   * Saves the members that are given up, and the last entry, before the recovery. If the recovery
+   * does not happen, the record does not count, because those members are still in the data.
+   */
+  private void recoverAlone(DataDescriptor data, StepRun run) throws E2dException {
+    List<Long> others =
+        data.members().stream().map(Member::id).filter(id -> id != data.memberId()).toList();
+    List<RecoveryRecord> records = new ArrayList<>(Recoveries.of(run.state(), data.clusterId()));
+    records.add(new RecoveryRecord(data.clusterId(), data.lastTerm(), data.index(), others));
+    run.save(run.state().withRecoveries(records));
+    parts.process().start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.RECOVER, List.of(), ""));
+  }
+
+  /** All nodes agreed on exactly this data, so no other may be used. */
+  private DataDescriptor confirmUnchanged(RecoveryBallot ballot) throws E2dException {
+    DataDescriptor now = parts.data().inspect();
+    boolean same =
+        now.isIntact()
+            && now.clusterId() == ballot.clusterId()
+            && now.lastTerm() == ballot.lastTerm()
+            && now.index() == ballot.lastIndex();
+    if (!same) {
+      throw EngineErrors.dataChanged(
+          "the data is not what the nodes agreed on; the node decides again");
+    }
+    return now;
+  }
+
+  /**
+   * The end of the log of a running etcd is known only after it has stopped, so the data is
+   * compared with that of the other nodes here.
+   */
+  private DataDescriptor confirmFreshest(Step.GoOnAlone alone) throws E2dException {
+    DataDescriptor now = parts.data().inspect();
+    if (!now.isIntact() || now.clusterId() != alone.clusterId() || isShorter(now, alone)) {
+      throw EngineErrors.dataChanged(
+          "the data has changed since the order was given; etcd was not started");
+    }
+    Optional<String> rival = CompetingNodes.fresher(now, alone.peerUrl(), parts.heard());
+    if (rival.isPresent()) {
+      throw EngineErrors.dataChanged(rival.get());
+    }
+    return now;
+  }
+
+  private static boolean isShorter(DataDescriptor now, Step.GoOnAlone alone) {
+    boolean sameTerm = alone.lastTerm() == 0 || now.lastTerm() == alone.lastTerm();
+    return now.lastTerm() < alone.lastTerm() || (sameTerm && now.index() < alone.lastIndex());
+  }
+
+  /**
+   * First saves that there is no data any more. After a crash in between, the data is found again;
+   * in the opposite order, the node would wait for data that it had moved aside itself. A node that
+   * was removed by a cluster that still exists remembers that, so that it does not found another
+   * one.
+   */
+  private void moveAside(Step.MoveAside aside, StepRun run) throws E2dException {
+    NodeState next =
+        aside.clusterGoesOn()
+            ? run.state().withRemovedBy(aside.removedBy())
+            : run.state().withHeldData(false);
+    if (!next.equals(run.state())) {
+      run.save(next);
+    }
+    parts.data().moveAside(aside.reason());
+  }
+}

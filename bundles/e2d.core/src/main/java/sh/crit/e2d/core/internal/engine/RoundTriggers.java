@@ -1,0 +1,94 @@
+package sh.crit.e2d.core.internal.engine;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.notice.Loop;
+
+/** Starts the engine's rounds: regularly, and at once when etcd or a peer changes. */
+final class RoundTriggers implements AutoCloseable {
+  static final Duration TICK = Duration.ofMillis(500);
+
+  /** While nothing is left to do or to wait for. What happens starts a round at once. */
+  static final Duration REST_TICK = Duration.ofSeconds(3);
+
+  private final EngineParts parts;
+  private final Scheduler scheduler;
+  private final Runnable round;
+  private final BooleanSupplier rests;
+  private final Runnable nextTick = this::scheduleTick;
+  private boolean roundPending;
+  private volatile boolean closed;
+  private volatile EtcdProcess.Subscription processChanges;
+  private volatile Gossip.Subscription gossipChanges;
+
+  /**
+   * Does nothing until {@link #start}.
+   *
+   * @param rests whether the next regular round can wait for {@link #REST_TICK}
+   */
+  RoundTriggers(EngineParts parts, Runnable round, BooleanSupplier rests) {
+    this.parts = parts;
+    this.scheduler = parts.scheduler();
+    this.round = round;
+    this.rests = rests;
+  }
+
+  /** Runs the first round. Called on the decision thread. */
+  void start() {
+    processChanges = parts.process().onChange(() -> scheduler.execute(round));
+    gossipChanges = parts.gossip().onChange(() -> scheduler.execute(this::wake));
+    if (closed) {
+      unsubscribe();
+    } else {
+      tick();
+    }
+  }
+
+  private void tick() {
+    try {
+      round.run();
+    } finally {
+      Loop.insist(nextTick);
+    }
+  }
+
+  private void scheduleTick() {
+    if (!closed) {
+      scheduler.after(rests.getAsBoolean() ? REST_TICK : TICK, this::tick);
+    }
+  }
+
+  /** Many changes at once cause one round. */
+  private void wake() {
+    if (!roundPending) {
+      scheduler.execute(
+          () -> {
+            roundPending = false;
+            round.run();
+          });
+      roundPending = true;
+    }
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** May be called on any thread. */
+  @Override
+  public void close() {
+    closed = true;
+    unsubscribe();
+  }
+
+  private void unsubscribe() {
+    if (processChanges != null) {
+      processChanges.close();
+    }
+    if (gossipChanges != null) {
+      gossipChanges.close();
+    }
+  }
+}
