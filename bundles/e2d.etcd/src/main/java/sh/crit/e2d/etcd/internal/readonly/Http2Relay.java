@@ -1,236 +1,196 @@
 package sh.crit.e2d.etcd.internal.readonly;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2HeadersDecoder;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
  * Passes the frames of one connection between a client and etcd, without the calls that write.
- * Client and etcd control the flow between themselves, so answers of any size need no memory here.
+ * Client and etcd control the flow between themselves, so answers of any size need no memory here,
+ * and a client's pings tell it whether etcd lives.
  *
  * <p>etcd gets headers and checked requests as they were understood here, never the client's bytes.
  * A refused call reaches it as one that was cancelled before its content, so both ends count the
- * same streams and bytes.
+ * same streams.
  */
-final class Http2Relay {
-
-  private static final int LARGEST_FRAME = 1 << 20;
+final class Http2Relay extends Http2Peer.Forwarder {
 
   /** Half of the smallest window, so that transactions that are held back stop no other call. */
   private static final int MOST_HELD = 1 << 15;
 
   private static final int MOST_TRANSACTIONS = 1024;
+  private static final int REQUEST_HEADER_BYTES = 1 << 13;
+  private static final int ANSWER_HEADER_BYTES = 1 << 20;
   private static final String FAILED_PRECONDITION = "9";
 
-  private final OutputStream toClient;
-  private final OutputStream toEtcd;
+  private final Http2Peer client;
+  private final Http2Peer etcd;
   private final Predicate<String> node;
-  private final Lock clientTurn = new ReentrantLock();
   private final CountDownLatch greeted = new CountDownLatch(1);
-  private final Http2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
 
   /** Calls whose content decides and whose end has not arrived, by stream. */
   private final Map<Integer, HeldCall> held = new HashMap<>();
 
-  private record HeldCall(String path, List<Http2Frame> frames) {
-    /** As the client counts them against its window. */
-    int bytes() {
-      return frames.stream().mapToInt(frame -> frame.payload.length).sum();
+  private static final class HeldCall {
+    private final String path;
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+    /** The bytes that the client has counted against its window, which include padding. */
+    private int counted;
+
+    HeldCall(String path) {
+      this.path = path;
     }
   }
 
   /**
    * @param node whether the client may be another node, given the user agent of its call
    */
-  Http2Relay(OutputStream toClient, OutputStream toEtcd, Predicate<String> node) {
+  Http2Relay(Http2Peer client, Http2Peer etcd, Predicate<String> node) {
+    super(etcd);
+    this.client = client;
+    this.etcd = etcd;
     this.node = node;
-    this.toClient = toClient;
-    this.toEtcd = toEtcd;
   }
 
   /** Passes on what etcd sends, until the connection ends. */
-  void answers(DataInputStream fromEtcd) throws IOException {
+  void answers() throws IOException, Http2Exception {
     try {
-      while (true) {
-        Http2Frame frame = Http2Frame.read(fromEtcd, Integer.MAX_VALUE);
-        clientTurn.lock();
-        try {
-          frame.writeTo(toClient);
-          while (frame.isContinued()) {
-            frame = Http2Frame.read(fromEtcd, Integer.MAX_VALUE);
-            frame.writeTo(toClient);
-          }
-        } finally {
-          clientTurn.unlock();
-        }
-        greeted.countDown();
-      }
+      etcd.read(
+          new Http2Peer.Forwarder(client) {
+            @Override
+            public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+                throws Http2Exception {
+              super.onSettingsRead(ctx, settings);
+              greeted.countDown();
+            }
+          },
+          ANSWER_HEADER_BYTES);
     } finally {
       greeted.countDown();
     }
   }
 
   /** Passes on what the client sends after its preface, until the connection ends. */
-  void requests(DataInputStream fromClient) throws IOException {
-    while (true) {
-      Http2Frame frame = Http2Frame.read(fromClient, LARGEST_FRAME);
-      if (frame.type == Http2Frame.HEADERS) {
-        begin(frame, headers(frame, fromClient));
-      } else if (frame.type == Http2Frame.CONTINUATION) {
-        throw new IOException("headers are continued that did not begin");
-      } else if (frame.type == Http2Frame.DATA && held.containsKey(frame.stream)) {
-        hold(frame);
-      } else if (frame.type == Http2Frame.RESET && held.containsKey(frame.stream)) {
-        cancel(frame.stream);
-      } else {
-        frame.writeTo(toEtcd);
-      }
-    }
+  void requests() throws IOException, Http2Exception {
+    client.read(this, REQUEST_HEADER_BYTES);
   }
 
-  private List<Map.Entry<String, String>> headers(Http2Frame first, DataInputStream fromClient)
-      throws IOException {
-    ByteArrayOutputStream block = new ByteArrayOutputStream();
-    block.writeBytes(first.content());
-    for (Http2Frame frame = first; frame.isContinued(); block.writeBytes(frame.payload)) {
-      frame = Http2Frame.read(fromClient, Http2Frame.USUAL_SIZE);
-      if (frame.type != Http2Frame.CONTINUATION || block.size() > Http2Frame.USUAL_SIZE) {
-        throw new IOException("the headers of a call do not end");
-      }
+  @Override
+  public void onHeadersRead(
+      ChannelHandlerContext ctx, int stream, Http2Headers headers, int padding, boolean end)
+      throws Http2Exception {
+    if (headers.getAll(":path").size() != 1
+        || held.containsKey(stream)
+        || held.size() > MOST_TRANSACTIONS) {
+      throw new Http2Exception(Http2Error.PROTOCOL_ERROR, "these are not the headers of a call");
     }
-    try {
-      List<Map.Entry<String, String>> headers = new ArrayList<>();
-      for (var header :
-          decoder.decodeHeaders(first.stream, Unpooled.wrappedBuffer(block.toByteArray()))) {
-        headers.add(Map.entry(header.getKey().toString(), header.getValue().toString()));
-      }
-      return headers;
-    } catch (Http2Exception e) {
-      throw new IOException("the headers of a call cannot be read", e);
-    }
-  }
-
-  private void begin(Http2Frame frame, List<Map.Entry<String, String>> headers) throws IOException {
-    List<String> paths = values(headers, ":path");
-    if (paths.size() != 1 || held.containsKey(frame.stream) || held.size() > MOST_TRANSACTIONS) {
-      throw new IOException("these are not the headers of a call");
-    }
-    String path = paths.get(0);
-    boolean checked = AllowedCalls.dependsOnContent(path) && !frame.has(Http2Frame.END_STREAM);
+    String path = headers.path().toString();
+    boolean checked = AllowedCalls.dependsOnContent(path) && !end;
     if (checked) {
-      held.put(frame.stream, new HeldCall(path, new ArrayList<>()));
+      held.put(stream, new HeldCall(path));
     }
-    String agent = String.join(" ", values(headers, "user-agent"));
+    String agent = String.join(" ", headers.getAll("user-agent"));
     if (checked || AllowedCalls.allows(path, node.test(agent))) {
-      Http2Frame.headers(frame.stream, frame.flags, headers).writeTo(toEtcd);
+      etcd.headers(stream, headers, end);
       return;
     }
-    Http2Frame.headers(
-            frame.stream,
-            0,
-            List.of(
-                Map.entry(":method", "POST"),
-                Map.entry(":scheme", "https"),
-                Map.entry(":authority", "127.0.0.1"),
-                Map.entry(":path", AllowedCalls.RANGE),
-                Map.entry("content-type", "application/grpc"),
-                Map.entry("te", "trailers")))
-        .writeTo(toEtcd);
-    refuse(frame.stream, values(headers, "content-type").toString().contains("grpc"));
+    Http2Headers harmless =
+        new DefaultHttp2Headers()
+            .method("POST")
+            .scheme("https")
+            .authority("127.0.0.1")
+            .path(AllowedCalls.RANGE)
+            .add("content-type", "application/grpc")
+            .add("te", "trailers");
+    etcd.headers(stream, harmless, false);
+    refuse(stream, headers.getAll("content-type").toString().contains("grpc"));
   }
 
-  private static List<String> values(List<Map.Entry<String, String>> headers, String name) {
-    return headers.stream().filter(h -> h.getKey().equals(name)).map(Map.Entry::getValue).toList();
-  }
-
-  private void hold(Http2Frame frame) throws IOException {
-    held.get(frame.stream).frames().add(frame);
-    if (frame.has(Http2Frame.END_STREAM)) {
-      release(frame.stream);
-    } else if (held.values().stream().mapToInt(call -> call.bytes() + call.frames().size()).sum()
-        > MOST_HELD) {
-      refuse(frame.stream, true);
-    }
-  }
-
-  /** etcd never gets more bytes than the client has counted, and the client gets the rest back. */
-  private void release(int stream) throws IOException {
+  @Override
+  public int onDataRead(
+      ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end)
+      throws Http2Exception {
     HeldCall call = held.get(stream);
-    ByteArrayOutputStream sent = new ByteArrayOutputStream();
-    for (Http2Frame part : call.frames()) {
-      sent.writeBytes(part.content());
+    if (call == null) {
+      return super.onDataRead(ctx, stream, data, padding, end);
     }
-    Optional<byte[]> checked =
-        AllowedCalls.checked(call.path(), sent.toByteArray()).filter(b -> b.length <= call.bytes());
-    if (checked.isEmpty()) {
+    call.counted += data.readableBytes() + padding;
+    call.body.writeBytes(ByteBufUtil.getBytes(data));
+    if (end) {
+      release(stream, call);
+    } else if (held.values().stream().mapToInt(each -> each.counted).sum() >= MOST_HELD) {
       refuse(stream, true);
-      return;
     }
-    held.remove(stream);
-    byte[] body = checked.get();
-    for (int from = 0; from < body.length; from += Http2Frame.USUAL_SIZE) {
-      int to = Math.min(body.length, from + Http2Frame.USUAL_SIZE);
-      int flags = to == body.length ? Http2Frame.END_STREAM : 0;
-      new Http2Frame(Http2Frame.DATA, flags, stream, Arrays.copyOfRange(body, from, to))
-          .writeTo(toEtcd);
-    }
-    if (body.length < call.bytes()) {
-      tellClient(Http2Frame.widenWindow(call.bytes() - body.length));
+    return 0;
+  }
+
+  @Override
+  public void onRstStreamRead(ChannelHandlerContext ctx, int stream, long error)
+      throws Http2Exception {
+    etcd.reset(stream, error);
+    forget(stream, 0);
+  }
+
+  /** etcd never gets more bytes than the client has counted. */
+  private void release(int stream, HeldCall call) throws Http2Exception {
+    Optional<byte[]> checked =
+        AllowedCalls.checked(call.path, call.body.toByteArray())
+            .filter(body -> body.length <= call.counted);
+    if (checked.isPresent()) {
+      etcd.data(stream, Unpooled.wrappedBuffer(checked.get()), 0, true);
+      forget(stream, checked.get().length);
+    } else {
+      refuse(stream, true);
     }
   }
 
-  /** etcd drops what follows on the stream. It gets as many bytes as the client has counted. */
-  private void cancel(int stream) throws IOException {
-    Http2Frame.cancel(stream).writeTo(toEtcd);
-    if (held.containsKey(stream)) {
-      for (Http2Frame frame : held.remove(stream).frames()) {
-        new Http2Frame(Http2Frame.DATA, 0, stream, new byte[frame.payload.length]).writeTo(toEtcd);
-      }
+  /**
+   * Answers first, because etcd may reset the stream when it is cancelled. etcd drops what follows
+   * on the stream.
+   */
+  private void refuse(int stream, boolean grpc) throws Http2Exception {
+    Http2Headers answer =
+        new DefaultHttp2Headers()
+            .status(grpc ? "200" : "403")
+            .add("content-type", "application/grpc")
+            .add("grpc-status", FAILED_PRECONDITION)
+            .add("grpc-message", AllowedCalls.REFUSAL);
+    greetedClient().headers(stream, answer, true);
+    etcd.reset(stream, Http2Error.CANCEL.code());
+    forget(stream, 0);
+  }
+
+  /** If the call was held, the client may send as many more bytes as etcd did not get of it. */
+  private void forget(int stream, int passedOn) throws Http2Exception {
+    HeldCall call = held.remove(stream);
+    if (call != null && call.counted > passedOn) {
+      greetedClient().widenWindow(Http2CodecUtil.CONNECTION_STREAM_ID, call.counted - passedOn);
     }
   }
 
-  /** Answers first, because etcd may reset the stream when it is cancelled. */
-  private void refuse(int stream, boolean grpc) throws IOException {
-    Http2Frame answer =
-        Http2Frame.headers(
-            stream,
-            Http2Frame.END_STREAM,
-            List.of(
-                Map.entry(":status", grpc ? "200" : "403"),
-                Map.entry("content-type", "application/grpc"),
-                Map.entry("grpc-status", FAILED_PRECONDITION),
-                Map.entry("grpc-message", AllowedCalls.REFUSAL)));
-    tellClient(answer);
-    cancel(stream);
-  }
-
-  private void tellClient(Http2Frame frame) throws IOException {
+  /** The first frame that a client gets must be etcd's settings. */
+  private Http2Peer greetedClient() throws Http2Exception {
     try {
       greeted.await();
+      return client;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
-    clientTurn.lock();
-    try {
-      frame.writeTo(toClient);
-    } finally {
-      clientTurn.unlock();
+      throw new Http2Exception(Http2Error.INTERNAL_ERROR, "interrupted", e);
     }
   }
 }

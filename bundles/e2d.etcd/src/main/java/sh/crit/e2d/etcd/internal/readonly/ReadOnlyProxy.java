@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.internal.readonly;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.netty.handler.codec.http2.Http2Exception;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -43,7 +44,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private static final int GREETING_MILLIS = 10_000;
   private static final int LONGEST_HEAD = 1 << 14;
 
-  /** Each has two threads, and some 60 KiB of the heap with TLS. */
+  /** Each has two threads, and up to 100 KiB of the heap with TLS. */
   private static final int MOST_CONNECTIONS = 400;
 
   private final ServerSocket listener = new ServerSocket();
@@ -112,7 +113,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
       } else {
         serve(plain, plain, "", AllowedCalls::mayBeNode);
       }
-    } catch (IOException | E2dException | GeneralSecurityException e) {
+    } catch (IOException | Http2Exception | E2dException | GeneralSecurityException e) {
       LOGGER.debug("the connection of a client has ended: {}", e.getMessage());
     } finally {
       end(plain);
@@ -121,8 +122,9 @@ public final class ReadOnlyProxy implements AutoCloseable {
   }
 
   private void serve(Socket client, Socket plain, String user, Predicate<String> node)
-      throws IOException, E2dException, GeneralSecurityException {
-    DataInputStream in = buffered(client);
+      throws IOException, Http2Exception, E2dException, GeneralSecurityException {
+    DataInputStream in =
+        new DataInputStream(new BufferedInputStream(client.getInputStream(), 1024));
     in.mark(PREFACE.length);
     byte[] begin = new byte[3];
     // A check of the port sends nothing, and ends here like any other connection.
@@ -139,27 +141,27 @@ public final class ReadOnlyProxy implements AutoCloseable {
         client.setSoTimeout(0);
         etcd.setSoTimeout(0);
         etcd.getOutputStream().write(PREFACE);
-        Http2Relay relay = new Http2Relay(client.getOutputStream(), etcd.getOutputStream(), node);
-        threads.newThread(() -> answer(relay, etcd, plain)).start();
-        relay.requests(in);
+        Http2Relay relay =
+            new Http2Relay(
+                new Http2Peer(in, client.getOutputStream()),
+                new Http2Peer(etcd.getInputStream(), etcd.getOutputStream()),
+                node);
+        threads.newThread(() -> answer(relay, plain)).start();
+        relay.requests();
       }
     } finally {
       end(link);
     }
   }
 
-  private void answer(Http2Relay relay, Socket etcd, Socket client) {
+  private void answer(Http2Relay relay, Socket client) {
     try {
-      relay.answers(buffered(etcd));
-    } catch (IOException e) {
+      relay.answers();
+    } catch (IOException | Http2Exception e) {
       LOGGER.debug("a connection to etcd has ended: {}", e.getMessage());
     } finally {
       end(client);
     }
-  }
-
-  private static DataInputStream buffered(Socket socket) throws IOException {
-    return new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1024));
   }
 
   /** Answers one request of HTTP/1. Nothing of it but the path reaches etcd. */
