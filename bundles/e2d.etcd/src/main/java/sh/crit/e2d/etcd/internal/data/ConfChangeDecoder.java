@@ -1,10 +1,11 @@
 package sh.crit.e2d.etcd.internal.data;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
-import sh.crit.e2d.etcd.internal.data.wal.MessageReader;
+import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
 
 /** Decodes raft's membership changes. etcd writes the member as JSON into their context. */
 final class ConfChangeDecoder {
@@ -17,53 +18,19 @@ final class ConfChangeDecoder {
 
   /** {@code ConfChange{1: id, 2: type, 3: node, 4: context}}. */
   static List<MembershipChange> decode(byte[] message) throws MalformedMessageException {
-    MessageReader reader = new MessageReader(message);
-    int type = ADD_VOTER;
-    long node = 0;
-    byte[] context = new byte[0];
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      switch (field) {
-        case 2 -> type = (int) reader.number();
-        case 3 -> node = reader.number();
-        case 4 -> context = reader.bytes();
-        default -> {}
-      }
-    }
-    return change(type, node, context);
+    MessageFields fields = new MessageFields(message);
+    return change((int) fields.number(2), fields.number(3), fields.bytes(4));
   }
 
   /** {@code ConfChangeV2{1: transition, 2: changes{1: type, 2: node}, 3: context}}. */
   static List<MembershipChange> decodeV2(byte[] message) throws MalformedMessageException {
-    MessageReader reader = new MessageReader(message);
-    List<byte[]> singles = new ArrayList<>();
-    byte[] context = new byte[0];
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      switch (field) {
-        case 2 -> singles.add(reader.bytes());
-        case 3 -> context = reader.bytes();
-        default -> {}
-      }
-    }
+    MessageFields fields = new MessageFields(message);
     List<MembershipChange> changes = new ArrayList<>();
-    for (byte[] single : singles) {
-      changes.addAll(single(single, context));
+    for (ByteString each : fields.repeated(2)) {
+      MessageFields single = new MessageFields(each.toByteArray());
+      changes.addAll(change((int) single.number(1), single.number(2), fields.bytes(3)));
     }
     return changes;
-  }
-
-  private static List<MembershipChange> single(byte[] message, byte[] context)
-      throws MalformedMessageException {
-    MessageReader reader = new MessageReader(message);
-    int type = ADD_VOTER;
-    long node = 0;
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      switch (field) {
-        case 1 -> type = (int) reader.number();
-        case 2 -> node = reader.number();
-        default -> {}
-      }
-    }
-    return change(type, node, context);
   }
 
   /** A change without a node is raft's own bookkeeping and changes no member. */

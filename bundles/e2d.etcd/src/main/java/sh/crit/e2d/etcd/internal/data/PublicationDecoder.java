@@ -1,7 +1,6 @@
 package sh.crit.e2d.etcd.internal.data;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -9,7 +8,7 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
-import sh.crit.e2d.etcd.internal.data.wal.MessageReader;
+import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
 
 /**
  * Finds the requests by which a started member publishes its name. They have three forms: a bare
@@ -30,49 +29,30 @@ final class PublicationDecoder {
    * @return empty for every other request
    */
   static Optional<MembershipChange> decode(byte[] request) {
-    Optional<MembershipChange> bare = secondApi(request);
-    return bare.isPresent() ? bare : internal(request);
-  }
-
-  private static Optional<MembershipChange> internal(byte[] request) {
     try {
-      MessageReader reader = new MessageReader(request);
-      for (int field = reader.next(); field != 0; field = reader.next()) {
-        if (field == WRAPPED_REQUEST) {
-          return secondApi(reader.bytes());
-        }
-        if (field == MEMBER_ATTRIBUTES) {
-          return Optional.of(attributes(reader.bytes()));
-        }
+      MessageFields fields = new MessageFields(request);
+      List<Integer> ids = fields.ids();
+      if (ids.contains(MEMBER_ATTRIBUTES)) {
+        return Optional.of(attributes(fields.bytes(MEMBER_ATTRIBUTES)));
       }
-      return Optional.empty();
+      Optional<MembershipChange> bare = secondApi(fields);
+      return bare.isEmpty() && ids.contains(WRAPPED_REQUEST)
+          ? secondApi(new MessageFields(fields.bytes(WRAPPED_REQUEST)))
+          : bare;
     } catch (MalformedMessageException e) {
       return Optional.empty();
     }
   }
 
   /** {@code Request{1: id, 2: method, 3: path, 4: value}}. */
-  private static Optional<MembershipChange> secondApi(byte[] request) {
-    byte[] path = new byte[0];
-    byte[] value = new byte[0];
-    try {
-      MessageReader reader = new MessageReader(request);
-      for (int field = reader.next(); field != 0; field = reader.next()) {
-        switch (field) {
-          case 3 -> path = reader.bytes();
-          case 4 -> value = reader.bytes();
-          default -> {}
-        }
-      }
-    } catch (MalformedMessageException e) {
-      return Optional.empty();
-    }
-    Matcher matcher = PATH.matcher(new String(path, StandardCharsets.UTF_8));
+  private static Optional<MembershipChange> secondApi(MessageFields request)
+      throws MalformedMessageException {
+    Matcher matcher = PATH.matcher(request.text(3));
     if (!matcher.matches()) {
       return Optional.empty();
     }
     long id = HexId.parse(matcher.group(1));
-    return MemberJson.parse(value).map(json -> publication(id, json.member()));
+    return MemberJson.parse(request.bytes(4)).map(json -> publication(id, json.member()));
   }
 
   private static MembershipChange publication(long id, Member published) {
@@ -81,24 +61,10 @@ final class PublicationDecoder {
 
   /** {@code ClusterMemberAttrSetRequest{1: member, 2: attributes{1: name, 2: clientUrls}}}. */
   private static MembershipChange attributes(byte[] message) throws MalformedMessageException {
-    long id = 0;
-    String name = "";
-    List<String> clientUrls = new ArrayList<>();
-    MessageReader reader = new MessageReader(message);
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      if (field == 1) {
-        id = reader.number();
-      } else if (field == 2) {
-        MessageReader inner = new MessageReader(reader.bytes());
-        for (int part = inner.next(); part != 0; part = inner.next()) {
-          switch (part) {
-            case 1 -> name = inner.text();
-            case 2 -> clientUrls.add(inner.text());
-            default -> {}
-          }
-        }
-      }
-    }
-    return new MembershipChange.Publish(id, name, clientUrls);
+    MessageFields fields = new MessageFields(message);
+    MessageFields attributes = new MessageFields(fields.bytes(2));
+    List<String> clientUrls =
+        attributes.repeated(2).stream().map(ByteString::toStringUtf8).toList();
+    return new MembershipChange.Publish(fields.number(1), attributes.text(1), clientUrls);
   }
 }

@@ -7,7 +7,7 @@ import sh.crit.e2d.etcd.internal.data.wal.LogEntry;
 import sh.crit.e2d.etcd.internal.data.wal.LogReader;
 import sh.crit.e2d.etcd.internal.data.wal.LogSummary;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
-import sh.crit.e2d.etcd.internal.data.wal.MessageReader;
+import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
 import sh.crit.e2d.etcd.internal.data.wal.Segment;
 
 /**
@@ -39,19 +39,10 @@ final class UnusedMember {
       return entry.index() > 1;
     }
     try {
-      return !V2Requests.isAllowed(entry) && !isHousekeeping(entry.data());
+      return !V2Requests.isAllowed(entry)
+          && !HOUSEKEEPING.containsAll(new MessageFields(entry.data()).ids());
     } catch (MalformedMessageException e) {
       return true;
     }
-  }
-
-  private static boolean isHousekeeping(byte[] request) throws MalformedMessageException {
-    MessageReader reader = new MessageReader(request);
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      if (!HOUSEKEEPING.contains(field)) {
-        return false;
-      }
-    }
-    return true;
   }
 }

@@ -1,7 +1,6 @@
 package sh.crit.e2d.etcd.internal.data;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -10,7 +9,7 @@ import sh.crit.e2d.etcd.internal.data.wal.LogReader;
 import sh.crit.e2d.etcd.internal.data.wal.LogSnapshot;
 import sh.crit.e2d.etcd.internal.data.wal.LogSummary;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
-import sh.crit.e2d.etcd.internal.data.wal.MessageReader;
+import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
 import sh.crit.e2d.etcd.internal.data.wal.Segment;
 
 /**
@@ -59,28 +58,13 @@ public final class V2Requests {
 
   /** Whether it is a request of the v2 API that only tells about a member or the version. */
   static boolean isAllowed(LogEntry entry) throws MalformedMessageException {
-    byte[] request = request(entry);
-    return ALLOWED.matcher(text(field(request, 2)) + " " + text(field(request, 3))).matches();
+    MessageFields request = new MessageFields(request(entry));
+    return ALLOWED.matcher(request.text(2) + " " + request.text(3)).matches();
   }
 
   /** The request of the v2 API, bare or wrapped; nothing for other entries. */
   private static byte[] request(LogEntry entry) throws MalformedMessageException {
-    byte[] second = field(entry.data(), 2);
-    return METHOD.matcher(text(second)).matches() ? entry.data() : second;
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
-  }
-
-  /** The content of a field; nothing if the message does not have it. */
-  private static byte[] field(byte[] message, int wanted) throws MalformedMessageException {
-    MessageReader reader = new MessageReader(message);
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      if (field == wanted) {
-        return reader.bytes();
-      }
-    }
-    return new byte[0];
+    MessageFields fields = new MessageFields(entry.data());
+    return METHOD.matcher(fields.text(2)).matches() ? entry.data() : fields.bytes(2);
   }
 }

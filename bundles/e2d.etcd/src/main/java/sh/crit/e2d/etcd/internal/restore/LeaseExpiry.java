@@ -20,7 +20,7 @@ import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
-import sh.crit.e2d.etcd.internal.data.wal.MessageReader;
+import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
@@ -182,13 +182,7 @@ final class LeaseExpiry {
 
     private static long ttl(Path database, byte[] lease) throws CorruptDataException {
       try {
-        MessageReader reader = new MessageReader(lease);
-        for (int field = reader.next(); field != 0; field = reader.next()) {
-          if (field == TTL) {
-            return reader.number();
-          }
-        }
-        return 0;
+        return new MessageFields(lease).number(TTL);
       } catch (MalformedMessageException e) {
         throw new CorruptDataException(database, "has an unreadable lease: " + e.getMessage());
       }

@@ -1,5 +1,9 @@
 package sh.crit.e2d.etcd.internal.data.wal;
 
+import com.google.protobuf.CodedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+
 /**
  * raft's hard state of a member: {@code HardState{1: term, 2: vote, 3: commit}}.
  *
@@ -12,23 +16,19 @@ public record HardState(long term, long vote, long commit) {
   static final HardState NONE = new HardState(0, 0, 0);
 
   static HardState parse(byte[] message) throws MalformedMessageException {
-    MessageReader reader = new MessageReader(message);
-    long term = 0;
-    long vote = 0;
-    long commit = 0;
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      switch (field) {
-        case 1 -> term = reader.number();
-        case 2 -> vote = reader.number();
-        case 3 -> commit = reader.number();
-        default -> {}
-      }
-    }
-    return new HardState(term, vote, commit);
+    MessageFields fields = new MessageFields(message);
+    return new HardState(fields.number(1), fields.number(2), fields.number(3));
   }
 
-  byte[] bytes() {
-    return new MessageWriter().number(1, term).number(2, vote).number(3, commit).bytes();
+  /** Encodes all fields, also those that are zero, as etcd does. */
+  byte[] bytes() throws IOException {
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    CodedOutputStream out = CodedOutputStream.newInstance(message);
+    out.writeUInt64(1, term);
+    out.writeUInt64(2, vote);
+    out.writeUInt64(3, commit);
+    out.flush();
+    return message.toByteArray();
   }
 
   /**

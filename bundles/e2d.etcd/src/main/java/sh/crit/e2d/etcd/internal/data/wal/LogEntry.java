@@ -36,21 +36,9 @@ public final class LogEntry {
   }
 
   static LogEntry parse(byte[] message) throws MalformedMessageException {
-    MessageReader reader = new MessageReader(message);
-    int type = NORMAL;
-    long term = 0;
-    long index = 0;
-    byte[] data = new byte[0];
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      switch (field) {
-        case 1 -> type = (int) reader.number();
-        case 2 -> term = reader.number();
-        case 3 -> index = reader.number();
-        case 4 -> data = reader.bytes();
-        default -> {}
-      }
-    }
-    return new LogEntry(type, term, index, data);
+    MessageFields fields = new MessageFields(message);
+    return new LogEntry(
+        (int) fields.number(1), fields.number(2), fields.number(3), fields.bytes(4));
   }
 
   public int type() {

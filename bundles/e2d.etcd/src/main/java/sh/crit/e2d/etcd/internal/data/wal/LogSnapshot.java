@@ -8,16 +8,7 @@ package sh.crit.e2d.etcd.internal.data.wal;
  */
 public record LogSnapshot(long index, long term) {
   static LogSnapshot parse(byte[] message) throws MalformedMessageException {
-    MessageReader reader = new MessageReader(message);
-    long index = 0;
-    long term = 0;
-    for (int field = reader.next(); field != 0; field = reader.next()) {
-      switch (field) {
-        case 1 -> index = reader.number();
-        case 2 -> term = reader.number();
-        default -> {}
-      }
-    }
-    return new LogSnapshot(index, term);
+    MessageFields fields = new MessageFields(message);
+    return new LogSnapshot(fields.number(1), fields.number(2));
   }
 }

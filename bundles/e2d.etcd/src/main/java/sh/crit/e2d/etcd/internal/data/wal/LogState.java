@@ -96,17 +96,12 @@ final class LogState {
     if (metadata == null) {
       throw new CorruptDataException(first.file(), "the log does not name its member");
     }
-    long member = 0;
-    long cluster = 0;
+    long member;
+    long cluster;
     try {
-      MessageReader reader = new MessageReader(metadata);
-      for (int field = reader.next(); field != 0; field = reader.next()) {
-        switch (field) {
-          case 1 -> member = reader.number();
-          case 2 -> cluster = reader.number();
-          default -> {}
-        }
-      }
+      MessageFields fields = new MessageFields(metadata);
+      member = fields.number(1);
+      cluster = fields.number(2);
     } catch (MalformedMessageException e) {
       throw new CorruptDataException(first.file(), "unreadable metadata: " + e.getMessage());
     }

@@ -1,5 +1,8 @@
 package sh.crit.e2d.etcd.internal.data.wal;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -20,6 +23,10 @@ record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
   /** The longest header: three tags, a number of ten bytes, one of five, and a length of ten. */
   static final int LONGEST = 3 + 10 + 5 + 10;
 
+  private static final int TYPE_TAG = (1 << 3) | WireFormat.WIRETYPE_VARINT;
+  private static final int CRC_TAG = (2 << 3) | WireFormat.WIRETYPE_VARINT;
+  private static final int DATA_TAG = (3 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
   /**
    * Reads a header without its data.
    *
@@ -28,26 +35,27 @@ record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
    * @return empty when the bytes are no record of this length
    */
   static Optional<RecordHeader> parse(byte[] head, long length) {
-    MessageReader reader = new MessageReader(head);
+    CodedInputStream in = CodedInputStream.newInstance(head);
     long type = 0;
     int crc = 0;
     try {
-      while (reader.position() < length) {
-        int field = reader.header();
-        if (field == 1 && reader.isNumber()) {
-          type = reader.rawNumber();
-        } else if (field == 2 && reader.isNumber()) {
-          crc = (int) reader.rawNumber();
-        } else if (field == 3 && reader.isBytes()) {
-          long rest = length - reader.position();
-          return reader.rawNumber() == rest
-              ? Optional.of(new RecordHeader(type, crc, reader.position(), rest))
+      while (in.getTotalBytesRead() < length) {
+        int tag = in.readTag();
+        if (tag == TYPE_TAG) {
+          type = in.readInt64();
+        } else if (tag == CRC_TAG) {
+          crc = in.readUInt32();
+        } else if (tag == DATA_TAG) {
+          long size = in.readUInt64();
+          int offset = in.getTotalBytesRead();
+          return size == length - offset
+              ? Optional.of(new RecordHeader(type, crc, offset, size))
               : Optional.empty();
         } else {
           return Optional.empty();
         }
       }
-    } catch (MalformedMessageException e) {
+    } catch (IOException e) {
       return Optional.empty();
     }
     return Optional.of(new RecordHeader(type, crc, (int) length, 0));

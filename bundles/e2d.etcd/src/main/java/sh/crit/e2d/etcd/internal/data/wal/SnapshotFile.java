@@ -1,19 +1,23 @@
 package sh.crit.e2d.etcd.internal.data.wal;
 
-import java.io.ByteArrayInputStream;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.SequenceInputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /** The files of raft snapshots: {@code Snapshot{1: crc, 2: data}}. */
 public final class SnapshotFile {
-  private static final int LONGEST_HEADER = 2 + 5 + 10;
+  private static final int CRC_TAG = (1 << 3) | WireFormat.WIRETYPE_VARINT;
+  private static final int DATA_TAG = (2 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+  private static final int CONTENT_TAG = (1 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
   private SnapshotFile() {}
 
@@ -38,16 +42,15 @@ public final class SnapshotFile {
   public static boolean isValid(Path file) throws IOException {
     long size = Files.size(file);
     try (InputStream in = Files.newInputStream(file)) {
-      MessageReader reader = new MessageReader(in.readNBytes(LONGEST_HEADER));
-      if (reader.header() != 1 || !reader.isNumber()) {
+      CodedInputStream head = CodedInputStream.newInstance(in);
+      if (head.readTag() != CRC_TAG) {
         return false;
       }
-      int crc = (int) reader.rawNumber();
-      boolean data = reader.header() == 2 && reader.isBytes();
-      return data
-          && reader.rawNumber() == size - reader.position()
-          && crc == checksum(file, reader.position());
-    } catch (MalformedMessageException e) {
+      int crc = head.readUInt32();
+      return head.readTag() == DATA_TAG
+          && head.readUInt64() == size - head.getTotalBytesRead()
+          && crc == checksum(file, head.getTotalBytesRead());
+    } catch (InvalidProtocolBufferException e) {
       return false;
     }
   }
@@ -57,23 +60,20 @@ public final class SnapshotFile {
    * metadata}}. The caller closes it.
    */
   public static InputStream content(Path file) throws IOException {
-    InputStream in = Files.newInputStream(file);
+    SeekableByteChannel channel = Files.newByteChannel(file);
+    InputStream in = Channels.newInputStream(channel);
     try {
-      byte[] begin = in.readNBytes(2 * LONGEST_HEADER);
-      MessageReader outer = new MessageReader(begin);
-      outer.header();
-      outer.header();
-      byte[] rest = Arrays.copyOfRange(begin, outer.position(), begin.length);
-      MessageReader inner = new MessageReader(rest);
-      boolean content = inner.header() == 1 && inner.isBytes();
-      if (!content) {
-        in.close();
-        return InputStream.nullInputStream();
+      CodedInputStream head = CodedInputStream.newInstance(in);
+      for (int tag : new int[] {CRC_TAG, DATA_TAG, CONTENT_TAG}) {
+        if (head.readTag() != tag) {
+          in.close();
+          return InputStream.nullInputStream();
+        }
+        long unusedChecksumOrLength = head.readUInt64();
       }
-      InputStream held =
-          new ByteArrayInputStream(rest, inner.position(), rest.length - inner.position());
-      return new SequenceInputStream(held, in);
-    } catch (MalformedMessageException e) {
+      channel.position(head.getTotalBytesRead());
+      return in;
+    } catch (InvalidProtocolBufferException e) {
       in.close();
       return InputStream.nullInputStream();
     } catch (IOException e) {

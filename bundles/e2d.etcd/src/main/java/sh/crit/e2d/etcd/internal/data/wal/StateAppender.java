@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.internal.data.wal;
 
+import com.google.protobuf.CodedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -26,21 +28,22 @@ public final class StateAppender {
    * @param end of the log as it is
    * @param state the state to append
    */
-  public StateAppender(LogEnd end, HardState state) {
+  public StateAppender(LogEnd end, HardState state) throws IOException {
     this.end = end;
     this.frame = frame(end.crc(), state.bytes());
   }
 
-  private static byte[] frame(int crc, byte[] state) {
+  private static byte[] frame(int crc, byte[] state) throws IOException {
     RollingCrc next = new RollingCrc();
     next.set(crc);
     next.update(state);
-    byte[] record =
-        new MessageWriter()
-            .number(1, RecordHeader.STATE)
-            .number(2, Integer.toUnsignedLong(next.value()))
-            .bytes(3, state)
-            .bytes();
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    CodedOutputStream out = CodedOutputStream.newInstance(message);
+    out.writeInt64(1, RecordHeader.STATE);
+    out.writeUInt32(2, next.value());
+    out.writeByteArray(3, state);
+    out.flush();
+    byte[] record = message.toByteArray();
     int padding = Math.floorMod(-record.length, LENGTH);
     long length = record.length | (padding == 0 ? 0 : (0x80L | padding) << 56);
     return ByteBuffer.allocate(LENGTH + record.length + padding)
