@@ -2,20 +2,18 @@ package sh.crit.e2d.etcd.internal.restore;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Proxy;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.files.ChildEnvironment;
@@ -26,8 +24,7 @@ import sh.crit.e2d.files.ChildEnvironment;
  */
 final class ScratchProcess {
   static final String NAME = "scratch";
-  private static final int CONNECT_MILLIS = 1000;
-  private static final int ANSWER_MILLIS = 5000;
+  private static final Duration ANSWER = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 50;
 
   /** The pause between health checks grows, so that answering them does not look like work. */
@@ -151,21 +148,11 @@ final class ScratchProcess {
     return watchdog.verdict();
   }
 
-  /** Checks /health, which does a linearizable read. */
+  /** Checks /health, which has the status 200 only after a linearizable read. */
   private boolean healthy() {
-    try {
-      HttpsURLConnection connection =
-          (HttpsURLConnection)
-              URI.create(endpoint + "/health").toURL().openConnection(Proxy.NO_PROXY);
-      connection.setSSLSocketFactory(tls);
-      connection.setRequestProperty("Connection", "close");
-      connection.setConnectTimeout(CONNECT_MILLIS);
-      connection.setReadTimeout(ANSWER_MILLIS);
-      try (var body = connection.getInputStream()) {
-        return new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("\"true\"");
-      } finally {
-        connection.disconnect();
-      }
+    try (EtcdPage health = new EtcdPage(endpoint + "/health", ANSWER)) {
+      health.useTls(tls);
+      return health.isOk();
     } catch (IOException e) {
       // Not listening yet, or no leader yet: the loop asks again.
       return false;

@@ -3,15 +3,14 @@ package sh.crit.e2d.launcher.internal.node;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
@@ -24,10 +23,7 @@ final class EtcdHeadStart {
   private static final Duration USUAL = Duration.ofSeconds(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final byte[] HEALTH =
-      "GET /health HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-  private static final String HEALTHY = "HTTP/1.0 200";
-  private static final int ANSWER_MILLIS = 200;
+  private static final Duration ANSWER = Duration.ofMillis(200);
 
   private final NodeFiles files;
   private final Optional<InetSocketAddress> client;
@@ -81,18 +77,13 @@ final class EtcdHeadStart {
    */
   private boolean answers() {
     InetSocketAddress address = client.get();
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      InetAddress host = address.getAddress();
-      boolean everywhere = host == null || host.isAnyLocalAddress();
-      socket.setSoTimeout(ANSWER_MILLIS);
-      socket.connect(
-          everywhere
-              ? new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort())
-              : address,
-          ANSWER_MILLIS);
-      socket.getOutputStream().write(HEALTH);
-      byte[] status = socket.getInputStream().readNBytes(HEALTHY.length());
-      return HEALTHY.equals(new String(status, StandardCharsets.US_ASCII));
+    InetAddress host = address.getAddress();
+    if (host == null || host.isAnyLocalAddress()) {
+      host = InetAddress.getLoopbackAddress();
+    }
+    HostPort etcd = new HostPort(host.getHostAddress(), address.getPort());
+    try (EtcdPage health = new EtcdPage("http://" + etcd + "/health", ANSWER)) {
+      return health.isOk();
     } catch (IOException e) {
       return false;
     }

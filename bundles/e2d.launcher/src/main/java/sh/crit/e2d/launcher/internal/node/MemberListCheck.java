@@ -4,13 +4,13 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.io.BufferedReader;
+import com.google.gson.stream.JsonReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.Reader;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -23,9 +23,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.client.tls.ReloadingKeyManager;
 import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.spi.etcd.RestartPermit;
@@ -39,13 +40,11 @@ final class MemberListCheck {
   private static final int CONNECT_MILLIS = 250;
 
   /** An etcd listens before it has read its data, and answers after that. */
-  private static final int ANSWER_MILLIS = 400;
+  private static final Duration ANSWER = Duration.ofMillis(400);
 
   private static final Duration READING = Duration.ofSeconds(3);
 
   private static final long BETWEEN_QUESTIONS_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
-  private static final byte[] MEMBERS =
-      "GET /members HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private final RestartRecord record;
   private final RestartPermit.Other other;
@@ -81,6 +80,9 @@ final class MemberListCheck {
    * Asks again if they are not the same, because an etcd that starts reads its members one by one.
    */
   Answer ask() {
+    if (!listens()) {
+      return silent();
+    }
     long begin = System.nanoTime();
     Optional<Answer> answer = answer();
     while (answer.isEmpty() && System.nanoTime() - begin < READING.toNanos()) {
@@ -95,15 +97,20 @@ final class MemberListCheck {
   }
 
   private Optional<Answer> answer() {
-    HostPort etcd = EtcdFirst.address(other.peerUrl());
-    try (Socket socket = connect(etcd)) {
-      if (socket == null) {
-        doubt = "the member at " + other.peerUrl() + " does not answer";
-        return Optional.of(Answer.SILENT);
+    try (EtcdPage members = new EtcdPage(other.peerUrl() + "/members", ANSWER)) {
+      if (other.peerUrl().startsWith("https:")) {
+        members.useTls(tls());
+        // The ID of the cluster tells who answers.
+        members.acceptAnyHostName();
       }
       doubt = "the member at " + other.peerUrl() + " does not list the same members";
-      boolean same = lists(other.peerUrl().startsWith("https:") ? secured(socket, etcd) : socket);
+      boolean same =
+          members.isOk()
+              && members.hasHeader("X-Etcd-Cluster-Id", HexId.format(record.permit().clusterId()))
+              && isSame(peerUrls(members.body()));
       return same ? Optional.of(Answer.LISTED) : Optional.empty();
+    } catch (ConnectException e) {
+      return Optional.of(silent());
     } catch (IOException | GeneralSecurityException e) {
       doubt =
           "the member at " + other.peerUrl() + " does not tell whom it lists: " + e.getMessage();
@@ -115,28 +122,27 @@ final class MemberListCheck {
     return doubt;
   }
 
-  /** Null if nobody listens there. */
-  private static Socket connect(HostPort to) {
-    Socket socket = new Socket(Proxy.NO_PROXY);
-    try {
-      socket.connect(new InetSocketAddress(to.host(), to.port()), CONNECT_MILLIS);
-      socket.setSoTimeout(ANSWER_MILLIS);
-      return socket;
+  private Answer silent() {
+    doubt = "the member at " + other.peerUrl() + " does not answer";
+    return Answer.SILENT;
+  }
+
+  /** The timeout of a request does not tell a machine that is off from an etcd that starts. */
+  private boolean listens() {
+    HostPort etcd = EtcdFirst.address(other.peerUrl());
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(etcd.host(), etcd.port()), CONNECT_MILLIS);
+      return true;
     } catch (IOException e) {
-      return null;
+      return false;
     }
   }
 
-  private Socket secured(Socket plain, HostPort to) throws IOException, GeneralSecurityException {
-    SSLSocket socket =
-        (SSLSocket)
-            TlsClient.context(
-                    new ReloadingKeyManager(file("--peer-cert-file="), file("--peer-key-file=")),
-                    TlsClient.trust(file("--peer-trusted-ca-file=")))
-                .getSocketFactory()
-                .createSocket(plain, to.host(), to.port(), true);
-    socket.startHandshake();
-    return socket;
+  private SSLSocketFactory tls() throws IOException, GeneralSecurityException {
+    return TlsClient.context(
+            new ReloadingKeyManager(file("--peer-cert-file="), file("--peer-key-file=")),
+            TlsClient.trust(file("--peer-trusted-ca-file=")))
+        .getSocketFactory();
   }
 
   private Path file(String flag) throws IOException {
@@ -153,19 +159,6 @@ final class MemberListCheck {
         .findFirst();
   }
 
-  /** Reads the headers and the one line of the body. etcd often leaves the connection open. */
-  private boolean lists(Socket socket) throws IOException {
-    socket.getOutputStream().write(MEMBERS);
-    BufferedReader in =
-        new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
-    String cluster = "x-etcd-cluster-id: " + HexId.format(record.permit().clusterId());
-    boolean sameCluster = false;
-    for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {
-      sameCluster |= line.equalsIgnoreCase(cluster);
-    }
-    return sameCluster && isSame(peerUrls(in.readLine()));
-  }
-
   private boolean isSame(Map<Long, JsonArray> listed) {
     RestartPermit permit = record.permit();
     JsonArray own = new JsonArray();
@@ -176,10 +169,10 @@ final class MemberListCheck {
   }
 
   /** The peer URLs by member ID. */
-  private static Map<Long, JsonArray> peerUrls(String json) throws IOException {
+  private static Map<Long, JsonArray> peerUrls(Reader json) throws IOException {
     Map<Long, JsonArray> members = new HashMap<>();
     try {
-      for (JsonElement each : JsonParser.parseString(json).getAsJsonArray()) {
+      for (JsonElement each : JsonParser.parseReader(new JsonReader(json)).getAsJsonArray()) {
         JsonObject member = each.getAsJsonObject();
         members.put(
             Long.parseUnsignedLong(member.get("id").getAsString()),
