@@ -12,6 +12,9 @@ import sh.crit.e2d.files.ProcessInfo;
  * appliance started can only be observed.
  */
 final class ChildProcess {
+  /** A killed process ends at once, unless its disk hangs. */
+  static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+
   private static final String NAME_FLAG = "--name=";
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

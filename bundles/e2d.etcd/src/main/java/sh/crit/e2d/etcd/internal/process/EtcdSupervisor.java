@@ -2,11 +2,9 @@ package sh.crit.e2d.etcd.internal.process;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -15,7 +13,6 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.etcd.internal.data.TailKeeper;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.files.ProcessInfo;
@@ -26,7 +23,8 @@ import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 
 /**
- * Starts, adopts, monitors and stops the one etcd of this node.
+ * Keeps the state of the one etcd of this node, from its start or adoption to its end. An {@link
+ * EtcdStarter} starts the process, and a {@link ProcessMonitor} follows it.
  *
  * <p>A lock prevents {@link #start} and {@link #stop} from running at the same time. The state is
  * replaced as a whole, and read without the lock. Two threads replace it, never at the same time:
@@ -36,25 +34,18 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdSupervisor.class);
   private static final long LOG_LIMIT = 8L * 1024 * 1024;
 
-  /** A killed process ends at once, unless its disk hangs. */
-  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
-
-  /** For a process that was just started and has no data yet. */
-  private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
-
   private final EtcdSettings settings;
   private final EtcdPrograms program;
-  private final Launcher launcher;
+  private final EtcdStarter starter;
   private final LongSupplier clock;
   private final LogFiles logs;
   private final ProcessFinder finder;
   private final EtcdRecord record;
   private final RestartFile restart;
   private final StartSpace room;
-  private final TailKeeper tail;
   private final Preparation preparation;
   private final ReadOnlyPort readOnly;
-  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private final StateListeners listeners = new StateListeners();
   private final ReentrantLock order = new ReentrantLock();
   private volatile EtcdProcessState state;
   private volatile ProcessMonitor monitor;
@@ -80,18 +71,14 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     this.restart = restart;
     this.settings = settings;
     this.readOnly = new ReadOnlyPort(settings);
-    this.launcher = new Launcher(searchPath);
     this.clock = clock;
     this.logs = new LogFiles(settings.files().logs(), LOG_LIMIT);
     this.finder = new ProcessFinder(settings.files());
     this.record = new EtcdRecord(settings.files());
     this.room = new StartSpace(settings.files(), space);
     this.program = new EtcdPrograms(settings, searchPath, room, () -> state().pid());
-    this.tail =
-        new TailKeeper(
-            settings.files(),
-            Clock.systemUTC(),
-            (dir, size) -> room.mustSufficeForCopy("a copy of the end of etcd's log", dir, size));
+    this.starter =
+        new EtcdStarter(settings, program, new Launcher(searchPath), logs, room, readOnly);
     this.state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.empty());
     Optional<ProcessHandle> running = finder.find();
     if (running.isPresent()) {
@@ -111,17 +98,12 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     order.lock();
     try {
       mustNotRun();
-      EtcdSelector selector = program.selector();
-      EtcdBinary binary = launch.mode().continues() ? selector.nextOnData() : selector.next();
-      new EtcdPreflight(settings, room).check(launch);
-      record.mustBeWritable();
+      EtcdBinary binary = starter.check(launch);
       requireNotClosed();
-      if (launch.mode() == EtcdLaunch.Mode.RECOVER) {
-        tail.keep();
-      } else if (launch.mode() == EtcdLaunch.Mode.RESTART) {
-        new UpgradeSnapshot(settings, program, launcher, logs).makeFor(binary, launch);
-      }
-      execute(binary, launch.mode().continues() ? program.settingsForData() : settings, launch);
+      EtcdStarter.Started started = starter.start(binary, launch);
+      follow(started.process(), started.commandLine());
+    } catch (IOException e) {
+      throw unusable("etcd cannot be started in " + settings.files().home(), e);
     } finally {
       order.unlock();
     }
@@ -143,7 +125,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
           LOGGER.atWarn().addKeyValue("pid", state.pid()).log("etcd does not stop: killing it");
         }
         current.process().kill();
-        if (!current.awaitEnd(KILL_TIMEOUT)) {
+        if (!current.awaitEnd(ChildProcess.KILL_TIMEOUT)) {
           throw failed(current, "etcd, process " + current.process().pid() + ", cannot be stopped");
         }
       }
@@ -195,29 +177,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
 
   @Override
   public Subscription onChange(Runnable listener) {
-    Listener entry = new Listener(listener);
-    listeners.add(entry);
-    return () -> listeners.remove(entry);
-  }
-
-  /** A class, not a record: the same task may be registered twice, and is removed by identity. */
-  private static final class Listener {
-    private final Runnable task;
-
-    Listener(Runnable task) {
-      this.task = task;
-    }
-  }
-
-  /** A failure of one listener does not prevent the calls of the others. */
-  private void notifyListeners() {
-    for (Listener listener : listeners) {
-      try {
-        listener.task.run();
-      } catch (RuntimeException | Error e) {
-        LOGGER.error("a listener for changes of etcd's state failed", e);
-      }
-    }
+    return listeners.add(listener);
   }
 
   /**
@@ -266,49 +226,6 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     }
   }
 
-  private void execute(EtcdBinary binary, EtcdSettings with, EtcdLaunch launch)
-      throws E2dException {
-    try {
-      logs.begin();
-      List<String> line = readOnly.arguments(program.arguments(binary, with, launch), launch);
-      Process process = launcher.execute(line, settings.files().home(), logs.current());
-      ChildProcess child = ChildProcess.started(process, launch.name());
-      recordOrEnd(child);
-      program.started(child.pid(), binary, with);
-      LOGGER
-          .atInfo()
-          .addKeyValue("pid", process.pid())
-          .addKeyValue("member", launch.name())
-          .addKeyValue("mode", launch.mode())
-          .addKeyValue("version", binary.version())
-          .log("etcd is started");
-      follow(child, line);
-    } catch (IOException e) {
-      throw unusable("etcd cannot be started in " + settings.files().home(), e);
-    }
-  }
-
-  /** Without a record, commands and the next appliance may not find etcd. */
-  private void recordOrEnd(ChildProcess child) throws E2dException {
-    try {
-      record.write(child.pid());
-    } catch (E2dException e) {
-      end(child);
-      throw e;
-    }
-  }
-
-  private static void end(ChildProcess child) {
-    try {
-      if (!child.end(END_TIMEOUT, KILL_TIMEOUT)) {
-        LOGGER.atError().addKeyValue("pid", child.pid()).log("etcd cannot be stopped");
-      }
-    } catch (InterruptedException e) {
-      child.kill();
-      Thread.currentThread().interrupt();
-    }
-  }
-
   private void adopt(ProcessHandle handle) throws E2dException {
     try {
       renew(handle.pid());
@@ -343,7 +260,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
             process,
             logs,
             room::exhausted,
-            this::notifyListeners,
+            listeners::tell,
             restart::touch,
             exit -> ended(process.pid(), exit));
     readOnly.follow(commandLine);
@@ -378,7 +295,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
         .addKeyValue("exitCode", exit.exitCode())
         .addKeyValue("detail", exit.detail())
         .log("etcd has ended");
-    notifyListeners();
+    listeners.tell();
   }
 
   private E2dException unusable(String message, IOException e) {

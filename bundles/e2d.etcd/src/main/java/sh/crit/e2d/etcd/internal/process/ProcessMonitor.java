@@ -157,7 +157,7 @@ final class ProcessMonitor {
     try (reading) {
       Runnable turn =
           () -> {
-            look();
+            drainAndRotate();
             if (!exited) {
               runs.run();
             }
@@ -184,7 +184,7 @@ final class ProcessMonitor {
     }
   }
 
-  private void look() {
+  private void drainAndRotate() {
     try {
       drain();
       if (ended.getCount() > 0) {
