@@ -21,6 +21,7 @@ import sh.crit.e2d.files.DurableFile;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileIdentity;
 import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.files.ProcessWork;
 import sh.crit.e2d.files.SearchPath;
 import sh.crit.e2d.spi.etcd.Defragmenter;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
@@ -316,7 +317,7 @@ final class EtcdPrograms implements EtcdProgram {
 
   @Override
   public long loaded() {
-    return DatabaseWork.loaded(running.getAsLong(), settings.files().member().resolve("snap"));
+    return ProcessWork.loaded(running.getAsLong(), settings.files().member().resolve("snap"));
   }
 
   @Override

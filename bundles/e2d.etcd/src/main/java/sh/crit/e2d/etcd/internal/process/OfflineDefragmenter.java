@@ -17,6 +17,7 @@ import sh.crit.e2d.files.ChildEnvironment;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.files.ProcessWork;
 import sh.crit.e2d.files.WorkWatch;
 import sh.crit.e2d.spi.etcd.Defragmenter;
 
@@ -175,7 +176,7 @@ final class OfflineDefragmenter implements Defragmenter {
         new WorkWatch(
             STALL,
             System::nanoTime,
-            () -> DatabaseWork.loaded(pid, work) + DatabaseWork.written(pid));
+            () -> ProcessWork.loaded(pid, work) + ProcessWork.written(pid));
     while (!process.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
       if (abandoned.isPresent()) {
         throw failure(ErrorCode.CANCELLED, abandoned.get(), null);

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.data.V2Requests;
 import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.files.ProcessWork;
 import sh.crit.e2d.files.WorkWatch;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
@@ -90,7 +91,7 @@ final class UpgradeSnapshot {
       programs.started(process.pid(), binary, eager);
       WorkWatch loading =
           new WorkWatch(
-              STALL, System::nanoTime, () -> DatabaseWork.loaded(process.pid(), directory()));
+              STALL, System::nanoTime, () -> ProcessWork.loaded(process.pid(), directory()));
       while (snapshots().equals(before) && !loading.isStalled()) {
         if (process.waitFor(LOOK.toNanos(), TimeUnit.NANOSECONDS)) {
           throw new IOException("etcd has ended with exit code " + process.exitValue());

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.files.ProcessWork;
 
 /**
  * Ends a process that has stopped working. How long its work takes depends on the size of the
@@ -26,20 +27,19 @@ final class Watchdog {
 
   private final Process process;
   private final Duration patience;
+  private final ProcessWork work;
   private volatile boolean ended;
-
-  /** What a process has done since it began. */
-  private record Work(Duration processor, long bytes) {}
 
   private Watchdog(Process process, Duration patience) {
     this.process = process;
     this.patience = patience;
+    this.work = new ProcessWork(process.toHandle(), ProcessInfo::bytesWrittenOrReadFromDisk);
   }
 
   /** Watches a process that has just been started, until it ends. */
   static Watchdog of(Process process, Duration patience) {
     Watchdog watchdog = new Watchdog(process, patience);
-    watchdog.watch(new Work(Duration.ZERO, 0));
+    watchdog.watch();
     return watchdog;
   }
 
@@ -50,25 +50,23 @@ final class Watchdog {
         : Optional.empty();
   }
 
-  private void watch(Work before) {
+  private void watch() {
     CompletableFuture<Void> unused =
         process
             .onExit()
             .completeOnTimeout(process, patience.toNanos(), TimeUnit.NANOSECONDS)
-            .thenRun(() -> look(before));
+            .thenRun(this::endIfIdle);
   }
 
-  private void look(Work before) {
+  private void endIfIdle() {
     if (!process.isAlive()) {
       return;
     }
-    ProcessInfo info = ProcessInfo.of(process.toHandle());
-    Work now = new Work(info.processorTime(), info.bytesWrittenOrReadFromDisk());
-    boolean computes =
-        now.processor().minus(before.processor()).compareTo(patience.dividedBy(IDLE_SHARE)) > 0;
-    boolean transfers = now.bytes() - before.bytes() > IDLE_BYTES * patience.toMillis() / 1000;
-    if (computes || transfers || info.waitsForDisk()) {
-      watch(now);
+    ProcessWork.Amount done = work.sinceLastCall();
+    boolean computes = done.processor().compareTo(patience.dividedBy(IDLE_SHARE)) > 0;
+    boolean transfers = done.bytes() > IDLE_BYTES * patience.toMillis() / 1000;
+    if (computes || transfers || ProcessInfo.of(process.toHandle()).waitsForDisk()) {
+      watch();
       return;
     }
     ended = true;

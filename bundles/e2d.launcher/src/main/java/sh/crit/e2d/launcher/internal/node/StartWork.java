@@ -1,6 +1,9 @@
 package sh.crit.e2d.launcher.internal.node;
 
+import java.time.Duration;
 import java.util.Optional;
+import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.files.ProcessWork;
 
 /**
  * Finds out whether a start is slow because there is much data: the appliance reads the data
@@ -10,8 +13,18 @@ final class StartWork {
   /** An etcd that ends again and again while it loads makes no progress. */
   private static final int MOST_ETCDS = 3;
 
+  private static final long WINDOW = Duration.ofSeconds(2).toNanos();
+
+  /** An etcd that waits reads and writes too, but less than this in a window. */
+  private static final long LEAST_BYTES = 256 * 1024;
+
+  /** It also uses less than a tenth of a processor. */
+  private static final long LEAST_SHARE = 10;
+
   private final ProcessHandle appliance;
   private Optional<ProcessWork> watched = Optional.empty();
+  private long watchedPid;
+  private long since;
   private int etcds;
 
   StartWork(ProcessHandle appliance) {
@@ -19,6 +32,8 @@ final class StartWork {
   }
 
   /**
+   * Whether the process has worked lately. The answer is yes at most once in two seconds.
+   *
    * @param now from a monotonic clock, in nanoseconds
    */
   boolean advances(Readiness status, long now) {
@@ -27,13 +42,22 @@ final class StartWork {
     }
     boolean etcd = status.mayLoad();
     long pid = etcd ? status.etcdPid() : appliance.pid();
-    if (watched.filter(work -> work.pid() == pid).isEmpty()) {
+    if (watched.isEmpty() || watchedPid != pid) {
       // An etcd that ran before the appliance may be busy with its clients.
       Optional<ProcessHandle> process =
           ProcessHandle.of(pid).filter(p -> !etcd || p.parent().equals(Optional.of(appliance)));
-      watched = process.map(p -> new ProcessWork(p, etcd, now));
+      watched = process.map(p -> new ProcessWork(p, ProcessInfo::bytesMoved));
+      watchedPid = pid;
+      since = now;
       etcds += etcd && watched.isPresent() ? 1 : 0;
     }
-    return etcds <= MOST_ETCDS && watched.filter(work -> work.advances(now)).isPresent();
+    long elapsed = now - since;
+    if (etcds > MOST_ETCDS || watched.isEmpty() || elapsed < WINDOW) {
+      return false;
+    }
+    since = now;
+    ProcessWork.Amount done = watched.get().sinceLastCall();
+    return done.bytes() >= LEAST_BYTES
+        || (etcd && done.processor().toNanos() * LEAST_SHARE >= elapsed);
   }
 }
