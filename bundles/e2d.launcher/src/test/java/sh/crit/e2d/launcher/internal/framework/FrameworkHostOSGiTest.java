@@ -25,6 +25,7 @@ import org.osgi.service.log.LogService;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 
+/** Does not use Pax Exam, because its subject is how the launcher itself starts Felix. */
 class FrameworkHostOSGiTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -95,10 +96,16 @@ class FrameworkHostOSGiTest {
     assertNotNull(host.service("org.osgi.service.event.EventAdmin"));
   }
 
+  /** Plugins were promised Event Admin and Metatype, which e2d itself does not call. */
   @Test
   void pluginMayImportFromLaterBundles() throws Exception {
     BundleEntry made =
-        appliance.bundle("user", false, false, "Import-Package", "org.osgi.service.event");
+        appliance.bundle(
+            "user",
+            false,
+            false,
+            "Import-Package",
+            "org.osgi.service.event,org.osgi.service.metatype");
     Files.createFile(appliance.layout().plugins().resolve("some.jar"));
     host.start(appliance.with(Map.of(), made));
   }
