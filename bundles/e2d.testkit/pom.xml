@@ -21,12 +21,15 @@
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <!-- For RealS3 alone; who uses that names it too. -->
     <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><optional>true</optional></dependency>
-    <!-- For BundleFramework alone; who uses that names it too. -->
+    <!-- For BundleFramework alone; who uses that names them too. -->
+    <dependency><groupId>org.ops4j.pax.exam</groupId><artifactId>pax-exam-container-native</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.cm</artifactId></dependency>
     <!-- For Chromium alone; who uses that names it too, and axe-core. -->
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>
-    <!-- For the listeners alone; every module's tests have it. -->
+    <!-- For the listeners and BundleFramework; every module's tests have them. -->
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -4,6 +4,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.configAdmin;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.declarativeServices;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.dependency;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.packaged;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,15 +25,13 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
-import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.util.tracker.ServiceTracker;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
@@ -47,30 +50,25 @@ import sh.crit.e2d.testkit.osgi.BundleFramework;
 @WithEtcd
 class DbOSGiTest {
   @TempDir Path dir;
-  private BundleFramework framework;
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
 
   @BeforeEach
   void start() throws Exception {
-    framework =
-        new BundleFramework(
-            dir.resolve("cache"),
-            "org.osgi.service.cm",
+    framework.start(
+        dir.resolve("cache"),
+        shared(
             "sh.crit.e2d.api.error",
             "sh.crit.e2d.api.model",
             "sh.crit.e2d.api.service",
             "org.slf4j",
             "org.slf4j.event",
             "org.slf4j.spi",
-            "org.slf4j.helpers");
-    // Not started, because it would take over the streams of this process; only its classes are
-    // needed.
-    framework.install("org.apache.felix.gogo.runtime");
-    framework.startPackaged("e2d.db.service");
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    framework.close();
+            "org.slf4j.helpers"),
+        configAdmin(),
+        declarativeServices(),
+        // Only its classes are needed. Started, it would take over the streams of this process.
+        dependency("org.apache.felix.gogo.runtime").noStart(),
+        packaged("e2d.db.service"));
   }
 
   @Test
@@ -83,17 +81,9 @@ class DbOSGiTest {
     services.open(true);
     assertNull(services.getService(), "a service without a configuration");
     context.registerService(Appliance.class, appliance(), null);
-    ConfigurationAdmin admin =
-        context.getService(context.getServiceReference(ConfigurationAdmin.class));
-    admin
-        .getConfiguration("sh.crit.e2d.db", "?")
-        .update(
-            FrameworkUtil.asDictionary(
-                Map.of(
-                    "endpoints",
-                    new String[] {TestEtcd.clientUrl()},
-                    "namespace",
-                    config.namespace())));
+    framework.configure(
+        "sh.crit.e2d.db",
+        Map.of("endpoints", new String[] {TestEtcd.clientUrl()}, "namespace", config.namespace()));
     assertNotNull(services.waitForService(30_000));
 
     Bundle client = context.installBundle(clientBundle().toUri().toString());

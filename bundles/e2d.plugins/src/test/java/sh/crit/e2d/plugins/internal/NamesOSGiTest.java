@@ -13,18 +13,18 @@ class NamesOSGiTest extends PluginsFixture {
   @Test
   void activatesTheHigherVersionOfAPlugin() throws Exception {
     drop(noting("a.b", "9.0.0"), "b.jar");
-    look();
+    reconcile();
     Bundle bundle = bundle("a.b");
     drop(noting("a.b", "10.0.0"), "c.jar");
     drop(noting("a.b", "8.0.0"), "a.jar");
-    look();
+    reconcile();
     assertEquals("10.0.0", running("a.b"));
     assertView("c.jar", State.ACTIVE, "10.0.0", "");
     assertView("b.jar", State.REFUSED, "9.0.0", "is a.b like c.jar, which is active (10.0.0)");
     assertView("a.jar", State.REFUSED, "8.0.0", "is a.b like c.jar, which is active (10.0.0)");
 
     Files.delete(plugins.resolve("c.jar"));
-    look();
+    reconcile();
     assertEquals("9.0.0", running("a.b"));
     assertView("b.jar", State.ACTIVE, "9.0.0", "");
     assertEquals(bundle, bundle("a.b"));
@@ -35,7 +35,7 @@ class NamesOSGiTest extends PluginsFixture {
   void activatesTheHigherVersionAfterTheStart() throws Exception {
     drop(noting("a.b", "9.0.0"), "a.jar");
     drop(noting("a.b", "10.0.0"), "b.jar");
-    look();
+    reconcile();
     assertEquals("10.0.0", running("a.b"));
     assertView("a.jar", State.REFUSED, "9.0.0", "is a.b like b.jar");
   }
@@ -43,14 +43,14 @@ class NamesOSGiTest extends PluginsFixture {
   @Test
   void brokenHigherVersionKeepsTheOtherActive() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     drop(noting("a.b", "2.0.0").activator(Failing.class), "b.jar");
-    look();
+    reconcile();
     assertView("b.jar", State.REFUSED, "2.0.0", "no disk; 1.0.0 stays active");
     assertView("a.jar", State.ACTIVE, "1.0.0", "");
     assertEquals("1.0.0", running("a.b"));
     Files.delete(plugins.resolve("b.jar"));
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
   }
 
@@ -60,7 +60,7 @@ class NamesOSGiTest extends PluginsFixture {
     drop(noting("a.b", "1.0.0").header("E2D-Discovery-Types", "x/y,dns/a"), "a.jar");
     drop(noting("b.b", "1.0.0").header("E2D-Storage-Schemes", "gs"), "b.jar");
     drop(noting("c.b", "1.0.0").header("E2D-Storage-Schemes", "gs"), "c.jar");
-    look();
+    reconcile();
     assertView(
         "a.jar",
         State.REFUSED,
@@ -71,10 +71,10 @@ class NamesOSGiTest extends PluginsFixture {
     assertView("c.jar", State.REFUSED, "1.0.0", "provides storage gs, as b.jar does");
 
     Files.delete(plugins.resolve("b.jar"));
-    look();
+    reconcile();
     assertView("c.jar", State.ACTIVE, "1.0.0", "");
     drop(noting("e2d.discovery.dns", "0.2.0").header("E2D-Discovery-Types", "dns/a"), "own.jar");
-    look();
+    reconcile();
     assertView("own.jar", State.ACTIVE, "0.2.0", "");
   }
 
@@ -87,7 +87,7 @@ class NamesOSGiTest extends PluginsFixture {
             .header("Provide-Capability", service)
             .header("Service-Component", "OSGI-INF/*.xml"));
     drop(Jar.bundle("e2d.shell", "0.2.0"), "empty.jar");
-    look();
+    reconcile();
     assertView(
         "empty.jar",
         State.REFUSED,
@@ -101,7 +101,7 @@ class NamesOSGiTest extends PluginsFixture {
             .header("Provide-Capability", service)
             .header("Service-Component", "OSGI-INF/*.xml"),
         "empty.jar");
-    look();
+    reconcile();
     assertEquals("0.2.0", bundle("e2d.shell").getVersion().toString());
   }
 }

@@ -2,6 +2,8 @@ package sh.crit.e2d.plugins.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.ops4j.pax.exam.CoreOptions.composite;
+import static org.ops4j.pax.exam.CoreOptions.systemPackages;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,27 +11,23 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.ops4j.pax.exam.Option;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.Constants;
-import org.osgi.framework.launch.Framework;
-import org.osgi.framework.launch.FrameworkFactory;
 import sh.crit.e2d.api.service.PluginView;
 import sh.crit.e2d.api.service.PluginView.State;
 import sh.crit.e2d.plugins.internal.deploy.DeployTimeouts;
+import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 /** A real framework and a plugin directory; the test runs the reconciler. */
 abstract class PluginsFixture {
   @TempDir Path dir;
   Path plugins;
-  Framework framework;
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
   BundleContext context;
   DeployTimeouts timeout = new DeployTimeouts(Duration.ofSeconds(60), Duration.ofSeconds(30));
   PluginReconciler reconciler;
@@ -39,28 +37,17 @@ abstract class PluginsFixture {
   @BeforeEach
   void start() throws Exception {
     plugins = Files.createDirectory(dir.resolve("plugins"));
-    framework =
-        ServiceLoader.load(FrameworkFactory.class)
-            .iterator()
-            .next()
-            .newFramework(
-                Map.of(
-                    Constants.FRAMEWORK_STORAGE,
-                    dir.resolve("cache").toString(),
-                    Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA,
-                    "sh.crit.e2d.spi.discovery;version=1.0.0,sh.crit.e2d.spi.notice;version=1.0.0"
-                        + ",org.osgi.service.component;version=1.5.1"
-                        + ",org.osgi.util.promise;version=1.3.0,org.osgi.util.function;version=1.2.0"
-                        + ",org.osgi.service.component.runtime;version=1.5.0"
-                        + ",org.osgi.service.component.runtime.dto;version=1.5.0"));
-    framework.start();
-    context = framework.getBundleContext();
+    framework.start(
+        dir.resolve("cache"),
+        systemPackages(
+            "sh.crit.e2d.spi.discovery;version=1.0.0", "sh.crit.e2d.spi.notice;version=1.0.0"),
+        runtime());
+    context = framework.context();
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    framework.stop();
-    framework.waitForStop(TimeUnit.SECONDS.toMillis(30));
+  /** The bundles that are there before any plugin. */
+  Option runtime() throws IOException {
+    return composite();
   }
 
   void startService() {
@@ -73,7 +60,7 @@ abstract class PluginsFixture {
   }
 
   /** Runs twice, because a file counts once it was the same in two runs. */
-  void look() {
+  void reconcile() {
     if (reconciler == null) {
       startService();
     }

@@ -39,17 +39,17 @@ class PluginsOSGiTest extends PluginsFixture {
     assertView("a.jar", State.ACTIVE, "1.0.0", "");
     assertEquals(List.of("discovery a/b"), view("a.jar").provides());
     String since = view("a.jar").since();
-    look();
+    reconcile();
     assertEquals(since, view("a.jar").since());
 
     drop(noting("a.b", "1.1.0"), "a.jar");
-    look();
+    reconcile();
     assertEquals("1.1.0", running("a.b"));
     assertView("a.jar", State.ACTIVE, "1.1.0", "");
     assertEquals(List.of(), service.warnings());
 
     Files.delete(plugins.resolve("a.jar"));
-    look();
+    reconcile();
     assertNull(running("a.b"));
     assertEquals(List.of(), service.plugins());
     assertEquals(1, context.getBundles().length);
@@ -67,9 +67,9 @@ class PluginsOSGiTest extends PluginsFixture {
   @Test
   void reportsAPluginThatWasUninstalledByHand() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     bundle("a.b").uninstall();
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.0.0", "was uninstalled by hand; copy it here again");
   }
 
@@ -81,12 +81,12 @@ class PluginsOSGiTest extends PluginsFixture {
     drop(noting("a.b", "1.0.0"), "a.jar");
     Files.createDirectories(trials().getParent());
     Files.writeString(trials(), digest("a.jar") + " 2\n");
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.0.0", "was being started when the node ended, 2 times");
     assertNull(running("a.b"));
 
     drop(noting("a.b", "1.0.1"), "a.jar");
-    look();
+    reconcile();
     assertEquals("1.0.1", running("a.b"));
     assertFalse(Files.exists(trials()));
   }
@@ -102,14 +102,14 @@ class PluginsOSGiTest extends PluginsFixture {
     Path exits = trials().resolveSibling("plugin.exits");
     Files.createDirectories(exits.getParent());
     Files.writeString(exits, "0123 other\n" + digest("a.jar") + " a.b\n");
-    look();
+    reconcile();
     assertView(
         "a.jar", State.REFUSED, "1.0.0", "has ended the node (System.exit); install another");
     assertNull(running("a.b"));
 
     Files.delete(exits);
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
   }
 
@@ -125,7 +125,7 @@ class PluginsOSGiTest extends PluginsFixture {
               }
             });
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     assertTrue(noted.get().endsWith(" 1\n"), noted.get());
     assertFalse(Files.exists(trials()));
   }
@@ -143,7 +143,7 @@ class PluginsOSGiTest extends PluginsFixture {
     for (int i = 0; i < 100; i++) {
       Files.writeString(plugins.resolve("x" + i + ".jar"), "no jar");
     }
-    look();
+    reconcile();
     assertEquals(21, service.warnings().size());
     assertEquals(
         "80 more files of plugins/ are not active; e2d plugins lists them",
@@ -155,9 +155,9 @@ class PluginsOSGiTest extends PluginsFixture {
   @Test
   void undoesAReplacementThatDoesNotStart() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     drop(noting("a.b", "1.1.0").activator(Failing.class), "a.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
     assertView(
         "a.jar",
@@ -169,17 +169,17 @@ class PluginsOSGiTest extends PluginsFixture {
     drop(
         noting("a.b", "1.2.0").header("Import-Package", "org.osgi.framework,no.such.thing"),
         "a.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
     assertView("a.jar", State.WAITING, "1.2.0", "lacks Import-Package no.such.thing");
 
     Files.write(plugins.resolve("a.jar"), new byte[] {'P', 'K', 3, 4});
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
     assertView("a.jar", State.INCOMPLETE, "", "1.0.0 stays active");
 
     drop(noting("a.b", "1.3.0"), "a.jar");
-    look();
+    reconcile();
     assertEquals("1.3.0", running("a.b"));
     assertEquals(List.of(), service.warnings());
   }
@@ -187,10 +187,10 @@ class PluginsOSGiTest extends PluginsFixture {
   @Test
   void uninstallsAPluginThatDoesNotStart() throws Exception {
     drop(noting("a.b", "1.0.0").activator(Failing.class), "a.jar");
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.0.0", "no disk");
     assertEquals(1, context.getBundles().length);
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.0.0", "no disk");
   }
 
@@ -199,7 +199,7 @@ class PluginsOSGiTest extends PluginsFixture {
     drop(
         noting("a.user", "1.0.0").header("Import-Package", "org.osgi.framework,some.thing"),
         "a.jar");
-    look();
+    reconcile();
     assertView("a.jar", State.WAITING, "1.0.0", "lacks Import-Package some.thing");
     assertNull(running("a.user"));
 
@@ -208,7 +208,7 @@ class PluginsOSGiTest extends PluginsFixture {
             .header("Export-Package", "some.thing")
             .text("some/thing/x", "x"),
         "z.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.user"));
     assertView("a.jar", State.ACTIVE, "1.0.0", "");
 
@@ -217,9 +217,9 @@ class PluginsOSGiTest extends PluginsFixture {
             .header("Export-Package", "some.thing")
             .text("some/thing/x", "y"),
         "z.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.user"));
-    look();
+    reconcile();
     assertEquals(List.of(), service.warnings());
   }
 
@@ -227,17 +227,17 @@ class PluginsOSGiTest extends PluginsFixture {
   void replacesAndRestoresABundleOfTheAppliance() throws Exception {
     Bundle own = shipped(noting("e2d.gossip", "0.1.0").header("E2D-Discovery-Types", "gossip"));
     drop(noting("e2d.gossip", "0.2.0"), "new.jar");
-    look();
+    reconcile();
     assertEquals("0.2.0", running("e2d.gossip"));
     assertView("new.jar", State.ACTIVE, "0.2.0", "");
     assertEquals("0.1.0", view("new.jar").replaces());
 
     drop(noting("e2d.gossip", "0.3.0").activator(Failing.class), "new.jar");
-    look();
+    reconcile();
     assertEquals("0.2.0", running("e2d.gossip"));
 
     Files.delete(plugins.resolve("new.jar"));
-    look();
+    reconcile();
     assertEquals("0.1.0", running("e2d.gossip"));
     assertEquals(own, bundle("e2d.gossip"));
     assertEquals("", service.plugins().get(0).file());
@@ -248,7 +248,7 @@ class PluginsOSGiTest extends PluginsFixture {
   void undoesABrokenReplacementOfABundleOfTheAppliance() throws Exception {
     shipped(noting("e2d.gossip", "0.1.0"));
     drop(noting("e2d.gossip", "0.2.0").activator(Failing.class), "new.jar");
-    look();
+    reconcile();
     assertEquals("0.1.0", running("e2d.gossip"));
     assertView("new.jar", State.REFUSED, "0.2.0", "0.1.0 stays active");
   }
@@ -258,7 +258,7 @@ class PluginsOSGiTest extends PluginsFixture {
     Bundle own = shipped(noting("e2d.gossip", "0.1.0"));
     own.stop();
     drop(noting("e2d.gossip", "0.2.0"), "new.jar");
-    look();
+    reconcile();
     assertEquals("0.2.0", own.getVersion().toString());
     assertNull(running("e2d.gossip"));
     assertView("new.jar", State.WAITING, "0.2.0", "not started yet");
@@ -273,11 +273,11 @@ class PluginsOSGiTest extends PluginsFixture {
     Bundle own = shipped(noting("e2d.gossip", "0.1.0"));
     Path original = Path.of(URI.create(own.getLocation().substring(10)));
     drop(noting("e2d.gossip", "0.2.0"), "new.jar");
-    look();
+    reconcile();
     try (InputStream in = Files.newInputStream(original)) {
       own.update(in);
     }
-    look();
+    reconcile();
     assertEquals("0.1.0", running("e2d.gossip"));
     assertView("new.jar", State.REFUSED, "0.2.0", "did not start with the node");
   }
@@ -287,7 +287,7 @@ class PluginsOSGiTest extends PluginsFixture {
     shipped(noting("org.apache.felix.scr", "2.2.18"));
     drop(noting("org.apache.felix.scr", "3.0.0"), "scr.jar");
     drop(noting("e2d.spi", "0.2.0"), "spi.jar");
-    look();
+    reconcile();
     assertView(
         "scr.jar",
         State.REFUSED,
@@ -303,7 +303,7 @@ class PluginsOSGiTest extends PluginsFixture {
         noting("a.b", "1.0.0")
             .header("Import-Package", "sh.crit.e2d.spi.discovery;version=\"[2,3)\""),
         "a.jar");
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.0.0", "this appliance has 1.0.0");
     assertEquals(1, context.getBundles().length);
   }
@@ -311,16 +311,16 @@ class PluginsOSGiTest extends PluginsFixture {
   @Test
   void keepsPluginsWhenTheDirectoryCannotBeListed() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     Files.move(plugins, dir.resolve("elsewhere"));
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
     assertTrue(
         service.warnings().get(0).contains("cannot be listed any more"),
         service.warnings().toString());
 
     Files.move(dir.resolve("elsewhere"), plugins);
-    look();
+    reconcile();
     assertEquals(List.of(), service.warnings());
     assertView("a.jar", State.ACTIVE, "1.0.0", "");
   }
@@ -329,14 +329,14 @@ class PluginsOSGiTest extends PluginsFixture {
   @Test
   void previousVersionNeedsASignatureToo() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
     Files.writeString(plugins.resolve("a.jar"), "PK, and no more of it");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"), "goes on");
 
     service.signers(Optional.of(dir.resolve("nowhere.pem")));
-    look();
+    reconcile();
 
     assertNull(running("a.b"));
   }
@@ -344,7 +344,7 @@ class PluginsOSGiTest extends PluginsFixture {
   @Test
   void detectsAChangeWithTheSameTimeAndSize() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     FileTime time = Files.getLastModifiedTime(plugins.resolve("a.jar"));
     long size = Files.size(plugins.resolve("a.jar"));
     Path other = noting("a.b", "1.1.0").write(dir.resolve("other"));
@@ -352,7 +352,7 @@ class PluginsOSGiTest extends PluginsFixture {
 
     Files.write(plugins.resolve("a.jar"), Files.readAllBytes(other));
     Files.setLastModifiedTime(plugins.resolve("a.jar"), time);
-    look();
+    reconcile();
 
     assertEquals("1.1.0", running("a.b"));
   }
@@ -360,14 +360,14 @@ class PluginsOSGiTest extends PluginsFixture {
   @Test
   void activePluginsNeedSignaturesOnceTheyAreRequired() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     service.signers(Optional.of(dir.resolve("nowhere.pem")));
-    look();
+    reconcile();
     assertNull(running("a.b"));
     assertView("a.jar", State.REFUSED, "1.0.0", "plugins.signers: ");
 
     service.signers(Optional.empty());
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
     assertFalse(service.plugins().isEmpty());
   }

@@ -50,19 +50,19 @@ class TroubleOSGiTest extends PluginsFixture {
     timeout = SHORT;
     drop(noting("a.b", "1.0.0").activator(Hanging.class), "a.jar");
     drop(noting("b.b", "1.0.0"), "b.jar");
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.0.0", "does not start: a.b has not returned for");
     assertView("b.jar", State.ACTIVE, "1.0.0", "");
     assertEquals("1.0.0", running("b.b"));
 
     drop(noting("b.b", "1.1.0"), "b.jar");
-    look();
+    reconcile();
     assertEquals("1.1.0", running("b.b"));
     drop(noting("a.b", "1.1.0"), "a.jar");
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.1.0", "remove its file and restart the node");
     Files.delete(plugins.resolve("b.jar"));
-    look();
+    reconcile();
     assertNull(running("b.b"));
   }
 
@@ -71,10 +71,10 @@ class TroubleOSGiTest extends PluginsFixture {
     timeout = SHORT;
     drop(noting("a.b", "1.0.0"), "a.jar");
     drop(noting("z.b", "1.0.0").activator(Blocking.class).type(Hanging.class), "z.jar");
-    look();
+    reconcile();
     assertView("z.jar", State.ACTIVE, "1.0.0", "");
     drop(noting("b.b", "1.0.0"), "b.jar");
-    look();
+    reconcile();
     assertView(
         "b.jar",
         State.REFUSED,
@@ -83,7 +83,7 @@ class TroubleOSGiTest extends PluginsFixture {
             + " change hangs; remove the newest plugin");
     assertEquals("1.0.0", running("a.b"));
     drop(Jar.plain(), "c.jar");
-    look();
+    reconcile();
     assertView("c.jar", State.REFUSED, "", "is not a bundle");
   }
 
@@ -91,11 +91,11 @@ class TroubleOSGiTest extends PluginsFixture {
   void doesNotReplaceALibraryOfAHangingPlugin() throws Exception {
     timeout = SHORT;
     drop(library("1.0.0"), "z.jar");
-    look();
+    reconcile();
     drop(user("1.0.0", Hanging.class), "a.jar");
-    look();
+    reconcile();
     drop(library("1.1.0"), "z.jar");
-    look();
+    reconcile();
     assertView(
         "z.jar",
         State.REFUSED,
@@ -105,7 +105,7 @@ class TroubleOSGiTest extends PluginsFixture {
     assertEquals("1.0.0", bundle("z.library").getVersion().toString());
 
     drop(noting("b.b", "1.0.0"), "b.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("b.b"));
   }
 
@@ -113,11 +113,11 @@ class TroubleOSGiTest extends PluginsFixture {
   @Test
   void refusesADirectoryThatOthersCanWriteTo() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     Files.setPosixFilePermissions(plugins, PosixFilePermissions.fromString("rwxrwxrwx"));
     drop(noting("a.b", "1.1.0"), "a.jar");
     drop(noting("b.b", "1.0.0"), "b.jar");
-    look();
+    reconcile();
     String remedy = "who could add any code there; chmod go-w " + plugins;
     assertView("b.jar", State.REFUSED, "", remedy);
     assertView("a.jar", State.REFUSED, "", remedy);
@@ -127,13 +127,13 @@ class TroubleOSGiTest extends PluginsFixture {
     Files.setPosixFilePermissions(plugins, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path open = plugins.resolve("b.jar");
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--rw-"));
-    look();
+    reconcile();
     assertView("b.jar", State.REFUSED, "", "chmod go-w " + open);
     assertEquals("1.1.0", running("a.b"));
 
     // A group with the user's name has only that user; with a umask of 002 this is common.
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-rw-r--"));
-    look();
+    reconcile();
     assertView("b.jar", State.ACTIVE, "1.0.0", "");
   }
 
@@ -142,27 +142,27 @@ class TroubleOSGiTest extends PluginsFixture {
     drop(noting("a.b", "1.0.0"), "a.jar");
     assumeTrue(Files.getAttribute(plugins, "unix:uid").equals(0), "only root gives files away");
     Files.setAttribute(plugins.resolve("a.jar"), "unix:uid", 54_321);
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "", "a.jar belongs to 54321, who could add any code there");
     assertNull(running("a.b"));
 
     // The owner of the appliance can change its bundles anyway.
     Files.setAttribute(dir, "unix:uid", 54_321);
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.b"));
   }
 
   @Test
   void replacesAndRemovesAPluginWhoseStopFails() throws Exception {
     drop(noting("a.b", "1.0.0").activator(Complaining.class), "a.jar");
-    look();
+    reconcile();
     drop(noting("a.b", "1.1.0").activator(Complaining.class), "a.jar");
-    look();
+    reconcile();
     assertEquals("1.1.0", running("a.b"));
     assertView("a.jar", State.ACTIVE, "1.1.0", "");
 
     Files.delete(plugins.resolve("a.jar"));
-    look();
+    reconcile();
     assertEquals(1, context.getBundles().length);
   }
 
@@ -175,7 +175,7 @@ class TroubleOSGiTest extends PluginsFixture {
                 .activator(Offering.class)
                 .header("Import-Package", NOTICE));
     drop(noting("e2d.gossip", "0.2.0"), "new.jar");
-    look();
+    reconcile();
     assertView(
         "new.jar",
         State.REFUSED,
@@ -188,7 +188,7 @@ class TroubleOSGiTest extends PluginsFixture {
     drop(
         noting("e2d.gossip", "0.3.0").activator(Offering.class).header("Import-Package", NOTICE),
         "new.jar");
-    look();
+    reconcile();
     assertEquals("0.3.0", running("e2d.gossip"));
     assertView("new.jar", State.ACTIVE, "0.3.0", "");
   }
@@ -196,13 +196,13 @@ class TroubleOSGiTest extends PluginsFixture {
   @Test
   void refusesAWaitingPluginThatDoesNotStart() throws Exception {
     drop(user("1.0.0", Failing.class), "a.jar");
-    look();
+    reconcile();
     assertView("a.jar", State.WAITING, "1.0.0", "lacks Import-Package some.thing");
     drop(library("1.0.0"), "z.jar");
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.0.0", "does not start: IllegalStateException: no disk");
     assertEquals(1, service.warnings().size());
-    look();
+    reconcile();
     assertView("a.jar", State.REFUSED, "1.0.0", "no disk");
   }
 
@@ -210,16 +210,16 @@ class TroubleOSGiTest extends PluginsFixture {
   void pluginWaitsWhenItsLibraryIsRemoved() throws Exception {
     drop(library("1.0.0"), "z.jar");
     drop(user("1.0.0", Note.class), "a.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.user"));
     Files.delete(plugins.resolve("z.jar"));
-    look();
+    reconcile();
     assertNull(running("a.user"));
     assertView("a.jar", State.WAITING, "1.0.0", "lacks Import-Package some.thing");
     assertEquals(1, service.warnings().size());
 
     drop(library("1.1.0"), "z.jar");
-    look();
+    reconcile();
     assertEquals("1.0.0", running("a.user"));
     assertView("a.jar", State.ACTIVE, "1.0.0", "");
   }
@@ -229,10 +229,10 @@ class TroubleOSGiTest extends PluginsFixture {
     drop(library("1.0.0"), "z.jar");
     drop(user("1.0.0", Note.class), "a.jar");
     Bundle own = notStarted(user("0.1.0", Note.class).header("Bundle-SymbolicName", "e2d.user"));
-    look();
+    reconcile();
     own.start(Bundle.START_TRANSIENT);
     drop(library("1.1.0").header("Import-Package", "no.such.thing"), "z.jar");
-    look();
+    reconcile();
     assertView("z.jar", State.WAITING, "1.1.0", "; 1.0.0 stays active");
     assertEquals("0.1.0", running("e2d.user"));
     assertEquals("1.0.0", running("a.user"));
@@ -242,16 +242,16 @@ class TroubleOSGiTest extends PluginsFixture {
   @Test
   void unreadableFileDoesNotAffectOthers() throws Exception {
     drop(noting("a.b", "1.0.0"), "a.jar");
-    look();
+    reconcile();
     drop(
         noting("a.b", "1.1.0").header("Import-Package", "org.osgi.framework,no.such.thing"),
         "a.jar");
-    look();
+    reconcile();
     Files.createDirectory(plugins.resolve("b.jar"));
-    look();
+    reconcile();
     long touched = bundle("a.b").getLastModified();
-    look();
-    look();
+    reconcile();
+    reconcile();
     assertEquals(touched, bundle("a.b").getLastModified());
     assertView("b.jar", State.REFUSED, "", "is not a regular file");
     assertTrue(service.warnings().size() == 2, service.warnings().toString());
@@ -262,10 +262,10 @@ class TroubleOSGiTest extends PluginsFixture {
     Jar jar = user("1.0.0", Note.class);
     drop(jar, "a.jar");
     drop(jar, "b.jar");
-    look();
+    reconcile();
     assertView("b.jar", State.REFUSED, "1.0.0", "is a.user like a.jar");
     Files.delete(plugins.resolve("a.jar"));
-    look();
+    reconcile();
     assertView("b.jar", State.WAITING, "1.0.0", "lacks Import-Package some.thing");
     assertEquals(List.of("b.jar"), service.plugins().stream().map(v -> v.file()).toList());
   }

@@ -2,15 +2,16 @@ package sh.crit.e2d.plugins.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.ops4j.pax.exam.CoreOptions.composite;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.dependency;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.ops4j.pax.exam.Option;
 import sh.crit.e2d.api.service.PluginView.State;
 
 /** Why a plugin is active but provides no service, according to the real runtime. */
@@ -19,17 +20,16 @@ class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
   private static final String SERVICE =
       "<service><provide interface=\"sh.crit.e2d.spi.notice.WarningSource\"/></service>";
 
-  @BeforeEach
-  void startRuntime() throws Exception {
-    context.installBundle(jar("org.apache.felix.scr").toUri().toString()).start();
-  }
-
-  private static Path jar(String artifact) {
-    return Arrays.stream(System.getProperty("java.class.path").split(":", -1))
-        .map(Path::of)
-        .filter(path -> path.getFileName().toString().matches(artifact + "-\\d.*jar"))
-        .findFirst()
-        .orElseThrow();
+  @Override
+  Option runtime() throws IOException {
+    return composite(
+        shared(
+            "org.osgi.service.component",
+            "org.osgi.service.component.runtime",
+            "org.osgi.service.component.runtime.dto",
+            "org.osgi.util.function",
+            "org.osgi.util.promise"),
+        dependency("org.apache.felix.scr"));
   }
 
   @AfterEach
@@ -65,14 +65,14 @@ class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
   @Test
   void serviceNeedsNoReason() throws Exception {
     drop(serving("", SERVICE), "a.jar");
-    look();
+    reconcile();
     assertEquals("", reason());
   }
 
   @Test
   void namesAMissingConfiguration() throws Exception {
     drop(serving("configuration-policy=\"require\" configuration-pid=\"a.b\"", SERVICE), "a.jar");
-    look();
+    reconcile();
     assertEquals("is active and provides no service: a.b.C has no configuration a.b", reason());
   }
 
@@ -81,7 +81,7 @@ class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
     drop(
         serving("", "<reference name=\"disk\" interface=\"java.io.Closeable\"/>" + SERVICE),
         "a.jar");
-    look();
+    reconcile();
     assertEquals("is active and provides no service: a.b.C lacks disk", reason());
 
     context.registerService(java.io.Closeable.class, () -> {}, null);
@@ -92,7 +92,7 @@ class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
   void reportsAFailureInOneLine() throws Exception {
     System.setProperty(Serving.FAILS, "true");
     drop(serving("", ""), "a.jar");
-    look();
+    reconcile();
     assertEquals(
         "is active and provides no service: a.b.C failed: java.lang.IllegalStateException: no disk",
         reason());
@@ -103,7 +103,7 @@ class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
   void reportsAFailureAtFirstUse() throws Exception {
     System.setProperty(Serving.FAILS, "true");
     drop(serving("", SERVICE), "a.jar");
-    look();
+    reconcile();
     var reference = context.getServiceReference("sh.crit.e2d.spi.notice.WarningSource");
     if (reference != null) {
       context.getService(reference);
@@ -115,7 +115,7 @@ class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
   @Test
   void bundleWithoutComponentsHasNoReason() throws Exception {
     drop(noting("a.b", "1.0.0").header("E2D-Discovery-Types", "a/b"), "a.jar");
-    look();
+    reconcile();
     assertEquals("is active and provides no service", reason());
   }
 }

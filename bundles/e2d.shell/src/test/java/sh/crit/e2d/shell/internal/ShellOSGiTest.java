@@ -4,6 +4,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.configAdmin;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.declarativeServices;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.dependency;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.packaged;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,16 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
-import org.osgi.service.cm.ConfigurationAdmin;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Snapshots;
@@ -37,7 +40,6 @@ class ShellOSGiTest {
     "sh.crit.e2d.api.files",
     "sh.crit.e2d.api.model",
     "sh.crit.e2d.api.service",
-    "org.osgi.service.cm",
     "org.jline.builtins",
     "org.jline.reader",
     "org.jline.reader.impl",
@@ -48,29 +50,23 @@ class ShellOSGiTest {
 
   @TempDir private Path dir;
   private final FakeAppliance appliance = new FakeAppliance();
-  private BundleFramework framework;
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
   private Path socket;
 
   @BeforeEach
   void start() throws Exception {
-    framework = new BundleFramework(dir.resolve("cache"), SHARED);
-    framework.install("org.apache.felix.gogo.jline");
-    framework.install("org.apache.felix.gogo.runtime").start();
-    framework.startPackaged("e2d.shell");
-    BundleContext context = framework.context();
+    framework.start(
+        dir.resolve("cache"),
+        shared(SHARED),
+        configAdmin(),
+        declarativeServices(),
+        dependency("org.apache.felix.gogo.jline").noStart(),
+        dependency("org.apache.felix.gogo.runtime"),
+        packaged("e2d.shell"));
     NodeFiles files = new NodeFiles(dir.resolve("data"));
     socket = files.controlSocket();
-    ConfigurationAdmin admin =
-        context.getService(context.getServiceReference(ConfigurationAdmin.class));
-    admin
-        .getConfiguration("sh.crit.e2d.shell", null)
-        .update(FrameworkUtil.asDictionary(Map.of("dataDir", files.dataDir().toString())));
+    framework.configure("sh.crit.e2d.shell", Map.of("dataDir", files.dataDir().toString()));
     await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(socket));
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    framework.close();
   }
 
   private Client.Reply line(String line) throws IOException {
@@ -138,7 +134,7 @@ class ShellOSGiTest {
 
   @Test
   void stoppingRemovesTheSocket() throws Exception {
-    framework.close();
+    framework.stop();
     assertFalse(Files.exists(socket));
   }
 }

@@ -1,139 +1,106 @@
 package sh.crit.e2d.testkit.osgi;
 
-import java.io.File;
+import static org.awaitility.Awaitility.await;
+import static org.ops4j.pax.exam.CoreOptions.keepCaches;
+import static org.ops4j.pax.exam.CoreOptions.workingDirectory;
+
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import java.util.jar.Manifest;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.apache.felix.framework.FrameworkFactory;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.ops4j.pax.exam.ExamSystem;
+import org.ops4j.pax.exam.Option;
+import org.ops4j.pax.exam.OptionUtils;
+import org.ops4j.pax.exam.nat.internal.NativeTestContainer;
+import org.ops4j.pax.exam.options.ProvisionOption;
+import org.ops4j.pax.exam.spi.DefaultExamSystem;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
-import org.osgi.framework.Constants;
-import org.osgi.framework.launch.Framework;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.service.cm.ConfigurationAdmin;
 
 /**
- * A framework whose bundles come from the test's class path and its module's {@code target}.
+ * A Felix that Pax Exam starts and provisions for one test. Declare it in a field with {@code
+ * RegisterExtension}, and it is stopped after the test.
  *
- * <p>The packages that the test shares with the bundles have the versions that the class path
- * exports, so a new version of a package needs no change here.
+ * <p>Pax Exam 4 has no driver for JUnit 5, so this class uses its native container directly. There
+ * is no probe bundle: the test stays on the class path, and sees the services whose packages are
+ * {@linkplain BundleOptions#shared shared}. The framework has only the bundles that the test names.
  */
-public final class BundleFramework implements AutoCloseable {
-  /** What bundles with declarative services need at run time. */
-  private static final String RUNTIME =
-      "org\\.apache\\.felix\\.(scr|configadmin)|org\\.osgi\\.service\\.component"
-          + "|org\\.osgi\\.util\\.(promise|function)";
+public final class BundleFramework implements AfterEachCallback {
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-  /** A package name and its attributes; quoted values may hold commas. */
-  private static final Pattern CLAUSE = Pattern.compile("([\\w.]+)((?:;(?:\"[^\"]*\"|[^\",;])+)*)");
+  private NativeTestContainer container;
 
-  private static final Pattern VERSION = Pattern.compile(";version=\"?([^\";]+)");
-
-  private final Framework framework;
-
-  /** Starts a framework with declarative services; its bundles share these packages with tests. */
-  public BundleFramework(Path cache, String... shared) throws BundleException, IOException {
-    framework =
-        new FrameworkFactory()
-            .newFramework(
-                Map.of(
-                    Constants.FRAMEWORK_STORAGE,
-                    cache.toString(),
-                    Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA,
-                    exports(shared)));
-    framework.start();
-    List<Bundle> bundles = new ArrayList<>();
-    for (Path jar : onClassPath(RUNTIME)) {
-      bundles.add(install(jar));
+  /**
+   * Starts the framework, and fails if one of its bundles does not start.
+   *
+   * @param storage the framework's own files, which are kept for another start in the same test
+   * @param options those of {@link BundleOptions} and of Pax Exam's {@code CoreOptions}
+   */
+  public void start(Path storage, Option... options) throws IOException {
+    if (container != null) {
+      throw new IllegalStateException("the framework runs already; stop it first");
     }
-    for (Bundle bundle : bundles) {
-      bundle.start();
-    }
-  }
-
-  private static String exports(String... packages) throws IOException {
-    Map<String, String> versions = new HashMap<>();
-    ClassLoader loader = BundleFramework.class.getClassLoader();
-    for (URL url : Collections.list(loader.getResources("META-INF/MANIFEST.MF"))) {
-      try (InputStream in = url.openStream()) {
-        String exported = new Manifest(in).getMainAttributes().getValue(Constants.EXPORT_PACKAGE);
-        Matcher clause = CLAUSE.matcher(exported == null ? "" : exported);
-        while (clause.find()) {
-          Matcher version = VERSION.matcher(clause.group(2));
-          versions.putIfAbsent(clause.group(1), version.find() ? version.group(1) : "0.0.0");
-        }
+    ExamSystem system =
+        DefaultExamSystem.create(
+            OptionUtils.combine(options, workingDirectory(storage.toString()), keepCaches()));
+    container = new NativeTestContainer(system, new FrameworkFactory());
+    container.start();
+    // Pax Exam only logs such a failure, and the test would then wait for a service in vain.
+    for (ProvisionOption<?> option : system.getOptions(ProvisionOption.class)) {
+      Bundle bundle = context().getBundle(option.getURL());
+      if (option.shouldStart() && bundle.getState() != Bundle.ACTIVE) {
+        throw new AssertionError(bundle.getSymbolicName() + " did not start; the log says why");
       }
     }
-    return Arrays.stream(packages)
-        .map(name -> name + ";version=" + found(versions.get(name), name))
-        .collect(Collectors.joining(","));
-  }
-
-  private static <T> T found(T value, String name) {
-    if (value == null) {
-      throw new IllegalArgumentException("nothing on the class path has " + name);
-    }
-    return value;
-  }
-
-  private static List<Path> onClassPath(String artifact) {
-    Pattern file = Pattern.compile("(?:" + artifact + ")-\\d[^/]*\\.jar");
-    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-        .map(Path::of)
-        .filter(path -> file.matcher(path.getFileName().toString()).matches())
-        .toList();
-  }
-
-  private Bundle install(Path jar) throws BundleException {
-    return context().installBundle(jar.toUri().toString());
   }
 
   /** Returns the context of the framework itself, which sees all services. */
   public BundleContext context() {
-    return framework.getBundleContext();
+    return container.getSystemBundle().getBundleContext();
   }
 
-  /** Installs a bundle of the class path by the name of its artifact, without starting it. */
+  /** Adds a bundle of the class path to the running framework, without starting it. */
   public Bundle install(String artifact) throws BundleException {
-    return install(found(onClassPath(artifact).stream().findFirst().orElse(null), artifact));
+    return context().installBundle(BundleOptions.dependency(artifact).getURL());
   }
 
-  /** Installs and starts a bundle. */
-  public void start(Path jar) throws BundleException {
-    install(jar).start();
+  /** Waits for a service whose package is shared. */
+  public <T> T service(Class<T> type) {
+    return await("the service " + type.getName())
+        .pollDelay(Duration.ZERO)
+        .atMost(PATIENCE)
+        .until(() -> find(type), Objects::nonNull);
   }
 
-  /** Installs and starts the bundle that the module of this test has packaged. */
-  public void startPackaged(String artifact) throws BundleException, IOException {
-    Pattern file = Pattern.compile(Pattern.quote(artifact) + "-[\\d.]+(-SNAPSHOT)?\\.jar");
-    try (Stream<Path> files = Files.list(Path.of("target"))) {
-      Predicate<Path> matches = path -> file.matcher(path.getFileName().toString()).matches();
-      start(found(files.filter(matches).findFirst().orElse(null), artifact));
+  private <T> T find(Class<T> type) {
+    var reference = context().getServiceReference(type);
+    return reference == null ? null : context().getService(reference);
+  }
+
+  /** Replaces a configuration. Config Admin delivers it later, on a thread of its own. */
+  public void configure(String pid, Map<String, ?> values) throws IOException {
+    service(ConfigurationAdmin.class)
+        .getConfiguration(pid, "?")
+        .update(FrameworkUtil.asDictionary(values));
+  }
+
+  /** Stops the framework if it runs, and fails if its bundles do not stop. */
+  public void stop() {
+    if (container != null) {
+      container.stop();
+      container = null;
     }
   }
 
-  /** Stops the framework with its bundles, and waits for them. */
   @Override
-  public void close() throws BundleException {
-    framework.stop();
-    try {
-      framework.waitForStop(TimeUnit.SECONDS.toMillis(30));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  public void afterEach(ExtensionContext test) {
+    stop();
   }
 }

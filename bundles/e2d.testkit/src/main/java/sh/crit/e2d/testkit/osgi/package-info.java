@@ -1,2 +1,2 @@
-/** A real OSGi framework for tests of packaged bundles. */
+/** Pax Exam for JUnit 5: tests of bundles in a real framework. */
 package sh.crit.e2d.testkit.osgi;

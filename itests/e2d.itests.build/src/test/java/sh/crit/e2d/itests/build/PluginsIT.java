@@ -3,6 +3,9 @@ package sh.crit.e2d.itests.build;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.bundleAt;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.declarativeServices;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +57,8 @@ class PluginsIT {
 
   @TempDir static Path directory;
   private static BuildRun outcome;
+
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
 
   @BeforeAll
   static void build() throws Exception {
@@ -182,23 +188,25 @@ class PluginsIT {
 
   @Test
   void theyStartWithThePackagesOfTheAppliance() throws Exception {
-    try (BundleFramework framework = new BundleFramework(directory.resolve("cache"), SHARED)) {
-      for (String project : List.of("from-template-1", "from-template-2", "google-storage")) {
-        framework.start(jar(project));
-      }
-      BundleContext context = framework.context();
+    framework.start(
+        directory.resolve("cache"),
+        shared(SHARED),
+        declarativeServices(),
+        bundleAt(jar("from-template-1")),
+        bundleAt(jar("from-template-2")),
+        bundleAt(jar("google-storage")));
+    BundleContext context = framework.context();
 
-      assertEquals(
-          1,
-          context
-              .getServiceReferences(DiscoveryProvider.class, "(e2d.discovery.type=acme/tags)")
-              .size());
-      assertEquals(
-          2, context.getServiceReferences(StorageProvider.class, "(e2d.storage.schemes=*)").size());
-      assertEquals(
-          "discovery.matches.hosts: is missing; write the peers, as in '10.0.2.15,10.0.2.16'",
-          refusal(context, "acme/tags").getMessage());
-    }
+    assertEquals(
+        1,
+        context
+            .getServiceReferences(DiscoveryProvider.class, "(e2d.discovery.type=acme/tags)")
+            .size());
+    assertEquals(
+        2, context.getServiceReferences(StorageProvider.class, "(e2d.storage.schemes=*)").size());
+    assertEquals(
+        "discovery.matches.hosts: is missing; write the peers, as in '10.0.2.15,10.0.2.16'",
+        refusal(context, "acme/tags").getMessage());
   }
 
   /** Returns a provider's message for a query that it cannot answer. */

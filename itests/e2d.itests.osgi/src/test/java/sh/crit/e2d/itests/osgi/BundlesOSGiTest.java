@@ -1,14 +1,12 @@
 package sh.crit.e2d.itests.osgi;
 
-import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertSame;
-import static org.junit.Assert.assertTrue;
-import static org.ops4j.pax.exam.CoreOptions.bundle;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.ops4j.pax.exam.CoreOptions.composite;
 import static org.ops4j.pax.exam.CoreOptions.frameworkProperty;
-import static org.ops4j.pax.exam.CoreOptions.junitBundles;
-import static org.ops4j.pax.exam.CoreOptions.options;
-import static org.ops4j.pax.exam.CoreOptions.systemPackages;
+import static org.ops4j.pax.exam.CoreOptions.systemPackage;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,72 +16,54 @@ import java.util.Arrays;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import javax.inject.Inject;
-import org.junit.After;
-import org.junit.Test;
-import org.junit.runner.RunWith;
-import org.ops4j.pax.exam.Configuration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.ops4j.pax.exam.Option;
-import org.ops4j.pax.exam.junit.PaxExam;
-import org.ops4j.pax.exam.spi.reactors.ExamReactorStrategy;
-import org.ops4j.pax.exam.spi.reactors.PerClass;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
+import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
-import org.osgi.util.tracker.ServiceTracker;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.launcher.internal.framework.SystemPackages;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.etcd.DataDirectory;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.testkit.net.FreePorts;
+import sh.crit.e2d.testkit.osgi.BundleFramework;
+import sh.crit.e2d.testkit.osgi.BundleOptions;
 
 /** Runs all bundles of the distribution in a real Felix with a real etcd. */
-@RunWith(PaxExam.class)
-@ExamReactorStrategy(PerClass.class)
-public class BundlesOSGiTest {
+class BundlesOSGiTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration AT_ONCE = Duration.ofSeconds(20);
-  private static final Pattern SHARED =
-      Pattern.compile("(e2d\\.(api|spi)|org\\.osgi\\.(service\\.component|util\\..*))-.*\\.jar");
 
-  @Inject private BundleContext context;
-  @Inject private ConfigurationAdmin configurationAdmin;
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
+  @TempDir Path directory;
 
-  @Configuration
-  public Option[] configuration() throws IOException {
+  @BeforeEach
+  void start() throws IOException {
     Path home = Path.of(System.getProperty("e2d.distribution.dir"));
-    return options(
-        systemPackages(
-            "org.slf4j;version=2.0.17",
-            "org.slf4j.spi;version=2.0.17",
-            "org.slf4j.event;version=2.0.17",
-            "org.slf4j.helpers;version=2.0.17",
-            "com.google.gson;version=2.13.1",
-            "com.google.gson.annotations;version=2.13.1",
-            "com.google.gson.reflect;version=2.13.1",
-            "com.google.gson.stream;version=2.13.1"),
-        exported("org.yaml.snakeyaml", "org/yaml/snakeyaml"),
-        exported("org.jline", "org/jline"),
+    framework.start(
+        directory.resolve("cache"),
+        systemPackage(SystemPackages.export(BundlesOSGiTest.class.getClassLoader())),
         frameworkProperty("e2d.home").value(home.toString()),
         frameworkProperty("e2d.version").value("test"),
         frameworkProperty("e2d.config.text").value(yaml()),
         frameworkProperty("gosh.args").value("--nointeractive"),
-        // The appliance has these on its class path instead, and exports them from the system
-        // bundle.
-        bundles(home.resolve("lib"), SHARED),
-        bundles(home.resolve("bundles"), Pattern.compile(".*\\.jar")),
-        junitBundles());
+        bundles(home.resolve("bundles")));
   }
 
-  private static String yaml() throws IOException {
-    Path dataDir = Files.createTempDirectory("e2d-osgi").resolve("data");
+  private String yaml() {
+    Path dataDir = directory.resolve("data");
     return String.join(
         "\n",
         "dataDir: " + dataDir,
@@ -93,35 +73,36 @@ public class BundlesOSGiTest {
         "gossipAddr: 127.0.0.1:" + FreePorts.next());
   }
 
-  private static Option bundles(Path directory, Pattern name) throws IOException {
-    try (Stream<Path> jars = Files.list(directory)) {
+  private static Option bundles(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
       return composite(
-          jars.filter(p -> name.matcher(p.getFileName().toString()).matches())
+          files
+              .filter(file -> file.toString().endsWith(".jar"))
               .sorted()
-              .map(p -> bundle("reference:" + p.toUri()))
+              .map(BundleOptions::bundleAt)
               .toArray(Option[]::new));
     }
   }
 
-  private static Option exported(String root, String path) throws IOException {
-    return systemPackages(SystemPackages.below(root, path).toArray(String[]::new));
+  private static String absentPeer() {
+    return "127.0.0.1:" + FreePorts.next();
   }
 
   /** Stops the core first, because it would restart etcd. */
-  @After
-  public void stopEtcd() throws Exception {
-    for (Bundle bundle : context.getBundles()) {
+  @AfterEach
+  void stopEtcd() throws Exception {
+    for (Bundle bundle : framework.context().getBundles()) {
       if ("e2d.core".equals(bundle.getSymbolicName())) {
         bundle.stop();
       }
     }
-    service(EtcdProcess.class).stop(Duration.ofSeconds(30));
+    framework.service(EtcdProcess.class).stop(Duration.ofSeconds(30));
   }
 
   @Test
-  public void startsAllBundlesAndANodeAndChangesItsConfiguration() throws Exception {
+  void startsAllBundlesAndANodeAndChangesItsConfiguration() throws Exception {
     List<String> inactive =
-        Arrays.stream(context.getBundles())
+        Arrays.stream(framework.context().getBundles())
             .filter(b -> b.getSymbolicName().startsWith("e2d."))
             .filter(b -> b.getState() != Bundle.ACTIVE)
             .map(Bundle::getSymbolicName)
@@ -134,28 +115,37 @@ public class BundlesOSGiTest {
             DataDirectory.class,
             Gossip.class,
             DiscoveryProvider.class)) {
-      assertTrue(type.getName(), service(type) != null);
+      assertNotNull(framework.service(type));
     }
-    Appliance appliance = service(Appliance.class);
-    until("the node serves", () -> appliance.status().state() == NodeStatus.RUNNING);
+    Appliance appliance = framework.service(Appliance.class);
+    await("the node serves")
+        .atMost(PATIENCE)
+        .until(() -> appliance.status().state() == NodeStatus.RUNNING);
     aConfigurationUpdateReachesTheRunningProvider(appliance);
     aConfigurationUpdateReachesTheRunningCore(appliance);
   }
 
   private void aConfigurationUpdateReachesTheRunningProvider(Appliance appliance) throws Exception {
-    DiscoveryProvider before = context.getService(fixedPeers());
+    String peer = absentPeer();
+    DiscoveryProvider before = framework.context().getService(fixedPeers());
 
-    update("sh.crit.e2d.discovery.static", "initialPeers", new String[] {"192.0.2.9:7980"});
+    update("sh.crit.e2d.discovery.static", "initialPeers", new String[] {peer});
 
-    until("the new peers are returned", () -> answer(before).equals(List.of("192.0.2.9:7980")));
-    atOnce("they are asked for", () -> knows(appliance, "192.0.2.9"));
-    assertSame(before, context.getService(fixedPeers()));
+    await("the new peers are returned")
+        .atMost(PATIENCE)
+        .until(() -> answer(before).equals(List.of(peer)));
+    atOnce("they are asked for", () -> knows(appliance, peer));
+    assertSame(before, framework.context().getService(fixedPeers()));
   }
 
   /** Creates one provider of several. */
   private ServiceReference<DiscoveryProvider> fixedPeers() throws Exception {
     String fixed = "(" + DiscoveryProvider.TYPE_PROPERTY + "=static)";
-    return context.getServiceReferences(DiscoveryProvider.class, fixed).iterator().next();
+    return framework
+        .context()
+        .getServiceReferences(DiscoveryProvider.class, fixed)
+        .iterator()
+        .next();
   }
 
   private static List<String> answer(DiscoveryProvider provider) throws Exception {
@@ -172,20 +162,22 @@ public class BundlesOSGiTest {
    * minute, so a quick change shows that core was notified.
    */
   private void aConfigurationUpdateReachesTheRunningCore(Appliance before) throws Exception {
+    String first = absentPeer();
+    String second = absentPeer();
     long pid = before.status().etcdPid();
-    Path list = Files.createTempDirectory("e2d-peers").resolve("peers");
-    Files.writeString(list, "192.0.2.10\n");
+    Path list = directory.resolve("peers");
+    Files.writeString(list, first + "\n");
 
     update("sh.crit.e2d.core", "discoveryMatches", new String[] {"path=" + list});
     update("sh.crit.e2d.core", "discoveryType", "file");
-    atOnce("the file is read", () -> knows(before, "192.0.2.10"));
+    atOnce("the file is read", () -> knows(before, first));
 
-    Files.writeString(list, "192.0.2.11\n");
-    atOnce("the file is read again", () -> knows(before, "192.0.2.11"));
+    Files.writeString(list, second + "\n");
+    atOnce("the file is read again", () -> knows(before, second));
 
     Files.writeString(list, "");
     atOnce("it is reported as empty", () -> knows(before, "is empty"));
-    assertSame(before, context.getService(context.getServiceReference(Appliance.class)));
+    assertSame(before, framework.service(Appliance.class));
     assertEquals(pid, before.status().etcdPid());
     assertEquals(NodeStatus.RUNNING, before.status().state());
   }
@@ -196,46 +188,15 @@ public class BundlesOSGiTest {
   }
 
   private void update(String pid, String key, Object value) throws IOException {
-    org.osgi.service.cm.Configuration configuration = configurationAdmin.getConfiguration(pid, "?");
+    Configuration configuration =
+        framework.service(ConfigurationAdmin.class).getConfiguration(pid, "?");
     Dictionary<String, Object> properties = configuration.getProperties();
     properties.put(key, value);
     configuration.update(properties);
   }
 
-  private <T> T service(Class<T> type) throws InterruptedException {
-    ServiceTracker<T, T> tracker = new ServiceTracker<>(context, type, null);
-    tracker.open();
-    try {
-      T service = tracker.waitForService(PATIENCE.toMillis());
-      assertTrue("no service " + type.getName(), service != null);
-      return service;
-    } finally {
-      tracker.close();
-    }
-  }
-
-  private interface Condition {
-    boolean holds() throws Exception;
-  }
-
-  /** Awaitility is not a bundle, and this probe runs in the framework. */
-  private static void until(String what, Condition condition) throws Exception {
-    within(PATIENCE, what, condition);
-  }
-
   /** Waits for a shorter time than any polling interval. */
-  private static void atOnce(String what, Condition condition) throws Exception {
-    within(AT_ONCE, what, condition);
-  }
-
-  private static void within(Duration timeout, String what, Condition condition) throws Exception {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    Object pause = new Object();
-    while (!condition.holds()) {
-      assertTrue("not within " + timeout + ": " + what, System.nanoTime() < deadline);
-      synchronized (pause) {
-        pause.wait(100);
-      }
-    }
+  private static void atOnce(String what, Callable<Boolean> condition) {
+    await(what).atMost(AT_ONCE).until(condition);
   }
 }

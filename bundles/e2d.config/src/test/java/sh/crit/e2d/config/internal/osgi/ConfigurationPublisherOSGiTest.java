@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.ops4j.pax.exam.CoreOptions.frameworkProperty;
 
 import ch.qos.logback.classic.Level;
 import java.io.IOException;
@@ -214,9 +215,9 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
     Configuration other = admin.getConfiguration("somebody.else", "?");
     other.update(org.osgi.framework.FrameworkUtil.asDictionary(Map.of("kept", "yes")));
     publisher.deactivate();
-    stopFramework();
+    framework.stop();
     write("dataDir: /new\n");
-    startFramework(Map.of("e2d.config.file", file.toString()));
+    startFramework(frameworkProperty("e2d.config.file").value(file.toString()));
     assertEquals("/old", property(CORE, "dataDir"), "Config Admin has kept it");
     publish();
     assertEquals("", property(CORE, "name"));
@@ -238,25 +239,26 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
 
   @Test
   void acceptsTextFromStandardInput() throws Exception {
-    stopFramework();
-    startFramework(Map.of("e2d.config.text", "name: piped\n"));
+    framework.stop();
+    startFramework(frameworkProperty("e2d.config.text").value("name: piped\n"));
     publish();
     assertEquals("piped", property(CORE, "name"));
   }
 
   @Test
   void acceptsNeitherFileNorText() throws Exception {
-    stopFramework();
-    startFramework(Map.of());
+    framework.stop();
+    startFramework();
     publish();
     assertEquals(1, property(CORE, "requiredClusterSize"));
   }
 
   @Test
   void refusesUnknownDiscoveryIfTheTypesAreKnown() throws Exception {
-    stopFramework();
+    framework.stop();
     startFramework(
-        Map.of("e2d.config.text", "discovery: {type: magic}\n", "e2d.discovery.types", "a/b, c"));
+        frameworkProperty("e2d.config.text").value("discovery: {type: magic}\n"),
+        frameworkProperty("e2d.discovery.types").value("a/b, c"));
     publish();
     assertNull(property(CORE, "name"));
     assertTrue(logged(Level.ERROR).get(0).contains("known: a/b, c, static"));

@@ -1,5 +1,9 @@
 package sh.crit.e2d.config.internal.osgi;
 
+import static org.ops4j.pax.exam.CoreOptions.composite;
+import static org.ops4j.pax.exam.CoreOptions.frameworkProperty;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.configAdmin;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,26 +16,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import org.apache.felix.cm.PersistenceManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.Bundle;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
-import org.osgi.framework.Constants;
+import org.ops4j.pax.exam.Option;
 import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.launch.Framework;
-import org.osgi.framework.launch.FrameworkFactory;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 /** A publisher in a real framework with the real Config Admin. */
 abstract class PublisherFixture {
@@ -41,7 +39,7 @@ abstract class PublisherFixture {
 
   @TempDir Path directory;
   Path file;
-  Framework framework;
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
   ConfigurationAdmin admin;
   ConfigurationPublisher publisher;
   final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -51,47 +49,29 @@ abstract class PublisherFixture {
     file = directory.resolve("e2d.yaml");
     log.start();
     logger().addAppender(log);
-    startFramework(Map.of("e2d.config.file", file.toString()));
+    startFramework(frameworkProperty("e2d.config.file").value(file.toString()));
   }
 
   @AfterEach
-  void tearDown() throws Exception {
+  void tearDown() {
     if (publisher != null) {
       publisher.deactivate();
     }
     logger().detachAppender(log);
-    stopFramework();
   }
 
   static Logger logger() {
     return (Logger) LoggerFactory.getLogger(ConfigurationPublisher.class);
   }
 
-  void startFramework(Map<String, String> more) throws Exception {
-    Map<String, String> properties = new HashMap<>(more);
-    properties.put(Constants.FRAMEWORK_STORAGE, directory.resolve("cache").toString());
-    properties.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, "org.osgi.service.cm;version=1.6.1");
-    framework =
-        ServiceLoader.load(FrameworkFactory.class).iterator().next().newFramework(properties);
-    framework.start();
-    Path jar =
-        Path.of(
-            PersistenceManager.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Bundle configAdmin = framework.getBundleContext().installBundle("reference:" + jar.toUri());
-    configAdmin.start();
-    BundleContext context = framework.getBundleContext();
-    admin = context.getService(context.getServiceReference(ConfigurationAdmin.class));
-  }
-
-  void stopFramework() throws BundleException, InterruptedException {
-    framework.stop();
-    framework.waitForStop(PATIENCE.toMillis());
+  void startFramework(Option... properties) throws IOException {
+    framework.start(directory.resolve("cache"), configAdmin(), composite(properties));
+    admin = framework.service(ConfigurationAdmin.class);
   }
 
   void publish() {
     publisher =
-        new ConfigurationPublisher(
-            framework.getBundleContext(), admin, Map.of(), Duration.ofMillis(50));
+        new ConfigurationPublisher(framework.context(), admin, Map.of(), Duration.ofMillis(50));
   }
 
   /**
@@ -137,6 +117,6 @@ abstract class PublisherFixture {
           new Manifest(new ByteArrayInputStream(manifest.getBytes(StandardCharsets.UTF_8)));
       new JarOutputStream(out, parsed).close();
     }
-    framework.getBundleContext().installBundle(jar.toUri().toString());
+    framework.context().installBundle(jar.toUri().toString());
   }
 }

@@ -16,7 +16,7 @@ import org.osgi.framework.Constants;
  * The packages of the class path that the launcher shares with bundles. Each library's manifest
  * lists its exported packages and versions, so an update of a library needs no change here.
  */
-final class SystemPackages {
+public final class SystemPackages {
   /**
    * The shared libraries: logging, because the launcher configures it; JLine, because it does not
    * find the terminal as a bundle; and interfaces and libraries that several bundles use, because a
@@ -41,7 +41,7 @@ final class SystemPackages {
   private SystemPackages() {}
 
   /** The value of the framework property for extra system packages. */
-  static String export(ClassLoader classPath) {
+  public static String export(ClassLoader classPath) {
     TreeMap<String, String> exports = new TreeMap<>();
     try {
       for (URL url : Collections.list(classPath.getResources("META-INF/MANIFEST.MF"))) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.bundleAt;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.configAdmin;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,16 +15,20 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.ConfigurationAdmin;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 class PluginLoaderOSGiTest {
   private static final String TYPES = "E2D-Discovery-Types";
@@ -31,7 +37,7 @@ class PluginLoaderOSGiTest {
 
   @TempDir Path directory;
   private TestAppliance appliance;
-  private FrameworkHost host;
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
   private Path jar;
 
   @BeforeEach
@@ -47,27 +53,16 @@ class PluginLoaderOSGiTest {
         String.join("\t", "cloud.jar", Sha256.of(jar), "cloud/tags;needs=*", OFFERED) + "\n");
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    if (host != null) {
-      host.stop();
-      assertTrue(host.awaitStop(Duration.ofMinutes(2).toMillis()));
-    }
-  }
-
   private PluginLoader start(String type, String... headersOfAnother) throws Exception {
     PluginLoader loader = new PluginLoader(AvailablePlugin.of(appliance.layout()), type);
-    host = new FrameworkHost(directory.resolve("cache"), Map.of(), loader);
-    host.start(appliance.with(Map.of(), appliance.bundle("other", false, false, headersOfAnother)));
+    Path other = appliance.bundle("other", false, false, headersOfAnother).jar();
+    framework.start(directory.resolve("cache"), configAdmin(), bundleAt(other));
+    loader.attach(framework.context());
     return loader;
   }
 
-  private ConfigurationAdmin admin() {
-    return (ConfigurationAdmin) host.service(ConfigurationAdmin.class.getName());
-  }
-
   private Optional<Bundle> bundle(String name) {
-    return Stream.of(FrameworkUtil.getBundle(admin().getClass()).getBundleContext().getBundles())
+    return Stream.of(framework.context().getBundles())
         .filter(bundle -> name.equals(bundle.getSymbolicName()))
         .findFirst();
   }
@@ -82,19 +77,36 @@ class PluginLoaderOSGiTest {
     assertEquals(Set.of("cloud/tags;needs=*"), BundleOffers.DISCOVERY_TYPES.of(appliance.layout()));
   }
 
-  @Test
-  void theConfiguredDiscoveryIsThereWhenTheStartReturns() throws Exception {
-    start("cloud/tags");
-    assertTrue(isActive());
+  /** The launcher starts this framework, because the order of its start is the subject. */
+  @ParameterizedTest
+  @CsvSource({"other/tags, cloud other", "cloud/tags, other"})
+  void theConfiguredDiscoveryIsThereWhenTheStartReturns(String offerOfAnother, String active)
+      throws Exception {
+    PluginLoader loader = new PluginLoader(AvailablePlugin.of(appliance.layout()), "cloud/tags");
+    BundleEntry other = appliance.bundle("other", false, false, TYPES, offerOfAnother);
+    FrameworkHost host = new FrameworkHost(directory.resolve("cache"), Map.of(), loader);
+    try {
+      host.start(appliance.with(Map.of(), other));
+      Object admin = host.service(ConfigurationAdmin.class.getName());
+      assertEquals(
+          active,
+          Stream.of(FrameworkUtil.getBundle(admin.getClass()).getBundleContext().getBundles())
+              .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
+              .filter(bundle -> bundle.getHeaders().get(TYPES) != null)
+              .map(Bundle::getSymbolicName)
+              .sorted()
+              .collect(Collectors.joining(" ")));
+    } finally {
+      host.stop();
+      assertTrue(host.awaitStop(Duration.ofMinutes(2).toMillis()));
+    }
   }
 
   @Test
   void nothingIsLoadedUntilTheConfigurationNamesIt() throws Exception {
     start("static");
     assertEquals(Optional.empty(), bundle("cloud"));
-    admin()
-        .getConfiguration("sh.crit.e2d.core", "?")
-        .update(FrameworkUtil.asDictionary(Map.of("discoveryType", "cloud/tags")));
+    framework.configure("sh.crit.e2d.core", Map.of("discoveryType", "cloud/tags"));
     await().atMost(Duration.ofMinutes(1)).until(this::isActive);
   }
 

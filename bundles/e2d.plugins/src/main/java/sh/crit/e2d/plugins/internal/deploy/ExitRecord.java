@@ -47,7 +47,7 @@ public final class ExitRecord {
    * @param plugins the active plugins; called by any thread
    */
   public Watch watch(Supplier<Collection<Deployment>> plugins) {
-    Thread hook = new Thread(() -> look(plugins.get()), "e2d-plugins-exit");
+    Thread hook = new Thread(() -> noteExitingPlugin(plugins.get()), "e2d-plugins-exit");
     Runtime.getRuntime().addShutdownHook(hook);
     return () -> forget(hook);
   }
@@ -60,7 +60,7 @@ public final class ExitRecord {
     }
   }
 
-  private void look(Collection<Deployment> plugins) {
+  private void noteExitingPlugin(Collection<Deployment> plugins) {
     for (StackTraceElement[] stack : Thread.getAllStackTraces().values()) {
       caller(stack)
           .flatMap(type -> plugins.stream().filter(each -> has(each, type)).findFirst())

@@ -41,7 +41,7 @@ class JarCheckTest {
   private long free = 1L << 40;
 
   @BeforeEach
-  void look() {
+  void createCheck() {
     file = dir.resolve("a.jar");
     PluginPlatform here =
         new PluginPlatform(

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.configAdmin;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.declarativeServices;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.packaged;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -18,15 +22,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
-import org.osgi.service.cm.ConfigurationAdmin;
-import org.osgi.util.tracker.ServiceTracker;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -60,7 +61,6 @@ class SnapshotOSGiTest {
     "sh.crit.e2d.spi.snapshot",
     "sh.crit.e2d.spi.storage",
     "com.google.gson",
-    "org.osgi.service.cm",
     "org.slf4j",
     "org.slf4j.event",
     "org.slf4j.spi",
@@ -68,26 +68,17 @@ class SnapshotOSGiTest {
   };
 
   @TempDir Path dir;
-  private BundleFramework framework;
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
   private final FakeEtcd etcd = new FakeEtcd();
 
   @BeforeEach
   void start() throws Exception {
-    framework = new BundleFramework(dir.resolve("cache"), SHARED);
-    framework.startPackaged("e2d.snapshot");
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    framework.close();
-  }
-
-  private <T> T service(Class<T> type) throws Exception {
-    ServiceTracker<T, T> tracker = new ServiceTracker<>(framework.context(), type, null);
-    tracker.open();
-    T service = tracker.waitForService(PATIENCE.toMillis());
-    assertTrue(service != null, () -> "no " + type);
-    return service;
+    framework.start(
+        dir.resolve("cache"),
+        shared(SHARED),
+        configAdmin(),
+        declarativeServices(),
+        packaged("e2d.snapshot"));
   }
 
   private void configure(String compression) throws Exception {
@@ -109,9 +100,7 @@ class SnapshotOSGiTest {
             dir.resolve("data").toString(),
             "clientUrl",
             FakeEtcd.ENDPOINT);
-    service(ConfigurationAdmin.class)
-        .getConfiguration("sh.crit.e2d.snapshot", "?")
-        .update(FrameworkUtil.asDictionary(config));
+    framework.configure("sh.crit.e2d.snapshot", config);
   }
 
   private static Appliance leading() {
@@ -155,8 +144,8 @@ class SnapshotOSGiTest {
     BundleContext context = framework.context();
     provide(context);
     configure("zstd");
-    Backups backups = service(Backups.class);
-    Snapshots snapshots = service(Snapshots.class);
+    Backups backups = framework.service(Backups.class);
+    Snapshots snapshots = framework.service(Snapshots.class);
 
     E2dException nobody = assertThrows(E2dException.class, backups::newest);
     assertTrue(nobody.getMessage().contains("no storage bundle serves 'file:"));
@@ -171,7 +160,7 @@ class SnapshotOSGiTest {
     assertEquals(7, backups.newest().orElseThrow().revision());
     await().atMost(PATIENCE).until(() -> snapshots.state().newest() != null);
     // A first backup that takes longer than its interval is overdue until it has ended.
-    await().atMost(PATIENCE).until(service(WarningSource.class)::warnings, List::isEmpty);
+    await().atMost(PATIENCE).until(framework.service(WarningSource.class)::warnings, List::isEmpty);
 
     storage.stop();
     assertThrows(E2dException.class, backups::newest);
@@ -201,7 +190,7 @@ class SnapshotOSGiTest {
       framework.install("e2d.storage.file").start();
       configure("gzip");
       context.registerService(Appliance.class, leading(), null);
-      Snapshots snapshots = service(Snapshots.class);
+      Snapshots snapshots = framework.service(Snapshots.class);
 
       await().atMost(PATIENCE).until(() -> !snapshots.list().isEmpty());
 

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.configAdmin;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.declarativeServices;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.packaged;
+import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,10 +19,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
-import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.util.tracker.ServiceTracker;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -31,43 +33,38 @@ class S3OSGiTest {
       List.of("aws.accessKeyId", "aws.secretAccessKey", "aws.endpointUrlSts");
 
   @TempDir Path cache;
-  private BundleFramework framework;
+  @RegisterExtension final BundleFramework framework = new BundleFramework();
   private ServiceTracker<StorageProvider, StorageProvider> providers;
 
   @BeforeEach
   void start() throws Exception {
-    framework =
-        new BundleFramework(
-            cache,
+    framework.start(
+        cache,
+        shared(
             "sh.crit.e2d.api.error",
             "sh.crit.e2d.spi.http",
             "sh.crit.e2d.spi.notice",
             "sh.crit.e2d.spi.storage",
-            "org.osgi.service.cm",
             "org.slf4j",
             "org.slf4j.event",
             "org.slf4j.spi",
-            "org.slf4j.helpers");
-    framework.startPackaged("e2d.storage.s3");
+            "org.slf4j.helpers"),
+        configAdmin(),
+        declarativeServices(),
+        packaged("e2d.storage.s3"));
     providers = new ServiceTracker<>(framework.context(), StorageProvider.class, null);
     providers.open();
   }
 
   @AfterEach
-  void stop() throws Exception {
+  void clearProperties() {
     PROPERTIES.forEach(System::clearProperty);
-    framework.close();
   }
 
   private void configure(String endpoint, String role) throws IOException {
-    BundleContext context = framework.context();
-    ConfigurationAdmin admin =
-        context.getService(context.getServiceReference(ConfigurationAdmin.class));
     Map<String, Object> values =
         Map.of("endpoint", endpoint, "pathStyle", true, "roleArn", role, "region", "eu-west-1");
-    admin
-        .getConfiguration("sh.crit.e2d.storage.s3", "?")
-        .update(FrameworkUtil.asDictionary(values));
+    framework.configure("sh.crit.e2d.storage.s3", values);
   }
 
   private void find(String url) throws Exception {
