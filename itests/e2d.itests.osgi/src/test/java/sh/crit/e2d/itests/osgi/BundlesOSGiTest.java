@@ -31,6 +31,7 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.launcher.internal.framework.SystemPackages;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.etcd.DataDirectory;
@@ -58,7 +59,7 @@ class BundlesOSGiTest {
         frameworkProperty("e2d.home").value(home.toString()),
         frameworkProperty("e2d.version").value("test"),
         frameworkProperty("e2d.config.text").value(yaml()),
-        frameworkProperty("gosh.args").value("--nointeractive"),
+        frameworkProperty("e2d.dataDir").value(directory.resolve("data").toString()),
         bundles(home.resolve("bundles")));
   }
 
@@ -80,6 +81,8 @@ class BundlesOSGiTest {
               .filter(file -> file.toString().endsWith(".jar"))
               .sorted()
               .map(BundleOptions::bundleAt)
+              // As in the appliance, this one is not started, because it would open a console.
+              .map(bundle -> bundle.start(!bundle.getURL().contains("gogo.jline")))
               .toArray(Option[]::new));
     }
   }
@@ -114,6 +117,7 @@ class BundlesOSGiTest {
             EtcdCluster.class,
             DataDirectory.class,
             Gossip.class,
+            Plugins.class,
             DiscoveryProvider.class)) {
       assertNotNull(framework.service(type));
     }
