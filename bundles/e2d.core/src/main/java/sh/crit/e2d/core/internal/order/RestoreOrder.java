@@ -21,7 +21,7 @@ import sh.crit.e2d.core.internal.engine.Restorer;
 import sh.crit.e2d.spi.order.OversizedBackup;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
-/** Restores a backup in place of the running cluster, or one that nodes without data refuse. */
+/** Restores a backup in place of the running cluster. */
 final class RestoreOrder {
   private static final Duration ABSENCE = Duration.ofSeconds(6);
   private static final Duration STATUS = Duration.ofSeconds(10);
@@ -29,16 +29,18 @@ final class RestoreOrder {
 
   private final NodeControl control;
   private final Restorer restorer;
+  private final WithheldBackups withheld;
   private final PreChangeBackup preChangeBackup;
 
   RestoreOrder(EngineParts parts, NodeControl control) {
     this.control = control;
     this.restorer = parts.restorer();
+    this.withheld = new WithheldBackups(control, restorer);
     this.preChangeBackup = parts.preChangeBackup();
   }
 
-  PreparedOrder prepare(String subject) throws E2dException {
-    return prepare(subject, List::of);
+  PreparedOrder prepare(String id) throws E2dException {
+    return prepare(id, List::of);
   }
 
   /**
@@ -46,50 +48,21 @@ final class RestoreOrder {
    *
    * @param last may still refuse, after the backup is verified
    */
-  PreparedOrder prepare(String subject, PreparedOrder.Action last) throws E2dException {
+  PreparedOrder prepare(String id, PreparedOrder.Action last) throws E2dException {
     if (!preChangeBackup.configured()) {
       throw NodeControl.refused("no backups are configured: snapshot.file is not set");
     }
-    Optional<String> withheld = restorer.withheld().filter(any -> isDown(control));
-    if (withheld.filter(state -> state.contains("@")).isPresent()) {
-      return choose(restorer.find(subject), restorer.find(withheld.get()));
-    }
-    if (withheld.filter(base(subject)::equals).isPresent()) {
-      return release(subject);
+    Optional<PreparedOrder> release = withheld.prepare(id);
+    if (release.isPresent()) {
+      return release.get();
     }
     CurrentCluster cluster = control.cluster();
     requireWhole(cluster);
-    Restorer.Known backup = restorer.find(subject);
+    Restorer.Known backup = restorer.find(id);
     return new PreparedOrder(
         cluster.basis() + " " + backup.id() + backup.problem(),
         effects(cluster, backup),
         () -> offer(backup, last));
-  }
-
-  /**
-   * Only offers the backup: the rules for a lost cluster decide whether and when it is restored.
-   */
-  private PreparedOrder release(String backup) throws E2dException {
-    control.requireNoCluster(control.seen());
-    List<String> effects =
-        List.of(
-            "backup "
-                + backup
-                + " may be restored although it is not encrypted: whoever can write to the store"
-                + " may have chosen its content",
-            "the nodes restore it after this command on each of them, or after healthCheckTimeout;"
-                + " new backups are encrypted");
-    return releasing(backup, effects);
-  }
-
-  private PreparedOrder releasing(String backup, List<String> effects) {
-    return new PreparedOrder(
-        backup,
-        effects,
-        () -> {
-          restorer.release(backup);
-          return effects;
-        });
   }
 
   /** Whether this node has no etcd to restore in place of, nor one to back up before. */
@@ -99,33 +72,6 @@ final class RestoreOrder {
             .lastSeen()
             .filter(seen -> !seen.etcd().running() && seen.cluster().value().isEmpty())
             .isPresent();
-  }
-
-  private static String base(String state) {
-    return state.split("@", 2)[0];
-  }
-
-  /**
-   * Lets nodes that wait restore less than was stored.
-   *
-   * @param works the last state before the changes that cannot be applied
-   */
-  private PreparedOrder choose(Restorer.Known chosen, Restorer.Known works) throws E2dException {
-    control.requireNoCluster(control.seen());
-    if (!base(chosen.id()).equals(base(works.id())) || chosen.revision() > works.revision()) {
-      throw NodeControl.refused(
-          ("the nodes wait to restore backup %s, whose changes work up to revision %s; name that or"
-                  + " an earlier revision of it: e2d restore %s")
-              .formatted(base(works.id()), works.revision(), works.id()));
-    }
-    List<String> effects =
-        List.of(
-            "the nodes restore %s, because the changes after revision %s cannot be applied"
-                .formatted(chosen.id(), works.revision()),
-            "everything written after revision %s is lost (the store reaches revision %s)"
-                .formatted(chosen.revision(), restorer.find("").revision()),
-            "nothing is deleted in the store, and the other nodes need no order of their own");
-    return releasing(chosen.id(), effects);
   }
 
   /** The nodes that see newer backups than this node, one line each. */

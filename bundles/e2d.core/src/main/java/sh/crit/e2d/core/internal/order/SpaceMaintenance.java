@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -40,20 +39,13 @@ public final class SpaceMaintenance {
    */
   private static final long NOTICE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** The pause between two counts of what a full database has free. */
-  private static final long COUNT_NANOS = Duration.ofMinutes(1).toNanos();
-
-  /** An alarm that returns so soon was raised by a member with another quota. */
-  private static final long RETURNS_NANOS = Duration.ofMinutes(5).toNanos();
-
-  private static final Pattern FULL = Pattern.compile("memberID:(\\d+) +alarm:NOSPACE");
-
   /** Members of these versions could differ after a crash during defragmentation. */
   private static final String UNSAFE = "3\\.5\\.[0-5]";
 
   private final EngineParts parts;
   private final NodeControl control;
   private final Defragmentation defragmentation;
+  private final SpaceAlarm alarm;
   private DatabaseGrowth growth = DatabaseGrowth.UNKNOWN;
   private long clusterId;
   private long memberId;
@@ -62,10 +54,7 @@ public final class SpaceMaintenance {
   private long aheadNanos;
   private Optional<Long> attemptNanos = Optional.empty();
   private Optional<Long> deferredNanos = Optional.empty();
-  private Optional<Long> countedNanos = Optional.empty();
-  private volatile Optional<Long> liftedNanos = Optional.empty();
   private volatile Optional<SpaceView> view = Optional.empty();
-  private volatile String lowerQuota = "";
   private volatile Optional<String> planned = Optional.empty();
   private volatile Optional<String> obstacle = Optional.empty();
 
@@ -73,6 +62,7 @@ public final class SpaceMaintenance {
     this.parts = parts;
     this.control = control;
     this.defragmentation = defragmentation;
+    this.alarm = new SpaceAlarm(parts);
   }
 
   /** What the only member is about to do, or why it waits, in one line; empty for nothing. */
@@ -110,12 +100,10 @@ public final class SpaceMaintenance {
       // What was tried on the former database says nothing about a restored one.
       clusterId = own.clusterId();
       attemptNanos = Optional.empty();
-      countedNanos = Optional.empty();
-      liftedNanos = Optional.empty();
+      alarm.reset();
     }
     if (!NodeControl.file(own).hasRoom()) {
-      // An alarm that returns now needs no other explanation.
-      liftedNanos = Optional.empty();
+      alarm.noteNoRoom();
     }
     // A restored database has another size, and other members.
     growth =
@@ -166,7 +154,7 @@ public final class SpaceMaintenance {
       return;
     }
     if (full && leads) {
-      acceptWrites(cluster, healthy, own.problems());
+      alarm.acceptWrites(cluster, healthy, own);
     }
   }
 
@@ -237,7 +225,7 @@ public final class SpaceMaintenance {
       obstacle = Optional.empty();
     } catch (E2dException e) {
       if (e.code() == ErrorCode.REFUSED_FOR_NOW) {
-        LOG.debug("the next look tries to defragment again: {}", e.getMessage());
+        LOG.debug("the next check tries to defragment again: {}", e.getMessage());
         attemptNanos = before;
       } else {
         String line = "etcd's database should be defragmented: " + e.getMessage();
@@ -250,56 +238,10 @@ public final class SpaceMaintenance {
     return !attemptNanos.equals(before);
   }
 
-  private void acceptWrites(
-      CurrentCluster cluster, Map<Member, MemberStatus> healthy, List<String> problems)
-      throws E2dException {
-    long now = parts.scheduler().nanos();
-    if (!healthy.isEmpty()
-        && healthy.values().stream().allMatch(status -> NodeControl.file(status).hasRoom())) {
-      lowerQuota = isLiftedLately(now) ? lowerQuota(cluster, problems) : "";
-      parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
-      liftedNanos = Optional.of(now);
-      LOG.info("the database has room again, so etcd accepts writes");
-    } else if (countedNanos.filter(at -> now - at < COUNT_NANOS).isEmpty()) {
-      // etcd counts the pages of deleted keys with its next write, and lifting the alarm is one.
-      // The next write of a client brings the alarm back.
-      countedNanos = Optional.of(now);
-      parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
-    }
-  }
-
-  private boolean isLiftedLately(long now) {
-    return liftedNanos.filter(at -> now - at < RETURNS_NANOS).isPresent();
-  }
-
-  /** Until version 3.6 a member does not tell its quota, but whose alarm it is. */
-  private String lowerQuota(CurrentCluster cluster, List<String> problems) {
-    String members =
-        problems.stream()
-            .flatMap(problem -> FULL.matcher(problem).results())
-            .map(alarm -> Long.parseUnsignedLong(alarm.group(1)))
-            .distinct()
-            .filter(id -> id != memberId)
-            .flatMap(id -> cluster.reading().member(id).stream())
-            .map(Member::name)
-            .collect(Collectors.joining(", "));
-    if (members.isEmpty()) {
-      return "";
-    }
-    return "etcd's alarm NOSPACE returns although the database has room: "
-        + members
-        + " has a lower quota-backend-bytes in etcd.flags than this node; write the same on all";
-  }
-
-  /** The problems of the last looks that an operator should solve, in one line each. */
+  /** The problems of the last checks that an operator should solve, in one line each. */
   public List<String> warnings() {
-    Stream<String> returning =
-        isLiftedLately(parts.scheduler().nanos()) ? Stream.of(lowerQuota) : Stream.empty();
-    return Stream.of(
-            returning.filter(line -> !line.isEmpty()),
-            obstacle.stream(),
-            view.flatMap(SpaceMaintenance::warning).stream())
-        .flatMap(lines -> lines)
+    return Stream.of(alarm.warning(), obstacle, view.flatMap(SpaceMaintenance::warning))
+        .flatMap(Optional::stream)
         .toList();
   }
 

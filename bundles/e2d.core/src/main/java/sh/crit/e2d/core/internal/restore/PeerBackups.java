@@ -96,7 +96,7 @@ final class PeerBackups {
       return database.fetched();
     } finally {
       if (!whole) {
-        StoreRestorer.delete(to);
+        RestoreDirectory.delete(to);
       }
     }
   }
@@ -207,7 +207,7 @@ final class PeerBackups {
         }
       }
     } catch (IOException e) {
-      throw StoreRestorer.unusable(to, e);
+      throw RestoreDirectory.unusable(to, e);
     }
     if (written != bytes || !Sha256.hex(digest.digest()).equals(holder.database().sha256())) {
       String why = "what " + holder.node().name() + " sent does not match its checksum";

@@ -2,6 +2,7 @@ package sh.crit.e2d.core.internal.restore;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,16 +99,20 @@ public final class RestoreReadiness implements AutoCloseable {
             unused -> checked("", () -> newest.get().map(o -> o.id() + " " + o.time()).orElse("")));
   }
 
-  /** The newest backup of each node that reports one, as its ID and its time. */
-  Map<NodeInfo, String> newest(List<NodeInfo> others) {
+  /** The ID of the newest backup of each node that reports one after a time. */
+  Map<NodeInfo, String> newerThan(Instant time, List<NodeInfo> others) {
     Map<NodeInfo, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
     others.forEach(o -> replies.put(o, questions.ask(o, NEWEST, "", NEWEST_TIMEOUT)));
     Map<NodeInfo, String> newest = new LinkedHashMap<>();
     replies.forEach(
         (node, reply) -> {
           Reply told = reply.join();
-          if (told.outcome() == Outcome.ANSWERED && !told.text().isEmpty()) {
-            newest.put(node, told.text().lines().findFirst().orElse(""));
+          String[] words = told.text().lines().findFirst().orElse("").split(" ", 2);
+          if (told.outcome() == Outcome.ANSWERED
+              && words.length == 2
+              && words[1].matches("\\d{1,18}")
+              && Long.parseLong(words[1]) > time.toEpochMilli()) {
+            newest.put(node, words[0]);
           }
         });
     return newest;

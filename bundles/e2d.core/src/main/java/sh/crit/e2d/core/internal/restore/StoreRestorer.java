@@ -1,21 +1,13 @@
 package sh.crit.e2d.core.internal.restore;
 
-import com.google.gson.Gson;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -29,9 +21,6 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.Restorer;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileTree;
-import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.gossip.Questions;
@@ -39,19 +28,11 @@ import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.standby.Standbys;
 
-/**
- * Restores backups with the services of the snapshot bundle. One call at a time.
- *
- * <p>Until they are complete, all files are in a directory of their own. Leftovers of an earlier
- * attempt can be made again at any time, so they are deleted before the next one.
- */
+/** Restores backups with the services of the snapshot bundle. One call at a time. */
 public final class StoreRestorer implements Restorer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRestorer.class);
 
-  private static final String VOLATILE = "/_e2d";
-  private static final String MARKER = VOLATILE + "/snapshot";
-
-  private final NodeFiles files;
+  private final RestoreDirectory directory;
   private final Supplier<Optional<Backups>> backups;
   private final Supplier<Optional<Snapshots>> snapshots;
   private final EtcdRestore restore;
@@ -95,7 +76,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
       EtcdContent content,
       Peers others,
       Listener listener) {
-    this.files = files;
+    this.directory = new RestoreDirectory(files.restore());
     this.backups = backups;
     this.snapshots = snapshots;
     this.restore = restore;
@@ -147,7 +128,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   /** Reads the backup from this node's store or, if that fails, from a node that can read it. */
   @Override
   public void prepare(Ballot ballot, String name) throws E2dException {
-    clear();
+    directory.clear();
     announced = peers.announced(ballot.backup()).or(() -> announced);
     Optional<E2dException> unreadable =
         shared.use(
@@ -161,9 +142,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
               }
             });
     if (unreadable.isPresent()) {
-      Path database = prepared(ballot).resolveSibling("received.db");
+      Path database = directory.prepared(ballot).resolveSibling("received.db");
       make(ballot, name, database, peers.fetch(ballot.backup(), database, unreadable.get()));
-      delete(database);
+      RestoreDirectory.delete(database);
     }
   }
 
@@ -182,18 +163,13 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         new EtcdRestore.Order(
             database,
             false,
-            prepared(ballot),
+            directory.prepared(ballot),
             name,
             ballot.founders(),
             ballot.token(),
             TimeShift.bump(ballot),
             TimeShift.age(ballot, fetched)));
-    Path marker = new NodeFiles(prepared(ballot)).restoreMarker();
-    try {
-      DurableFile.replace(marker, marker(ballot));
-    } catch (IOException e) {
-      throw unusable(marker, e);
-    }
+    marker(ballot).writeTo(directory.prepared(ballot));
     listener.restoring(ballot.backup(), database, fetched);
   }
 
@@ -223,19 +199,12 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public List<String> newerElsewhere(List<NodeInfo> others, Known chosen) {
-    long time = Instant.parse(chosen.time()).toEpochMilli();
     List<String> lines = new ArrayList<>();
     readiness
-        .newest(others)
+        .newerThan(Instant.parse(chosen.time()), others)
         .forEach(
-            (node, newest) -> {
-              String[] told = newest.split(" ", 2);
-              String id = told[0];
-              boolean newer =
-                  told.length == 2
-                      && told[1].matches("\\d{1,18}")
-                      && Long.parseLong(told[1]) > time;
-              if (newer && !isSeen(id)) {
+            (node, id) -> {
+              if (!isSeen(id)) {
                 lines.add(
                     node.name()
                         + " has newer backups, up to "
@@ -260,7 +229,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public void prove(String backup) throws E2dException {
-    clear();
+    directory.clear();
     LOG.info("verifying backup {} before any data is moved aside", backup);
     Optional<E2dException> unreadable = shared.use(backup, (database, fetched) -> {});
     if (unreadable.isPresent()) {
@@ -275,8 +244,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public void adopt(Ballot ballot) throws E2dException {
-    restore.adopt(prepared(ballot));
-    clear();
+    restore.adopt(directory.prepared(ballot));
+    directory.clear();
   }
 
   /** Deletes files that other nodes do not need any more. */
@@ -287,35 +256,18 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   @Override
   public void tidy() {
     shared.tidy();
-    if (Files.notExists(files.restore())) {
-      return;
-    }
-    try {
-      clear();
-    } catch (E2dException e) {
-      LOG.warn("could not delete the files of an earlier restore: {}", e.getMessage());
-    }
+    directory.tidy();
   }
 
   @Override
   public void mark(List<String> endpoints, Ballot ballot, Duration deadline) throws E2dException {
-    if (content.mark(endpoints, VOLATILE, MARKER, marker(ballot), deadline)) {
+    if (marker(ballot).putInto(content, endpoints, deadline)) {
       LOG.info("marked the cluster as restored from backup {}", ballot.backup());
     }
   }
 
-  /** Tells where the cluster comes from, so that its backups replace those of the former one. */
-  private String marker(Ballot ballot) {
-    Map<String, String> marker = new TreeMap<>();
-    marker.put("backup", ballot.backup());
-    if (ballot.instead() != 0) {
-      marker.put("instead", HexId.format(ballot.instead()));
-    }
-    if (ballot.time() != 0) {
-      marker.put("time", Instant.ofEpochMilli(ballot.time()).toString());
-    }
-    clusterOf(ballot.backup()).ifPresent(cluster -> marker.put("cluster", cluster));
-    return new Gson().toJson(marker);
+  private RestoreMarker marker(Ballot ballot) {
+    return new RestoreMarker(ballot, clusterOf(ballot.backup()));
   }
 
   /** Empty if it is unknown, as for another program's backup; a restore does not depend on it. */
@@ -343,48 +295,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         "the bundle e2d.snapshot has not started yet");
   }
 
-  private Path prepared(Ballot ballot) {
-    return files.restore().resolve(digest(ballot.token()));
-  }
-
-  private void clear() throws E2dException {
-    try {
-      Files.createDirectories(files.restore());
-      try (Stream<Path> all = Files.list(files.restore())) {
-        for (Path path : all.toList()) {
-          FileTree.delete(path);
-        }
-      }
-    } catch (IOException e) {
-      throw unusable(files.restore(), e);
-    }
-  }
-
-  static void delete(Path path) throws E2dException {
-    try {
-      Files.deleteIfExists(path);
-    } catch (IOException e) {
-      throw unusable(path, e);
-    }
-  }
-
-  static E2dException unusable(Path path, IOException cause) {
-    return new E2dException(
-        ErrorCode.STORAGE_UNUSABLE,
-        "core.restore",
-        path.toString(),
-        path + " cannot be used for a restore: " + cause.getMessage(),
-        cause);
-  }
-
   @Override
   public void close() {
     shared.close();
     readiness.close();
-  }
-
-  private static String digest(String token) {
-    byte[] hash = Sha256.begin().digest(token.getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().formatHex(hash, 0, 8);
   }
 }

@@ -1,0 +1,82 @@
+package sh.crit.e2d.core.internal.order;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.spi.order.PreparedOrder;
+
+/** Lets nodes without a cluster restore a backup that they refuse until an operator orders it. */
+final class WithheldBackups {
+  private final NodeControl control;
+  private final Restorer restorer;
+
+  WithheldBackups(NodeControl control, Restorer restorer) {
+    this.control = control;
+    this.restorer = restorer;
+  }
+
+  /** Makes the plan; empty if this node does not wait for such an order. */
+  Optional<PreparedOrder> prepare(String backup) throws E2dException {
+    Optional<String> withheld = restorer.withheld().filter(any -> RestoreOrder.isDown(control));
+    if (withheld.filter(state -> state.contains("@")).isPresent()) {
+      return Optional.of(choose(restorer.find(backup), restorer.find(withheld.get())));
+    }
+    return withheld.filter(base(backup)::equals).isPresent()
+        ? Optional.of(release(backup))
+        : Optional.empty();
+  }
+
+  /**
+   * Only offers the backup: the rules for a lost cluster decide whether and when it is restored.
+   */
+  private PreparedOrder release(String backup) throws E2dException {
+    control.requireNoCluster(control.seen());
+    List<String> effects =
+        List.of(
+            "backup "
+                + backup
+                + " may be restored although it is not encrypted: whoever can write to the store"
+                + " may have chosen its content",
+            "the nodes restore it after this command on each of them, or after healthCheckTimeout;"
+                + " new backups are encrypted");
+    return releasing(backup, effects);
+  }
+
+  /**
+   * Lets nodes that wait restore less than was stored.
+   *
+   * @param works the last state before the changes that cannot be applied
+   */
+  private PreparedOrder choose(Restorer.Known chosen, Restorer.Known works) throws E2dException {
+    control.requireNoCluster(control.seen());
+    if (!base(chosen.id()).equals(base(works.id())) || chosen.revision() > works.revision()) {
+      throw NodeControl.refused(
+          ("the nodes wait to restore backup %s, whose changes work up to revision %s; name that or"
+                  + " an earlier revision of it: e2d restore %s")
+              .formatted(base(works.id()), works.revision(), works.id()));
+    }
+    List<String> effects =
+        List.of(
+            "the nodes restore %s, because the changes after revision %s cannot be applied"
+                .formatted(chosen.id(), works.revision()),
+            "everything written after revision %s is lost (the store reaches revision %s)"
+                .formatted(chosen.revision(), restorer.find("").revision()),
+            "nothing is deleted in the store, and the other nodes need no order of their own");
+    return releasing(chosen.id(), effects);
+  }
+
+  private PreparedOrder releasing(String backup, List<String> effects) {
+    return new PreparedOrder(
+        backup,
+        effects,
+        () -> {
+          restorer.release(backup);
+          return effects;
+        });
+  }
+
+  private static String base(String state) {
+    return state.split("@", 2)[0];
+  }
+}

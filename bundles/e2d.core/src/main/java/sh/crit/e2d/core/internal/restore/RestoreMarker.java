@@ -1,0 +1,57 @@
+package sh.crit.e2d.core.internal.restore;
+
+import com.google.gson.Gson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+
+/**
+ * Tells where a restored cluster comes from, so that its backups replace those of the former one.
+ */
+final class RestoreMarker {
+  private static final String VOLATILE = "/_e2d";
+  private static final String MARKER = VOLATILE + "/snapshot";
+
+  private final String json;
+
+  /** The cluster that made the backup may be unknown. */
+  RestoreMarker(Ballot ballot, Optional<String> origin) {
+    Map<String, String> marker = new TreeMap<>();
+    marker.put("backup", ballot.backup());
+    if (ballot.instead() != 0) {
+      marker.put("instead", HexId.format(ballot.instead()));
+    }
+    if (ballot.time() != 0) {
+      marker.put("time", Instant.ofEpochMilli(ballot.time()).toString());
+    }
+    origin.ifPresent(cluster -> marker.put("cluster", cluster));
+    json = new Gson().toJson(marker);
+  }
+
+  /** Writes it into a data directory, because clients are served before etcd has the key. */
+  void writeTo(Path dataDir) throws E2dException {
+    Path file = new NodeFiles(dataDir).restoreMarker();
+    try {
+      DurableFile.replace(file, json);
+    } catch (IOException e) {
+      throw RestoreDirectory.unusable(file, e);
+    }
+  }
+
+  /** Replaces the cluster's volatile keys by it. Returns false if that was done before. */
+  boolean putInto(EtcdContent content, List<String> endpoints, Duration deadline)
+      throws E2dException {
+    return content.mark(endpoints, VOLATILE, MARKER, json, deadline);
+  }
+}
