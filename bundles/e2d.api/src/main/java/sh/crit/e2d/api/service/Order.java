@@ -1,17 +1,76 @@
 package sh.crit.e2d.api.service;
 
+import java.nio.file.Path;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
 /**
- * An order of the operator.
+ * An order of the operator, in the words of a command line. Code creates one from an {@link
+ * Intent}, for example {@code new Order.Defrag(true).order()}, and reads it with {@link #intent}.
  *
  * @param kind the kind of order
- * @param subject the name of a member or node; empty for none or for this node
+ * @param subject the argument as text, which {@link Kind} describes; empty for none
  * @param confirmation the id of the plan that the operator has confirmed; empty to get a plan
  * @param withoutBackup whether to skip the backup before the order
  */
 public record Order(Kind kind, String subject, String confirmation, boolean withoutBackup) {
+  private static final String ALL = "all";
+  private static final String FORCE = "force";
+
   /** An order with a backup before it, if backups are configured. */
   public Order(Kind kind, String subject, String confirmation) {
     this(kind, subject, confirmation, false);
+  }
+
+  /** The same order with the confirmation of a plan. */
+  public Order confirmed(String planId) {
+    return new Order(kind, subject, planId, withoutBackup);
+  }
+
+  /**
+   * Reads the subject as the kind requires.
+   *
+   * @throws E2dException PRECONDITION_FAILED if an order of this kind cannot have the subject
+   */
+  public Intent intent() throws E2dException {
+    Optional<String> named = Optional.of(subject).filter(text -> !text.isEmpty());
+    return switch (kind) {
+      case PAUSE -> new Pause();
+      case RESUME -> new Resume();
+      case LEAVE -> new Leave();
+      case REMOVE -> new Remove(subject);
+      case MOVE_LEADER -> new MoveLeader(named);
+      case RESTART -> new Restart(named);
+      case UPGRADE -> new Upgrade(binary());
+      case DEFRAG -> new Defrag(all());
+      case BOOTSTRAP -> new Bootstrap();
+      case RECOVER -> new Recover(subject);
+      case RESTORE -> new Restore(subject);
+      case TAKEOVER -> new Takeover(subject.equals(FORCE));
+      case FOLLOW -> new Follow(named);
+    };
+  }
+
+  private Optional<Path> binary() throws E2dException {
+    if (subject.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!subject.startsWith("/")) {
+      throw refused("'" + subject + "' is not absolute; give the full path of the new etcd");
+    }
+    return Optional.of(Path.of(subject).normalize());
+  }
+
+  private boolean all() throws E2dException {
+    if (!subject.isEmpty() && !subject.equals(ALL)) {
+      throw refused("defrag accepts only 'all'; to defragment one member, run it on that node");
+    }
+    return subject.equals(ALL);
+  }
+
+  private static E2dException refused(String why) {
+    return new E2dException(ErrorCode.PRECONDITION_FAILED, "order", "", why);
   }
 
   /** The kinds of orders. */
@@ -82,6 +141,116 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
     /** Whether a backup is made before it, if backups are configured. */
     public boolean backedUp() {
       return backedUp;
+    }
+  }
+
+  /** What is ordered, with typed arguments. There is one record for each {@link Kind}. */
+  public sealed interface Intent {
+    /** The order for it, which is not confirmed yet and does not skip the backup. */
+    Order order();
+  }
+
+  /** The intent of {@link Kind#PAUSE}. */
+  public record Pause() implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.PAUSE, "", "");
+    }
+  }
+
+  /** The intent of {@link Kind#RESUME}. */
+  public record Resume() implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.RESUME, "", "");
+    }
+  }
+
+  /** The intent of {@link Kind#LEAVE}. */
+  public record Leave() implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.LEAVE, "", "");
+    }
+  }
+
+  /** Removes a member from the cluster. */
+  public record Remove(String member) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.REMOVE, member, "");
+    }
+  }
+
+  /** Makes a member the leader; without one, any other healthy voter. */
+  public record MoveLeader(Optional<String> to) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.MOVE_LEADER, to.orElse(""), "");
+    }
+  }
+
+  /** Restarts the local etcd. If a node is named, it must be this one. */
+  public record Restart(Optional<String> node) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.RESTART, node.orElse(""), "");
+    }
+  }
+
+  /** Changes to the etcd at an absolute path; without one, to the configured etcd. */
+  public record Upgrade(Optional<Path> binary) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.UPGRADE, binary.map(Path::toString).orElse(""), "");
+    }
+  }
+
+  /** Defragments the database of the local etcd, or those of all members. */
+  public record Defrag(boolean all) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.DEFRAG, all ? ALL : "", "");
+    }
+  }
+
+  /** The intent of {@link Kind#BOOTSTRAP}. */
+  public record Bootstrap() implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.BOOTSTRAP, "", "");
+    }
+  }
+
+  /** Continues the cluster with the data of a node, which must be this one. */
+  public record Recover(String node) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.RECOVER, node, "");
+    }
+  }
+
+  /** Restores the running cluster from the backup with an ID. */
+  public record Restore(String backup) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.RESTORE, backup, "");
+    }
+  }
+
+  /** Makes this cluster the primary; with force, without waiting for the other one. */
+  public record Takeover(boolean force) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.TAKEOVER, force ? FORCE : "", "");
+    }
+  }
+
+  /** Makes this cluster a standby of a store; without a URL, of its successor or primary. */
+  public record Follow(Optional<String> url) implements Intent {
+    @Override
+    public Order order() {
+      return new Order(Kind.FOLLOW, url.orElse(""), "");
     }
   }
 }

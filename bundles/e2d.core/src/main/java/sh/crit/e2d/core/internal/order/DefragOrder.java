@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -54,15 +55,11 @@ final class DefragOrder implements AutoCloseable {
     this.answering = parts.questions().answer(TOPIC, Questions.Asker.ANYBODY, this::answer);
   }
 
-  PreparedOrder prepare(String subject, Consumer<String> progress) throws E2dException {
-    if (!subject.isEmpty() && !subject.equals("all")) {
-      throw NodeControl.refused(
-          "defrag accepts only 'all'; to defragment one member, run it on that node");
-    }
+  PreparedOrder prepare(Order.Defrag order, Consumer<String> progress) throws E2dException {
     CurrentCluster cluster = control.cluster();
     List<Member> members =
         cluster.reading().members().stream()
-            .filter(member -> subject.equals("all") || isOwn(member))
+            .filter(member -> order.all() || isOwn(member))
             .sorted(Comparator.comparing(member -> member.id() == cluster.reading().leaderId()))
             .toList();
     if (members.isEmpty()) {
@@ -76,7 +73,7 @@ final class DefragOrder implements AutoCloseable {
     for (Member member : members) {
       if (voters.contains(member)) {
         Optional<String> unused = obstacle(member);
-      } else if (!member.learner() && subject.isEmpty()) {
+      } else if (!member.learner() && !order.all()) {
         throw NodeControl.refused("the etcd of this node does not answer; see e2d status");
       }
     }

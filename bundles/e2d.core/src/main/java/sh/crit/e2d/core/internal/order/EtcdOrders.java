@@ -31,10 +31,11 @@ final class EtcdOrders {
     this.downgrade = new Downgrade(control);
   }
 
-  PreparedOrder restart(String subject) throws E2dException {
+  PreparedOrder restart(Order.Restart order) throws E2dException {
     String name = control.seen().self().name();
-    if (!subject.isEmpty() && !subject.equals(name)) {
-      throw NodeControl.refused("this node is " + name + "; run the command on " + subject);
+    String wanted = order.node().orElse(name);
+    if (!wanted.equals(name)) {
+      throw NodeControl.refused("this node is " + name + "; run the command on " + wanted);
     }
     RollingChange.Others others = rolling.check();
     program.check();
@@ -78,9 +79,9 @@ final class EtcdOrders {
    * @throws E2dException PRECONDITION_FAILED if the whole cluster would be downgraded, which a
    *     single outdated configuration must not cause
    */
-  Order.Kind forConfiguration() throws E2dException {
+  Order.Intent forConfiguration() throws E2dException {
     if (minorUpgrade().isEmpty()) {
-      return Order.Kind.RESTART;
+      return new Order.Restart(Optional.empty());
     }
     String next = program.nextVersion();
     if (Lineage.isDowngrade(next, control.cluster().versions())) {
@@ -89,7 +90,7 @@ final class EtcdOrders {
               + Lineage.line(next)
               + " only by order: e2d upgrade on one node, which the others then follow");
     }
-    return Order.Kind.UPGRADE;
+    return new Order.Upgrade(Optional.empty());
   }
 
   /** The version of the running etcd; empty when it does not answer. */
@@ -101,17 +102,9 @@ final class EtcdOrders {
     }
   }
 
-  /**
-   * Prepares the change to another etcd program.
-   *
-   * @param binary absolute path; empty for the configured one
-   */
-  PreparedOrder upgrade(String binary) throws E2dException {
-    if (!binary.isEmpty() && !binary.startsWith("/")) {
-      throw NodeControl.refused(
-          "'" + binary + "' is not absolute; give the full path of the new etcd");
-    }
-    Path target = binary.isEmpty() ? program.configured() : Path.of(binary).normalize();
+  /** Prepares the change to another etcd program. */
+  PreparedOrder upgrade(Order.Upgrade order) throws E2dException {
+    Path target = order.binary().isPresent() ? order.binary().get() : program.configured();
     String next = program.version(target);
     RollingChange.Others others = rolling.check();
     program.check();

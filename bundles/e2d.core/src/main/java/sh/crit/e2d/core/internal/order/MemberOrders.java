@@ -6,6 +6,7 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
@@ -26,18 +27,19 @@ final class MemberOrders {
     this.control = control;
   }
 
-  PreparedOrder remove(String subject) throws E2dException {
+  PreparedOrder remove(Order.Remove order) throws E2dException {
+    String name = order.member();
     CurrentCluster cluster = control.cluster();
-    Member member = cluster.named(subject);
+    Member member = cluster.named(name);
     boolean own =
         control.lastSeen().flatMap(cluster::own).filter(m -> m.id() == member.id()).isPresent();
     if (own) {
-      throw refused(subject, subject + " is this node; use e2d leave instead");
+      throw refused(name, name + " is this node; use e2d leave instead");
     }
     cluster.requireNoneLeaving(control.present(), member);
     List<Member> rest = cluster.healthyVotersBut(member);
     long votersAfter = cluster.reading().voters() - (member.learner() ? 0 : 1);
-    requireQuorumOf(rest, votersAfter, subject);
+    requireQuorumOf(rest, votersAfter, name);
     boolean leads = member.id() == cluster.reading().leaderId();
     List<String> effects = removalEffects(member, rest, votersAfter, leads);
     return new PreparedOrder(
@@ -114,21 +116,21 @@ final class MemberOrders {
     }
   }
 
-  PreparedOrder moveLeader(String subject) throws E2dException {
+  PreparedOrder moveLeader(Order.MoveLeader order) throws E2dException {
+    String name = order.to().orElse("");
     CurrentCluster cluster = control.cluster();
     Member leader =
         cluster
             .leader()
             .orElseThrow(
-                () ->
-                    refused(subject, "the cluster has no leader at the moment; try again shortly"));
-    Member to = subject.isEmpty() ? anyBut(cluster, leader) : cluster.named(subject);
+                () -> refused(name, "the cluster has no leader at the moment; try again shortly"));
+    Member to = order.to().isEmpty() ? anyBut(cluster, leader) : cluster.named(name);
     if (to.id() == leader.id()) {
-      throw refused(subject, CurrentCluster.label(to) + " is the leader already");
+      throw refused(name, CurrentCluster.label(to) + " is the leader already");
     }
     if (to.learner() || !cluster.answers(to)) {
       String why = to.learner() ? " is a learner and cannot be the leader" : " does not answer";
-      throw refused(subject, CurrentCluster.label(to) + why + "; name a healthy voter");
+      throw refused(name, CurrentCluster.label(to) + why + "; name a healthy voter");
     }
     String effect =
         "leadership moves from " + CurrentCluster.label(leader) + " to " + CurrentCluster.label(to);
@@ -160,7 +162,7 @@ final class MemberOrders {
     return members.stream().flatMap(m -> m.clientUrls().stream()).toList();
   }
 
-  private static E2dException refused(String subject, String why) {
-    return new E2dException(ErrorCode.PRECONDITION_FAILED, "order", subject, why);
+  private static E2dException refused(String name, String why) {
+    return new E2dException(ErrorCode.PRECONDITION_FAILED, "order", name, why);
   }
 }

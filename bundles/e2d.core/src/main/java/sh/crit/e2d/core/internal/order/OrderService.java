@@ -89,12 +89,12 @@ public final class OrderService {
     return standby.orElseThrow(() -> NodeControl.refused("this node knows no standbys"));
   }
 
-  private PreparedOrder restore(String backup) throws E2dException {
+  private PreparedOrder restore(Order.Restore order) throws E2dException {
     if (standby.filter(StandbyOrders::isStandby).isPresent()) {
       throw NodeControl.refused(
           "this cluster is a standby, and has what its primary has; e2d follow starts it over");
     }
-    return restore.prepare(backup);
+    return restore.prepare(order.backup());
   }
 
   /** Like {@link sh.crit.e2d.api.service.Appliance#newerBackups}. */
@@ -134,9 +134,9 @@ public final class OrderService {
    * has changed the configuration on purpose.
    */
   OrderView applyConfiguration() throws E2dException {
-    Order.Kind kind = etcd.forConfiguration();
-    OrderView plan = order(new Order(kind, "", ""), progress -> {});
-    return plan.done() ? plan : order(new Order(kind, "", plan.planId()), progress -> {});
+    Order order = etcd.forConfiguration().order();
+    OrderView plan = order(order, progress -> {});
+    return plan.done() ? plan : order(order.confirmed(plan.planId()), progress -> {});
   }
 
   /** A backup may take minutes, so the plan is checked again after it. */
@@ -167,20 +167,21 @@ public final class OrderService {
   }
 
   private PreparedOrder plain(Order order, Consumer<String> progress) throws E2dException {
+    Order.Intent intent = order.intent();
     return switch (order.kind()) {
       case PAUSE -> node.pause();
       case RESUME -> node.resume();
       case LEAVE -> node.leave();
       case BOOTSTRAP -> node.bootstrap();
-      case RECOVER -> recovery.prepare(order.subject());
-      case REMOVE -> members.remove(order.subject());
-      case MOVE_LEADER -> members.moveLeader(order.subject());
-      case RESTORE -> restore(order.subject());
-      case TAKEOVER -> standby().takeover(order.subject().equals("force"));
-      case FOLLOW -> standby().follow(order.subject());
-      case RESTART -> etcd.restart(order.subject());
-      case UPGRADE -> etcd.upgrade(order.subject());
-      case DEFRAG -> defrag.prepare(order.subject(), progress);
+      case RECOVER -> recovery.prepare((Order.Recover) intent);
+      case REMOVE -> members.remove((Order.Remove) intent);
+      case MOVE_LEADER -> members.moveLeader((Order.MoveLeader) intent);
+      case RESTORE -> restore((Order.Restore) intent);
+      case TAKEOVER -> standby().takeover(((Order.Takeover) intent).force());
+      case FOLLOW -> standby().follow(((Order.Follow) intent).url().orElse(""));
+      case RESTART -> etcd.restart((Order.Restart) intent);
+      case UPGRADE -> etcd.upgrade((Order.Upgrade) intent);
+      case DEFRAG -> defrag.prepare((Order.Defrag) intent, progress);
     };
   }
 

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.CompetingNodes;
@@ -27,10 +28,10 @@ final class RecoverOrder {
     this.control = control;
   }
 
-  PreparedOrder prepare(String subject) throws E2dException {
+  PreparedOrder prepare(Order.Recover order) throws E2dException {
     String name = control.seen().self().name();
-    if (!subject.equals(name)) {
-      throw NodeControl.refused("this node is " + name + "; run the command on " + subject);
+    if (!order.node().equals(name)) {
+      throw NodeControl.refused("this node is " + name + "; run the command on " + order.node());
     }
     Observation seen = control.seenWithData();
     control.requireNoCluster(seen);

@@ -55,7 +55,7 @@ final class RollingRestart {
 
   /** Restarts the etcd of this node. */
   List<String> own() throws E2dException {
-    return appliance.order(new Order(Order.Kind.RESTART, "", "")).effects();
+    return appliance.order(new Order.Restart(Optional.empty()).order()).effects();
   }
 
   /** The leader restarts last, so that leadership moves only once. */

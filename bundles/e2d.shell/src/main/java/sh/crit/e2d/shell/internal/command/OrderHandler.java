@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.command;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -18,7 +19,9 @@ import sh.crit.e2d.shell.internal.format.ShellQuoting;
  * failure.
  */
 final class OrderHandler {
-  private static final String EVERY_MEMBER = "all";
+  /** These do not belong to the line that an operator repeats to confirm a plan. */
+  private static final Set<Flag> NOT_REPEATED =
+      Set.of(Flag.OUTPUT, Flag.CONFIRM, Flag.CONFIG, Flag.HELP);
 
   private OrderHandler() {}
 
@@ -64,11 +67,27 @@ final class OrderHandler {
     return view;
   }
 
+  /**
+   * The subject is the value of the order's own flag, or the name of an optional flag without a
+   * value, or else the argument. So a new order needs no code here.
+   */
   private static String subject(Call call) {
-    if (call.has(Flag.ALL) || call.has(Flag.FORCE)) {
-      return call.has(Flag.ALL) ? EVERY_MEMBER : "force";
+    for (Flag flag : repeated(call)) {
+      if (!flag.value().isEmpty()) {
+        return call.value(flag);
+      }
+      if (!flag.required() && flag != Flag.WITHOUT_BACKUP) {
+        return flag.longName().substring("--".length());
+      }
     }
-    return call.has(Flag.FROM) ? call.value(Flag.FROM) : call.name();
+    return call.name();
+  }
+
+  private static List<Flag> repeated(Call call) {
+    return call.flags().keySet().stream()
+        .filter(flag -> !NOT_REPEATED.contains(flag))
+        .sorted()
+        .toList();
   }
 
   /**
@@ -94,12 +113,10 @@ final class OrderHandler {
     if (!call.name().isEmpty()) {
       typed.append(' ').append(ShellQuoting.word(call.name()));
     }
-    for (Flag flag : List.of(Flag.NEW, Flag.FROM, Flag.ALL, Flag.FORCE, Flag.WITHOUT_BACKUP)) {
-      if (call.has(flag)) {
-        typed.append(' ').append(flag.longName());
-        if (!flag.value().isEmpty()) {
-          typed.append(' ').append(ShellQuoting.word(call.value(flag)));
-        }
+    for (Flag flag : repeated(call)) {
+      typed.append(' ').append(flag.longName());
+      if (!flag.value().isEmpty()) {
+        typed.append(' ').append(ShellQuoting.word(call.value(flag)));
       }
     }
     return typed.toString();
