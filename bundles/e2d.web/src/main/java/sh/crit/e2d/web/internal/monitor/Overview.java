@@ -52,10 +52,22 @@ record Overview(
           cluster.nodes(),
           status.warnings(),
           status.etcdVersion(),
-          Lineage.due(versions).orElse(""),
+          dueUpgrade(versions),
           plan,
           backups.orElse(null),
           status.standby().orElse(null));
+    }
+
+    /**
+     * Returns the upgrade to advise. A sound 3.5, like the one that comes with e2d, needs a later
+     * patch only on the way to 3.6, and the plan of that upgrade says so.
+     */
+    static String dueUpgrade(List<String> versions) {
+      boolean onlyBeforeNextMinor =
+          versions.stream().distinct().count() == 1
+              && Lineage.doubt(versions.get(0)).isEmpty()
+              && Lineage.advice(versions.get(0), "3.6.0").isPresent();
+      return onlyBeforeNextMinor ? "" : Lineage.due(versions).orElse("");
     }
   }
 }
