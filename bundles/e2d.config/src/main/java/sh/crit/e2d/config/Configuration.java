@@ -1,89 +1,89 @@
 package sh.crit.e2d.config;
 
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 /**
- * A node's configuration, with every default and address resolved. It may be printed, because it
- * contains paths of keys, and its secrets omit themselves.
+ * A node's configuration, with every default and address resolved and every path absolute. It may
+ * be printed, because it omits the values of hidden keys.
  *
- * @param name the member name; empty if the node should choose and keep one
- * @param dataDir absolute and normalised
- * @param clusterToken the token that all nodes of a cluster share
- * @param requiredClusterSize 1, 3, 5 or 7
- * @param host the address at which other nodes reach this one
- * @param network the listening addresses
- * @param certificates files for TLS, each absolute
- * @param etcdBinary the etcd to execute, absolute; empty for the appliance's own or the one on PATH
- * @param etcdFlags additional flags of etcd with their values, names without leading hyphens
- * @param defragmenting whether the node defragments etcd's database by itself
- * @param etcdUser the node's user where etcd's authentication is enabled
- * @param recovery who decides that a cluster continues without its majority
- * @param timing intervals and timeouts
- * @param discovery how peers are found
- * @param snapshot how backups are made
- * @param bundle how recovery bundles are made
- * @param pluginSigners the PEM file with the certificates of permitted plugin signers, absolute;
- *     empty if plugins need no signature
- * @param webAddress the configured address for health, metrics and the status page
- * @param page the further addresses of the status page
- * @param alerts where alerts go
+ * @param values the value of each of the {@link Keys}
  */
-public record Configuration(
-    String name,
-    Path dataDir,
-    String clusterToken,
-    int requiredClusterSize,
-    String host,
-    Network network,
-    Certificates certificates,
-    Optional<Path> etcdBinary,
-    Map<String, String> etcdFlags,
-    boolean defragmenting,
-    User etcdUser,
-    Recovery recovery,
-    Timing timing,
-    Discovery discovery,
-    Snapshot snapshot,
-    RecoveryBundle bundle,
-    Optional<Path> pluginSigners,
-    Optional<HostPort> webAddress,
-    StatusPage page,
-    Alerts alerts) {
+public record Configuration(Map<Key<?>, Object> values) {
+  private static final Pattern SPACES =
+      Pattern.compile("https://[^/]+\\.digitaloceanspaces\\.com(/|$)", Pattern.CASE_INSENSITIVE);
+
   public Configuration {
-    etcdFlags = Collections.unmodifiableMap(new LinkedHashMap<>(etcdFlags));
+    values = Map.copyOf(values);
   }
 
-  /**
-   * Who decides that a cluster whose majority has lost its data continues with the remaining data.
-   */
-  public enum Recovery {
-    /** The nodes decide, after {@code healthCheckTimeout}. */
-    AUTOMATIC,
-    /** The operator decides, with {@code e2d recover}. */
-    MANUAL
+  /** Asks the function for the value of every key. */
+  public static Configuration of(Function<Key<?>, Object> valueOf) {
+    Map<Key<?>, Object> values = new HashMap<>();
+    Keys.all().forEach(key -> values.put(key, valueOf.apply(key)));
+    return new Configuration(values);
   }
 
-  /**
-   * A user of etcd's authentication; both are empty if there is none.
-   *
-   * @param name with the role root
-   */
-  public record User(String name, String password) {
-    /** Omits the password. */
-    @Override
-    public String toString() {
-      return name;
-    }
+  /** The value of a key, or its default. */
+  @SuppressWarnings("unchecked") // Each value was read with the syntax of its key.
+  public <T> T get(Key<T> key) {
+    return (T) values.get(key);
+  }
+
+  public Path dataDir() {
+    return get(Keys.DATA_DIR);
+  }
+
+  public String host() {
+    return get(Keys.HOST);
+  }
+
+  public int requiredClusterSize() {
+    return get(Keys.CLUSTER_SIZE);
+  }
+
+  public Network network() {
+    return new Network(get(Keys.LISTEN_CLIENT), get(Keys.LISTEN_PEER), get(Keys.LISTEN_GOSSIP));
+  }
+
+  public Certificates certificates() {
+    return new Certificates(
+        get(Keys.CA_CERT),
+        get(Keys.CA_KEY),
+        get(Keys.SERVER_CERT),
+        get(Keys.SERVER_KEY),
+        get(Keys.PEER_CERT),
+        get(Keys.PEER_KEY),
+        get(Keys.CERT_LIFE),
+        get(Keys.SERVER_NAMES),
+        get(Keys.ALLOW_PLAINTEXT));
+  }
+
+  /** Whether the backup's URL belongs to DigitalOcean Spaces. */
+  public boolean inSpaces() {
+    return get(Keys.SNAPSHOT_FILE).filter(url -> SPACES.matcher(url).lookingAt()).isPresent();
+  }
+
+  /** The resulting configurations for Config Admin, by PID. Values are never null. */
+  public Map<String, Map<String, Object>> toPids() {
+    return ConfigAdminProperties.of(this);
+  }
+
+  @Override
+  public String toString() {
+    return Keys.all().stream()
+        .filter(key -> !key.hidden())
+        .map(key -> key + "=" + get(key))
+        .collect(Collectors.joining(", "));
   }
 
   /**
@@ -152,84 +152,22 @@ public record Configuration(
   }
 
   /**
-   * Intervals and timeouts.
+   * Where health, metrics and the status page are served without TLS.
    *
-   * @param bootstrapTimeout how long the founding of a cluster may take
-   * @param healthCheckInterval how often members are checked
-   * @param healthCheckTimeout how long a member may be unreachable before it is removed; not less
-   *     than the interval
+   * @param configured empty unless an address is set
+   * @param loopback empty if the configured address includes loopback, or if it is {@code off}
    */
-  public record Timing(
-      Duration bootstrapTimeout, Duration healthCheckInterval, Duration healthCheckTimeout) {}
+  public record WebAddresses(Optional<HostPort> configured, Optional<HostPort> loopback) {}
 
   /**
-   * How peers are found.
-   *
-   * @param type selects the provider
-   * @param initialPeers gossip addresses
-   * @param matches the provider's search criteria, in the given order
+   * Who decides that a cluster whose majority has lost its data continues with the remaining data.
    */
-  public record Discovery(String type, List<HostPort> initialPeers, Map<String, String> matches) {
-    public Discovery {
-      initialPeers = List.copyOf(initialPeers);
-      matches = Collections.unmodifiableMap(new LinkedHashMap<>(matches));
-    }
+  public enum Recovery {
+    /** The nodes decide, after {@code healthCheckTimeout}. */
+    AUTOMATIC,
+    /** The operator decides, with {@code e2d recover}. */
+    MANUAL
   }
-
-  /**
-   * How backups are made.
-   *
-   * @param interval between backups, zero for none by schedule
-   * @param file URL of the backup; empty for no backups
-   * @param compression how they are compressed
-   * @param encryption whether they are encrypted, with a key derived from the CA's
-   * @param format their file format
-   * @param deltaInterval how soon changes are stored between backups, zero for never
-   * @param drillInterval between restore tests, zero for none by schedule
-   * @param keep the retention
-   * @param s3 how S3 is reached
-   * @param follow URL of the backup of the cluster whose standby this one is; empty for none
-   */
-  public record Snapshot(
-      Duration interval,
-      Optional<String> file,
-      Compression compression,
-      boolean encryption,
-      Format format,
-      Duration deltaInterval,
-      Duration drillInterval,
-      Keep keep,
-      S3 s3,
-      Optional<String> follow) {
-    private static final Pattern SPACES =
-        Pattern.compile("https://[^/]+\\.digitaloceanspaces\\.com(/|$)", Pattern.CASE_INSENSITIVE);
-
-    /** Whether the backup's URL belongs to DigitalOcean Spaces. */
-    public boolean inSpaces() {
-      return file.filter(url -> SPACES.matcher(url).lookingAt()).isPresent();
-    }
-  }
-
-  /**
-   * The retention of backups. All times count back from now.
-   *
-   * @param all every backup is kept for this time
-   * @param hourly the last backup of each hour is kept for this time
-   * @param daily the last backup of each day is kept for this time
-   * @param atLeast how many of the latest verified backups are kept, whatever their age; at least 1
-   */
-  public record Keep(Duration all, Duration hourly, Duration daily, int atLeast) {}
-
-  /**
-   * How recovery bundles are made.
-   *
-   * @param url the folder that they are stored in; empty for none
-   * @param passphraseFile absolute; present if the URL is
-   * @param interval zero for none by schedule
-   * @param keep how many stay in the folder; at least 1
-   */
-  public record RecoveryBundle(
-      Optional<String> url, Optional<Path> passphraseFile, Duration interval, int keep) {}
 
   /** The compression of backups. */
   public enum Compression {
@@ -246,56 +184,10 @@ public record Configuration(
     E2D
   }
 
-  /**
-   * How the S3 server of the backup's URL is reached. Credentials are not part of it; they come
-   * from the environment or the machine.
-   *
-   * @param endpoint the server; empty for Amazon's or DigitalOcean's own
-   * @param region of the bucket; empty for that of the environment or the machine
-   * @param pathStyle whether the bucket is in the path instead of the host name
-   * @param roleArn the role to assume; empty for none
-   * @param roleSessionName the name of the role's sessions; empty for a generated one
-   */
-  public record S3(
-      Optional<URI> endpoint,
-      String region,
-      boolean pathStyle,
-      String roleArn,
-      String roleSessionName) {}
-
-  /**
-   * The further addresses of the status page.
-   *
-   * @param loopback where it is served unless the web address includes loopback; empty for nowhere
-   * @param secure where it is served with TLS; empty for nowhere
-   */
-  public record StatusPage(Optional<HostPort> loopback, Optional<HostPort> secure) {}
-
-  /**
-   * The receivers of alerts.
-   *
-   * @param webhook empty for none
-   * @param format of what the webhook gets
-   * @param command a line of the shell; empty for none
-   * @param after how long a change has to last
-   */
-  public record Alerts(String webhook, AlertFormat format, String command, Duration after) {
-    /** Omits the receivers, which may contain credentials. */
-    @Override
-    public String toString() {
-      return format + " after " + after;
-    }
-  }
-
   /** What a webhook gets. */
   public enum AlertFormat {
     JSON,
     SLACK,
     ALERTMANAGER
-  }
-
-  /** The resulting configurations for Config Admin, by PID. Values are never null. */
-  public Map<String, Map<String, Object>> toPids() {
-    return ConfigAdminProperties.of(this);
   }
 }

@@ -19,7 +19,6 @@ import sh.crit.e2d.config.internal.EnvironmentReader;
 import sh.crit.e2d.config.internal.SourceReader;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 import sh.crit.e2d.config.internal.values.Interpreter;
 import sh.crit.e2d.config.internal.values.LocalHostAddresses;
@@ -106,7 +105,6 @@ public final class ConfigurationLoader {
         return new LoadResult.Loaded(
             configuration,
             problems.version(),
-            interpreter.values(),
             interpreter.origins(),
             draft.values(),
             source.label(),
@@ -118,16 +116,16 @@ public final class ConfigurationLoader {
 
   /** A secret in a file that every user of the machine can read is known to all of them. */
   private static void warnOfReaders(
-      Path file, Configuration read, Map<Key, ValueOrigin> origins, Problems problems) {
-    List<Key> secrets = new ArrayList<>(List.of(Key.ETCD_PASSWORD));
-    if (!read.alerts().webhook().isEmpty()) {
-      secrets.add(Key.ALERTS_WEBHOOK);
+      Path file, Configuration read, Map<Key<?>, ValueOrigin> origins, Problems problems) {
+    List<Key<?>> secrets = new ArrayList<>(List.of(Keys.ETCD_PASSWORD));
+    if (!read.get(Keys.ALERTS_WEBHOOK).isEmpty()) {
+      secrets.add(Keys.ALERTS_WEBHOOK);
     }
     // The path of a program is no secret; its arguments may be.
-    if (read.alerts().command().contains(" ")) {
-      secrets.add(Key.ALERTS_COMMAND);
+    if (read.get(Keys.ALERTS_COMMAND).contains(" ")) {
+      secrets.add(Keys.ALERTS_COMMAND);
     }
-    for (Key key : secrets) {
+    for (Key<?> key : secrets) {
       ValueOrigin origin = origins.get(key);
       if (origin != null && origin.source().equals(file.toString()) && isOpen(file)) {
         problems.warn(
@@ -176,7 +174,7 @@ public final class ConfigurationLoader {
     Problems ofSource = new Problems();
     Draft draft = new Draft();
     readSource(source, draft, ofSource);
-    if (!ofSource.errors().isEmpty() && !draft.has(Key.DATA_DIR)) {
+    if (!ofSource.errors().isEmpty() && !draft.has(Keys.DATA_DIR)) {
       return new SourceReader(new Problems()).read(source).flatMap(ConfigurationLoader::plainLine);
     }
     new EnvironmentReader(environment, draft, new Problems()).read();
@@ -188,7 +186,8 @@ public final class ConfigurationLoader {
             .map(problem -> problem.origin().key())
             .noneMatch(
                 key ->
-                    key.equals(Key.DATA_DIR.fullName()) || Key.DATA_DIR.variables().contains(key));
+                    key.equals(Keys.DATA_DIR.fullName())
+                        || Keys.DATA_DIR.variables().contains(key));
     return usable ? Optional.of(dataDir) : Optional.empty();
   }
 

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
 /**
@@ -20,7 +19,8 @@ public record Conversion(String document, List<ConfigurationProblem> warnings) {
    * Keys that this version had added to those of the Go version before the second schema version.
    * The keys of the Go version are never deprecated in the first one.
    */
-  private static final Set<Key> ADDED = Set.of(Key.CLUSTER_TOKEN, Key.LISTEN_WEB, Key.CERT_LIFE);
+  private static final Set<Key<?>> ADDED =
+      Set.of(Keys.CLUSTER_TOKEN, Keys.LISTEN_WEB, Keys.CERT_LIFE);
 
   public Conversion {
     warnings = List.copyOf(warnings);
@@ -35,7 +35,7 @@ public record Conversion(String document, List<ConfigurationProblem> warnings) {
     if (loaded.version() != SchemaVersion.V1ALPHA1) {
       return deprecated;
     }
-    for (Key key : Key.values()) {
+    for (Key<?> key : Keys.all()) {
       Optional.ofNullable(loaded.origins().get(key))
           .filter(origin -> origin.line() > 0 && ADDED.contains(key))
           .ifPresent(

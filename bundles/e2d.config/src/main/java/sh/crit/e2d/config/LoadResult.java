@@ -1,6 +1,5 @@
 package sh.crit.e2d.config;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +7,6 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.internal.model.GivenValue;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 import sh.crit.e2d.config.internal.values.Interpreter;
 
@@ -32,7 +30,6 @@ public sealed interface LoadResult {
    *
    * @param configuration the configuration
    * @param version that of the source, or the first one if the source has none
-   * @param values the value of each key, including defaults
    * @param origins where each key was set, and why the address of this machine was chosen; other
    *     keys with their default are absent
    * @param given the values as the source and the environment have them
@@ -42,14 +39,12 @@ public sealed interface LoadResult {
   record Loaded(
       Configuration configuration,
       SchemaVersion version,
-      Map<Key, Object> values,
-      Map<Key, ValueOrigin> origins,
-      Map<Key, GivenValue> given,
+      Map<Key<?>, ValueOrigin> origins,
+      Map<Key<?>, GivenValue> given,
       String label,
       List<ConfigurationProblem> warnings)
       implements LoadResult {
     public Loaded {
-      values = Map.copyOf(values);
       origins = Map.copyOf(origins);
       given = Map.copyOf(given);
       warnings = List.copyOf(warnings);
@@ -62,20 +57,20 @@ public sealed interface LoadResult {
 
     /** Whether the address that others are told was found on this machine, not written. */
     public boolean isHostDetected() {
-      return Optional.ofNullable(origins.get(Key.HOST))
+      return Optional.ofNullable(origins.get(Keys.HOST))
           .filter(origin -> origin.source().equals(Interpreter.DETECTED))
           .isPresent();
     }
 
     /** Where the key was set. For a key with its default, the source as a whole. */
-    public ValueOrigin origin(Key key) {
+    public ValueOrigin origin(Key<?> key) {
       ValueOrigin given = origins.get(key);
       return given != null ? given : new ValueOrigin(label, 0, version.nameOf(key));
     }
 
     /** The same for a key's name in the newest version, or for a whole section. */
     public ValueOrigin origin(String name) {
-      return Arrays.stream(Key.values())
+      return Keys.all().stream()
           .filter(key -> key.fullName().equals(name))
           .findFirst()
           .map(this::origin)

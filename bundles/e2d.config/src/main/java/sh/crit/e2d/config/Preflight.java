@@ -24,7 +24,6 @@ import sh.crit.e2d.config.internal.machine.DatabaseQuota;
 import sh.crit.e2d.config.internal.machine.EtcdBinaryCheck;
 import sh.crit.e2d.config.internal.machine.OtherWriters;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 import sh.crit.e2d.config.internal.values.LocalHostAddresses;
 import sh.crit.e2d.files.ProcessInfo;
@@ -57,7 +56,7 @@ public final class Preflight {
     Problems problems = new Problems(loaded.version());
     Configuration configuration = loaded.configuration();
     NodeFiles files = new NodeFiles(configuration.dataDir());
-    ValueOrigin dataDir = loaded.origin(Key.DATA_DIR);
+    ValueOrigin dataDir = loaded.origin(Keys.DATA_DIR);
     DataDirCheck directory = new DataDirCheck(problems);
     directory.check(configuration.dataDir(), dataDir);
     // An unusable directory has no process records, and its free space does not matter.
@@ -80,7 +79,7 @@ public final class Preflight {
       directory.checkRoom(configuration.dataDir(), dataDir, etcdRuns);
     }
     new CertificateCheck(loaded, Instant.now(), etcdRuns, problems).check();
-    new BackupFolderCheck(problems).check(configuration, loaded.origin(Key.SNAPSHOT_FILE));
+    new BackupFolderCheck(problems).check(configuration, loaded.origin(Keys.SNAPSHOT_FILE));
     addresses(loaded, etcdRuns, problems);
     return new Report(problems.errors(), problems.warnings());
   }
@@ -88,7 +87,7 @@ public final class Preflight {
   private void etcd(LoadResult.Loaded loaded, Problems problems) {
     Configuration configuration = loaded.configuration();
     EtcdBinaryCheck binary = new EtcdBinaryCheck(e2dHome, environment);
-    binary.check(configuration.etcdBinary(), loaded.origin(Key.ETCD_BINARY), problems);
+    binary.check(configuration.get(Keys.ETCD_BINARY), loaded.origin(Keys.ETCD_BINARY), problems);
     flags(loaded, problems);
   }
 
@@ -96,17 +95,17 @@ public final class Preflight {
     Configuration configuration = loaded.configuration();
     new EtcdBinaryCheck(e2dHome, environment)
         .checkFlags(
-            configuration.etcdBinary(),
-            configuration.etcdFlags().entrySet().stream()
+            configuration.get(Keys.ETCD_BINARY),
+            configuration.get(Keys.ETCD_FLAGS).entrySet().stream()
                 .map(flag -> flag.getKey() + "=" + flag.getValue())
                 .toList(),
-            loaded.origin(Key.ETCD_FLAGS),
+            loaded.origin(Keys.ETCD_FLAGS),
             problems);
   }
 
   private static void quota(LoadResult.Loaded loaded, Problems problems) {
     DatabaseQuota.problem(loaded.configuration())
-        .ifPresent(problem -> problems.warn(loaded.origin(Key.ETCD_FLAGS), problem));
+        .ifPresent(problem -> problems.warn(loaded.origin(Keys.ETCD_FLAGS), problem));
   }
 
   /** Checks the configured files and flags, whatever runs on this machine. */
@@ -118,9 +117,9 @@ public final class Preflight {
             path ->
                 problems.warn(
                     loaded.origin(
-                        loaded.configuration().etcdBinary().isPresent()
-                            ? Key.ETCD_BINARY
-                            : Key.ETCD_FLAGS),
+                        loaded.configuration().get(Keys.ETCD_BINARY).isPresent()
+                            ? Keys.ETCD_BINARY
+                            : Keys.ETCD_FLAGS),
                     "is not checked, because root would run etcd, and another user can change "
                         + path
                         + "; give that to root, or run this command as the user that e2d runs as"),
@@ -135,11 +134,12 @@ public final class Preflight {
    */
   private static Optional<Path> chosenByOthers(LoadResult.Loaded loaded) {
     Configuration configuration = loaded.configuration();
-    if (configuration.etcdBinary().isEmpty() && configuration.etcdFlags().isEmpty()) {
+    if (configuration.get(Keys.ETCD_BINARY).isEmpty()
+        && configuration.get(Keys.ETCD_FLAGS).isEmpty()) {
       return Optional.empty();
     }
     return OtherWriters.of(Path.of(loaded.label()))
-        .or(() -> configuration.etcdBinary().flatMap(OtherWriters::of));
+        .or(() -> configuration.get(Keys.ETCD_BINARY).flatMap(OtherWriters::of));
   }
 
   /**
@@ -154,7 +154,7 @@ public final class Preflight {
     }
     Problems problems = new Problems(loaded.version());
     new AddressCheck(hosts, problems)
-        .peers(loaded.configuration().discovery().initialPeers(), loaded.origin(Key.INITIAL_PEERS));
+        .peers(loaded.configuration().get(Keys.INITIAL_PEERS), loaded.origin(Keys.INITIAL_PEERS));
     List<ConfigurationProblem> all = new ArrayList<>(start.problems());
     all.addAll(start.warnings());
     all.addAll(problems.warnings());
@@ -183,21 +183,23 @@ public final class Preflight {
     AddressCheck check = new AddressCheck(hosts, problems);
     ValueOrigin host =
         loaded.isHostDetected()
-            ? new ValueOrigin("default", 0, Key.HOST.fullName())
-            : loaded.origin(Key.HOST);
+            ? new ValueOrigin("default", 0, Keys.HOST.fullName())
+            : loaded.origin(Keys.HOST);
     check.own(loaded.configuration().host(), host);
     if (!etcdRuns) {
-      check.free(network.client(), loaded.origin(Key.LISTEN_CLIENT));
-      check.free(network.peer(), loaded.origin(Key.LISTEN_PEER));
+      check.free(network.client(), loaded.origin(Keys.LISTEN_CLIENT));
+      check.free(network.peer(), loaded.origin(Keys.LISTEN_PEER));
     }
-    check.free(network.gossip(), loaded.origin(Key.LISTEN_GOSSIP));
+    check.free(network.gossip(), loaded.origin(Keys.LISTEN_GOSSIP));
     Configuration all = loaded.configuration();
-    all.webAddress().ifPresent(at -> web(at, Key.LISTEN_WEB, loaded, problems));
-    all.page().secure().ifPresent(at -> web(at, Key.LISTEN_PAGE, loaded, problems));
+    all.get(Keys.LISTEN_WEB)
+        .configured()
+        .ifPresent(at -> web(at, Keys.LISTEN_WEB, loaded, problems));
+    all.get(Keys.LISTEN_PAGE).ifPresent(at -> web(at, Keys.LISTEN_PAGE, loaded, problems));
   }
 
   /** Without metrics and page a node serves all the same. */
-  private void web(HostPort at, Key key, LoadResult.Loaded loaded, Problems problems) {
+  private void web(HostPort at, Key<?> key, LoadResult.Loaded loaded, Problems problems) {
     Problems found = new Problems(loaded.version());
     new AddressCheck(hosts, found).free(new Listener(at.host(), at, false), loaded.origin(key));
     found.errors().forEach(each -> problems.warn(each.origin(), each.message()));

@@ -8,14 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.Exporter;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.values.Address;
 import sh.crit.e2d.config.internal.yaml.DocumentWriter;
 
@@ -23,11 +21,15 @@ import sh.crit.e2d.config.internal.yaml.DocumentWriter;
  * Adapts the configuration of a recovery bundle to another machine. One thread; reads no bundle.
  */
 public final class Relocation {
-  private static final List<Key> PAIRS =
-      List.of(Key.SERVER_CERT, Key.SERVER_KEY, Key.PEER_CERT, Key.PEER_KEY);
-  private static final List<Key> LISTENERS =
+  private static final List<Key<?>> PAIRS =
+      List.of(Keys.SERVER_CERT, Keys.SERVER_KEY, Keys.PEER_CERT, Keys.PEER_KEY);
+  private static final List<Key<?>> LISTENERS =
       List.of(
-          Key.LISTEN_CLIENT, Key.LISTEN_PEER, Key.LISTEN_GOSSIP, Key.LISTEN_WEB, Key.LISTEN_PAGE);
+          Keys.LISTEN_CLIENT,
+          Keys.LISTEN_PEER,
+          Keys.LISTEN_GOSSIP,
+          Keys.LISTEN_WEB,
+          Keys.LISTEN_PAGE);
 
   private final Draft old;
 
@@ -95,12 +97,12 @@ public final class Relocation {
 
   /** The former data directory. */
   public Path dataDir() {
-    return Path.of(text(Key.DATA_DIR));
+    return Path.of(text(Keys.DATA_DIR));
   }
 
   /** The former {@code snapshot.file}. */
   public String store() {
-    return text(Key.SNAPSHOT_FILE);
+    return text(Keys.SNAPSHOT_FILE);
   }
 
   /**
@@ -112,12 +114,12 @@ public final class Relocation {
     Draft draft = new Draft();
     old.values().forEach(draft::set);
     List<String> notes = new ArrayList<>();
-    draft.remove(Key.NAME);
-    draft.remove(Key.HOST);
-    place.host().ifPresent(host -> draft.set(Key.HOST, Exporter.text(host)));
-    draft.set(Key.DATA_DIR, Exporter.text(place.dataDir()));
-    draft.set(Key.SNAPSHOT_FILE, Exporter.text(place.store()));
-    for (Key key : LISTENERS) {
+    draft.remove(Keys.NAME);
+    draft.remove(Keys.HOST);
+    place.host().ifPresent(host -> draft.set(Keys.HOST, Exporter.text(host)));
+    draft.set(Keys.DATA_DIR, Exporter.text(place.dataDir()));
+    draft.set(Keys.SNAPSHOT_FILE, Exporter.text(place.store()));
+    for (Key<?> key : LISTENERS) {
       listener(draft, key, place.host());
     }
     discovery(draft, place.peers(), notes);
@@ -138,8 +140,8 @@ public final class Relocation {
 
   /** Turns settings that the new store does not use into comments, for a return to the former. */
   private String unusedS3(Draft draft, String store, List<String> notes) {
-    List<Key> given =
-        Stream.of(Key.values())
+    List<Key<?>> given =
+        Keys.all().stream()
             .filter(key -> key.fullName().startsWith("snapshot.s3.") && old.has(key))
             .toList();
     if (given.isEmpty()
@@ -147,7 +149,7 @@ public final class Relocation {
       return "";
     }
     StringBuilder comments = new StringBuilder("# The former node had these settings for S3:\n");
-    for (Key key : given) {
+    for (Key<?> key : given) {
       draft.remove(key);
       comments.append("#   %s: %s\n".formatted(key.fullName(), text(key).replaceAll("\\R", " ")));
     }
@@ -158,10 +160,10 @@ public final class Relocation {
   }
 
   /** Never widens a listener: one for a single address gets a single one, and loopback stays. */
-  private void listener(Draft draft, Key key, Optional<String> host) throws E2dException {
+  private void listener(Draft draft, Key<?> key, Optional<String> host) throws E2dException {
     String bound = boundHost(key);
     boolean loopback = Address.isLoopback(bound);
-    boolean own = bound.equals(text(Key.HOST)) || bound.equals(boundHost(Key.LISTEN_GOSSIP));
+    boolean own = bound.equals(text(Keys.HOST)) || bound.equals(boundHost(Keys.LISTEN_GOSSIP));
     if (Address.isUnspecified(bound) || (loopback && (host.isEmpty() || !own))) {
       return;
     }
@@ -181,7 +183,7 @@ public final class Relocation {
             (bare.contains(":") ? "[" + bare + "]" : bare) + (port == 0 ? "" : ":" + port)));
   }
 
-  private String boundHost(Key key) {
+  private String boundHost(Key<?> key) {
     String text = text(key);
     try {
       return text.matches("(?i)[0-9]*|off|no|false|never|none")
@@ -195,19 +197,19 @@ public final class Relocation {
 
   private void discovery(Draft draft, Optional<String> peers, List<String> notes)
       throws E2dException {
-    draft.remove(Key.INITIAL_PEERS);
-    String type = text(Key.DISCOVERY_TYPE);
+    draft.remove(Keys.INITIAL_PEERS);
+    String type = text(Keys.DISCOVERY_TYPE);
     if (peers.isPresent()) {
       GivenValue.Scalar all = Exporter.text(peers.get());
-      draft.set(Key.INITIAL_PEERS, GivenValue.Items.of(List.of(all), all.origin()));
-      draft.remove(Key.DISCOVERY_TYPE);
-      draft.remove(Key.DISCOVERY_MATCHES);
-    } else if (!type.equalsIgnoreCase(Key.DISCOVERY_TYPE.fallback())) {
+      draft.set(Keys.INITIAL_PEERS, GivenValue.Items.of(List.of(all), all.origin()));
+      draft.remove(Keys.DISCOVERY_TYPE);
+      draft.remove(Keys.DISCOVERY_MATCHES);
+    } else if (!type.equalsIgnoreCase(Keys.DISCOVERY_TYPE.fallback())) {
       notes.add("peers are found by " + type + " as before; check discovery.matches");
-    } else if (!text(Key.CLUSTER_SIZE).equals("1")) {
+    } else if (!text(Keys.CLUSTER_SIZE).equals("1")) {
       throw usage(
           "the cluster has "
-              + text(Key.CLUSTER_SIZE)
+              + text(Keys.CLUSTER_SIZE)
               + " members; give the addresses of their new machines with --peers");
     }
   }
@@ -216,14 +218,14 @@ public final class Relocation {
     if (PAIRS.stream().noneMatch(old::has)) {
       return;
     }
-    if (!old.has(Key.CA_KEY)) {
+    if (!old.has(Keys.CA_KEY)) {
       notes.add(
           "the certificates for server and peer are those of a former node; replace them unless they name this machine");
       return;
     }
     PAIRS.forEach(draft::remove);
-    if (text(Key.CERT_LIFE).equals("0")) {
-      draft.remove(Key.CERT_LIFE);
+    if (text(Keys.CERT_LIFE).equals("0")) {
+      draft.remove(Keys.CERT_LIFE);
     }
     notes.add(
         "the node issues its certificates itself, because the former ones name other machines; put further names into tls.serverNames");
@@ -231,25 +233,25 @@ public final class Relocation {
 
   /** A restored cluster counts by itself, and a trial must not delete bundles of the real one. */
   private void otherStores(Draft draft, List<String> notes) {
-    for (Key key : Key.values()) {
+    for (Key<?> key : Keys.all()) {
       String section = key.fullName().split("\\.", 2)[0];
       if (section.equals("bundle") || section.equals("follow")) {
         draft.remove(key);
       }
     }
-    if (old.has(Key.BUNDLE_URL)) {
+    if (old.has(Keys.BUNDLE_URL)) {
       notes.add(
           "no bundles are made until bundle.url and bundle.passphraseFile are set again; they went to "
-              + text(Key.BUNDLE_URL));
+              + text(Keys.BUNDLE_URL));
     }
   }
 
   private void etcd(Draft draft, List<String> notes) {
-    if (old.has(Key.ETCD_BINARY) && !Files.isExecutable(Path.of(text(Key.ETCD_BINARY)))) {
-      draft.remove(Key.ETCD_BINARY);
-      notes.add("there is no " + text(Key.ETCD_BINARY) + " here, so etcd.binary is left out");
+    if (old.has(Keys.ETCD_BINARY) && !Files.isExecutable(Path.of(text(Keys.ETCD_BINARY)))) {
+      draft.remove(Keys.ETCD_BINARY);
+      notes.add("there is no " + text(Keys.ETCD_BINARY) + " here, so etcd.binary is left out");
     }
-    old.pairs(Key.ETCD_FLAGS).stream()
+    old.pairs(Keys.ETCD_FLAGS).stream()
         .flatMap(flags -> flags.pairs().stream())
         .filter(flag -> flag.value().text().contains("/"))
         .forEach(
@@ -260,7 +262,7 @@ public final class Relocation {
                         + " in etcd.flags: it may name a file or address of the former machine"));
   }
 
-  private String text(Key key) {
+  private String text(Key<?> key) {
     return old.scalar(key).map(GivenValue.Scalar::text).orElse(key.fallback());
   }
 

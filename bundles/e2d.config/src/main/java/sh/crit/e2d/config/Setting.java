@@ -1,14 +1,15 @@
 package sh.crit.e2d.config;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.config.Configuration.Listener;
+import sh.crit.e2d.config.Configuration.WebAddresses;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.values.GoDuration;
 
 /**
@@ -22,7 +23,7 @@ import sh.crit.e2d.config.internal.values.GoDuration;
 public record Setting(String key, String value, String origin) {
   /** All settings, in the order of the documentation, without hidden values. */
   public static List<Setting> of(LoadResult.Loaded loaded) {
-    return Arrays.stream(Key.values())
+    return Keys.all().stream()
         .map(
             key ->
                 new Setting(
@@ -32,8 +33,8 @@ public record Setting(String key, String value, String origin) {
         .toList();
   }
 
-  private static String value(Key key, LoadResult.Loaded loaded) {
-    String text = text(loaded.values().get(key));
+  private static String value(Key<?> key, LoadResult.Loaded loaded) {
+    String text = text(loaded.configuration().get(key));
     return !key.hidden() || text.equals(key.fallback()) ? text : "(not shown)";
   }
 
@@ -42,6 +43,10 @@ public record Setting(String key, String value, String origin) {
       return maybe.map(Setting::text).orElse("");
     } else if (value instanceof Duration duration) {
       return duration.isZero() ? "0" : GoDuration.format(duration);
+    } else if (value instanceof Listener listener) {
+      return new HostPort(listener.bindHost(), listener.port()).toString();
+    } else if (value instanceof WebAddresses web) {
+      return web.configured().or(web::loopback).map(HostPort::toString).orElse("off");
     } else if (value instanceof Enum<?> word) {
       return word.name().toLowerCase(Locale.ROOT);
     } else if (value instanceof List<?> list) {

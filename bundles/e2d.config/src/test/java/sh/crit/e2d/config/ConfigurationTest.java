@@ -73,36 +73,43 @@ class ConfigurationTest {
 
   @Test
   void defaultsGiveWayToWhatIsWritten() {
-    Configuration.Timing quick = Loading.valid("healthCheckTimeout: 10s").timing();
-    assertEquals(Duration.ofSeconds(10), quick.healthCheckInterval());
-    assertEquals(Duration.ofSeconds(10), quick.healthCheckTimeout());
-    Configuration.Timing slow = Loading.valid("healthCheckInterval: 10m").timing();
-    assertEquals(Duration.ofMinutes(10), slow.healthCheckTimeout());
+    Configuration quick = Loading.valid("healthCheckTimeout: 10s");
+    assertEquals(Duration.ofSeconds(10), quick.get(Keys.HEALTH_CHECK_INTERVAL));
+    assertEquals(Duration.ofSeconds(10), quick.get(Keys.HEALTH_CHECK_TIMEOUT));
+    Configuration slow = Loading.valid("healthCheckInterval: 10m");
+    assertEquals(Duration.ofMinutes(10), slow.get(Keys.HEALTH_CHECK_TIMEOUT));
   }
 
   @Test
   void hasDefaults() {
     Configuration read = Loading.valid("");
-    assertEquals("", read.name());
+    assertEquals("", read.get(Keys.NAME));
     assertEquals(Path.of("/var/lib/etcd"), read.dataDir());
-    assertEquals("e2d", read.clusterToken());
+    assertEquals("e2d", read.get(Keys.CLUSTER_TOKEN));
     assertEquals(1, read.requiredClusterSize());
     assertEquals(Loading.HOST, read.host());
     assertEquals("http://0.0.0.0:2379", read.network().client().listenUrl());
     assertEquals("http://10.9.8.7:2379", read.network().client().advertisedUrl());
     assertEquals("http://10.9.8.7:2380", read.network().peer().advertisedUrl());
     assertEquals(new HostPort(Loading.HOST, 7980), read.network().gossip().advertised());
-    assertEquals(Duration.ofMinutes(30), read.timing().bootstrapTimeout());
-    assertEquals(Duration.ofMinutes(1), read.timing().healthCheckInterval());
-    assertEquals(Duration.ofMinutes(5), read.timing().healthCheckTimeout());
-    assertEquals("static", read.discovery().type());
-    assertEquals(Duration.ofMinutes(5), read.snapshot().interval());
-    assertTrue(read.snapshot().file().isEmpty());
-    assertEquals(Configuration.Compression.NONE, read.snapshot().compression());
-    assertEquals(Configuration.Format.SEALED, read.snapshot().format());
-    assertEquals(Duration.ZERO, read.snapshot().deltaInterval());
-    assertFalse(read.snapshot().encryption());
-    assertEquals(new Configuration.S3(Optional.empty(), "", false, "", ""), read.snapshot().s3());
+    assertEquals(Duration.ofMinutes(30), read.get(Keys.BOOTSTRAP_TIMEOUT));
+    assertEquals(Duration.ofMinutes(1), read.get(Keys.HEALTH_CHECK_INTERVAL));
+    assertEquals(Duration.ofMinutes(5), read.get(Keys.HEALTH_CHECK_TIMEOUT));
+    assertEquals("static", read.get(Keys.DISCOVERY_TYPE));
+    assertEquals(Duration.ofMinutes(5), read.get(Keys.SNAPSHOT_INTERVAL));
+    assertTrue(read.get(Keys.SNAPSHOT_FILE).isEmpty());
+    assertEquals(Configuration.Compression.NONE, read.get(Keys.SNAPSHOT_COMPRESSION));
+    assertEquals(Configuration.Format.SEALED, read.get(Keys.SNAPSHOT_FORMAT));
+    assertEquals(Duration.ZERO, read.get(Keys.SNAPSHOT_DELTA_INTERVAL));
+    assertFalse(read.get(Keys.SNAPSHOT_ENCRYPTION));
+    assertEquals(
+        List.<Object>of(Optional.empty(), "", false, "", ""),
+        List.of(
+            read.get(Keys.S3_ENDPOINT),
+            read.get(Keys.S3_REGION),
+            read.get(Keys.S3_PATH_STYLE),
+            read.get(Keys.S3_ROLE_ARN),
+            read.get(Keys.S3_ROLE_SESSION_NAME)));
   }
 
   @Test
@@ -150,9 +157,9 @@ class ConfigurationTest {
     assertEquals("https://10.0.0.1:3380", read.network().peer().listenUrl());
     assertEquals("https://node-1.example:3380", read.network().peer().advertisedUrl());
     assertEquals("::", read.network().gossip().bindHost());
-    assertEquals(Duration.ofMinutes(90), read.timing().bootstrapTimeout());
-    assertEquals(Duration.ofMillis(300), read.timing().healthCheckInterval());
-    assertEquals(Duration.ofMinutes(90), read.timing().healthCheckTimeout());
+    assertEquals(Duration.ofMinutes(90), read.get(Keys.BOOTSTRAP_TIMEOUT));
+    assertEquals(Duration.ofMillis(300), read.get(Keys.HEALTH_CHECK_INTERVAL));
+    assertEquals(Duration.ofMinutes(90), read.get(Keys.HEALTH_CHECK_TIMEOUT));
     assertEquals(
         List.of(
             new HostPort("node-1.example", 7980),
@@ -160,19 +167,24 @@ class ConfigurationTest {
             new HostPort("10.0.0.3", 1),
             new HostPort("node-1.example", 8980),
             new HostPort("fd00::1", 7)),
-        read.discovery().initialPeers());
-    assertEquals(Duration.ZERO, read.snapshot().interval());
-    assertEquals(Configuration.Compression.GZIP, read.snapshot().compression());
-    assertEquals(Configuration.Format.E2D, read.snapshot().format());
-    assertTrue(read.snapshot().encryption());
+        read.get(Keys.INITIAL_PEERS));
+    assertEquals(Duration.ZERO, read.get(Keys.SNAPSHOT_INTERVAL));
+    assertEquals(Configuration.Compression.GZIP, read.get(Keys.SNAPSHOT_COMPRESSION));
+    assertEquals(Configuration.Format.E2D, read.get(Keys.SNAPSHOT_FORMAT));
+    assertTrue(read.get(Keys.SNAPSHOT_ENCRYPTION));
     assertEquals(
-        new Configuration.S3(
+        List.<Object>of(
             Optional.of(URI.create("https://minio.example:9000")),
             "eu-central-1",
             true,
             "arn:aws:iam::123456789012:role/path/backup",
             "e2d@node-1"),
-        read.snapshot().s3());
+        List.of(
+            read.get(Keys.S3_ENDPOINT),
+            read.get(Keys.S3_REGION),
+            read.get(Keys.S3_PATH_STYLE),
+            read.get(Keys.S3_ROLE_ARN),
+            read.get(Keys.S3_ROLE_SESSION_NAME)));
   }
 
   @Test
@@ -211,7 +223,7 @@ class ConfigurationTest {
   void compressionIsAWordOrTheGoProgramsBoolean(
       String written, Configuration.Compression expected) {
     Configuration read = Loading.valid("snapshot: {compression: " + written + "}");
-    assertEquals(expected, read.snapshot().compression());
+    assertEquals(expected, read.get(Keys.SNAPSHOT_COMPRESSION));
   }
 
   /** Settings for the server of the backup's URL must not be used for another server. */
@@ -283,7 +295,7 @@ class ConfigurationTest {
       })
   void supportedBackupUrls(String url) {
     Configuration read = Loading.valid("snapshot: {file: '" + url + "'}");
-    assertEquals(url, read.snapshot().file().orElseThrow());
+    assertEquals(url, read.get(Keys.SNAPSHOT_FILE).orElseThrow());
   }
 
   @Test

@@ -92,12 +92,15 @@ class EnvironmentTest {
   void fileTakesPrecedence() {
     assertEquals(
         "file",
-        Loading.loaded("name: file", Map.of("E2D_NAME", "environment")).configuration().name());
+        Loading.loaded("name: file", Map.of("E2D_NAME", "environment"))
+            .configuration()
+            .get(Keys.NAME));
     assertEquals(
         "environment",
-        Loading.loaded("name:", Map.of("E2D_NAME", "environment")).configuration().name());
+        Loading.loaded("name:", Map.of("E2D_NAME", "environment")).configuration().get(Keys.NAME));
     assertEquals(
-        "file", Loading.loaded("name: file", Map.of("E2D_NAME", "!")).configuration().name());
+        "file",
+        Loading.loaded("name: file", Map.of("E2D_NAME", "!")).configuration().get(Keys.NAME));
   }
 
   @Test
@@ -117,16 +120,16 @@ class EnvironmentTest {
       })
   void discoveryTypesOfOldReleases(String value, String type, String matches) {
     Configuration read = valid(Map.of("E2D_PEER_DISCOVERY", value));
-    assertEquals(type, read.discovery().type());
-    assertEquals(matches, read.discovery().matches().toString());
+    assertEquals(type, read.get(Keys.DISCOVERY_TYPE));
+    assertEquals(matches, read.get(Keys.DISCOVERY_MATCHES).toString());
   }
 
   @Test
   void acceptsOlderNames() {
     Configuration read =
         valid(Map.of("E2D_BOOTSTRAP_ADDRS", "a:1", "E2D_SNAPSHOT_BACKUP_URL", "file:///b"));
-    assertEquals("[a:1]", read.discovery().initialPeers().toString());
-    assertEquals("file:///b", read.snapshot().file().orElseThrow());
+    assertEquals("[a:1]", read.get(Keys.INITIAL_PEERS).toString());
+    assertEquals("file:///b", read.get(Keys.SNAPSHOT_FILE).orElseThrow());
   }
 
   @Test
@@ -135,7 +138,7 @@ class EnvironmentTest {
         Loading.loaded(
             "",
             Map.of("E2D_SNAPSHOT_BACKUP_URL", "file:///old", "E2D_SNAPSHOT_FILE", "file:///new"));
-    assertEquals("file:///new", read.configuration().snapshot().file().orElseThrow());
+    assertEquals("file:///new", read.configuration().get(Keys.SNAPSHOT_FILE).orElseThrow());
     assertEquals(
         List.of(
             "environment: E2D_SNAPSHOT_BACKUP_URL: is ignored because E2D_SNAPSHOT_FILE is set; remove one"),

@@ -162,7 +162,7 @@ class FileSourceTest {
     LoadResult read = withFile(Set.of("file;needs=path")).load(source(file), Map.of());
     assertEquals(
         Map.of("path", peers.toString()),
-        ((LoadResult.Loaded) read).configuration().discovery().matches());
+        ((LoadResult.Loaded) read).configuration().get(Keys.DISCOVERY_MATCHES));
 
     Files.writeString(file, yaml.formatted("~/peers.txt"));
     assertTrue(

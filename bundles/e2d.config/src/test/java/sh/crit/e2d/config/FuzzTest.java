@@ -140,7 +140,7 @@ class FuzzTest {
 
   private static void check(LoadResult result, int seed) {
     if (result instanceof LoadResult.Loaded loaded) {
-      int backups = loaded.configuration().snapshot().file().isPresent() ? 1 : 0;
+      int backups = loaded.configuration().get(Keys.SNAPSHOT_FILE).isPresent() ? 1 : 0;
       assertEquals(9 + 2 * backups, loaded.configuration().toPids().size());
       return;
     }

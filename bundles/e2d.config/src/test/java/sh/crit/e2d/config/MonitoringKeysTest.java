@@ -44,8 +44,9 @@ class MonitoringKeysTest {
   void theUrlTellsTheFormatUnlessOneIsWritten(String url, AlertFormat format) {
     String alerts = VERSION + "alerts:\n  webhook: " + url;
 
-    assertEquals(format, Loading.valid(alerts).alerts().format());
-    assertEquals(AlertFormat.SLACK, Loading.valid(alerts + "\n  format: Slack").alerts().format());
+    assertEquals(format, Loading.valid(alerts).get(Keys.ALERTS_FORMAT));
+    assertEquals(
+        AlertFormat.SLACK, Loading.valid(alerts + "\n  format: Slack").get(Keys.ALERTS_FORMAT));
   }
 
   @ParameterizedTest
@@ -75,7 +76,7 @@ class MonitoringKeysTest {
         Loading.loaded(
             VERSION + "alerts: {webhook: 'https://a/hush', command: '" + command + "'}", Map.of());
 
-    assertEquals(command, loaded.configuration().alerts().command());
+    assertEquals(command, loaded.configuration().get(Keys.ALERTS_COMMAND));
     assertFalse((Setting.of(loaded).toString() + loaded.configuration()).contains("hush"));
   }
 }

@@ -103,11 +103,11 @@ class RelocationTest {
     Configuration moved =
         Relocation.check(Relocation.of(document).to(place(null, null)).document());
 
-    assertEquals(password, moved.etcdUser().password());
-    assertEquals("42", moved.clusterToken());
-    assertEquals("5000", moved.etcdFlags().get("snapshot-count"));
-    assertEquals("", moved.name());
-    assertEquals(Optional.of(STORE), moved.snapshot().file());
+    assertEquals(password, moved.get(Keys.ETCD_PASSWORD));
+    assertEquals("42", moved.get(Keys.CLUSTER_TOKEN));
+    assertEquals("5000", moved.get(Keys.ETCD_FLAGS).get("snapshot-count"));
+    assertEquals("", moved.get(Keys.NAME));
+    assertEquals(Optional.of(STORE), moved.get(Keys.SNAPSHOT_FILE));
   }
 
   @Test
@@ -125,7 +125,7 @@ class RelocationTest {
   void aStandbyBecomesAClusterOfItsOwn() throws Exception {
     Configuration moved = Relocation.check(move("follow: s3://east/etcd", null, null).document());
 
-    assertEquals(Optional.empty(), moved.snapshot().follow());
+    assertEquals(Optional.empty(), moved.get(Keys.FOLLOW));
   }
 
   @Test
@@ -156,12 +156,12 @@ class RelocationTest {
     assertEquals("http://10.1.0.2:12379", moved.network().client().listenUrl());
     assertEquals("http://0.0.0.0:12380", moved.network().peer().listenUrl());
     assertEquals("10.1.0.2:7980", moved.network().gossip().advertised().toString());
-    assertEquals("127.0.0.1:9000", moved.webAddress().orElseThrow().toString());
-    assertEquals("static", moved.discovery().type());
     assertEquals(
-        "[10.1.0.1:7980, 10.1.0.2:7980, 10.1.0.3:7980]",
-        moved.discovery().initialPeers().toString());
-    assertEquals(Optional.empty(), moved.bundle().url());
+        "127.0.0.1:9000", moved.get(Keys.LISTEN_WEB).configured().orElseThrow().toString());
+    assertEquals("static", moved.get(Keys.DISCOVERY_TYPE));
+    assertEquals(
+        "[10.1.0.1:7980, 10.1.0.2:7980, 10.1.0.3:7980]", moved.get(Keys.INITIAL_PEERS).toString());
+    assertEquals(Optional.empty(), moved.get(Keys.BUNDLE_URL));
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +12,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
 /** Every value is shown with its origin. */
@@ -43,7 +41,7 @@ class SettingTest {
             Map.of("E2D_CLIENT_ADDR", "10.0.0.1:4001", "E2D_WEB_ADDR", "127.0.0.1"));
 
     assertEquals(
-        Arrays.stream(Key.values()).map(SchemaVersion.V1ALPHA1::nameOf).collect(Collectors.toSet()),
+        Keys.all().stream().map(SchemaVersion.V1ALPHA1::nameOf).collect(Collectors.toSet()),
         all.keySet());
     Path file = dir.resolve("e2d.yaml");
     assertEquals(new Setting("host", "10.0.0.1", file + ":1"), all.get("host"));

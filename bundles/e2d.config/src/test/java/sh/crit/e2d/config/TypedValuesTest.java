@@ -66,7 +66,8 @@ class TypedValuesTest {
   @Test
   void flagsInAVariableMayBeWrittenAsOnACommandLine() {
     Map<String, String> typed = Map.of("E2D_ETCD_FLAGS", "--a=1 --b=2");
-    assertEquals(Map.of("a", "1", "b", "2"), Loading.loaded("", typed).configuration().etcdFlags());
+    assertEquals(
+        Map.of("a", "1", "b", "2"), Loading.loaded("", typed).configuration().get(Keys.ETCD_FLAGS));
   }
 
   @Test
@@ -74,7 +75,7 @@ class TypedValuesTest {
     Map<String, String> typed = Map.of("E2D_ETCD_FLAGS", "cipher-suites=A,B,C,snapshot-count=5000");
     assertEquals(
         Map.of("cipher-suites", "A,B,C", "snapshot-count", "5000"),
-        Loading.loaded("", typed).configuration().etcdFlags());
+        Loading.loaded("", typed).configuration().get(Keys.ETCD_FLAGS));
   }
 
   @Test
@@ -87,8 +88,7 @@ class TypedValuesTest {
                 password,
                 Loading.loaded("", Map.of("E2D_ETCD_USER", "root", "E2D_ETCD_PASSWORD", text))
                     .configuration()
-                    .etcdUser()
-                    .password()));
+                    .get(Keys.ETCD_PASSWORD)));
   }
 
   @ParameterizedTest
@@ -110,7 +110,8 @@ class TypedValuesTest {
   })
   void flagsOfEtcdHaveItsUnits(String flag, String typed, String value) {
     String yaml = "apiVersion: e2d.crit.sh/v1beta1\netcd: {flags: {%s: %s}}\n";
-    assertEquals(Map.of(flag, value), Loading.valid(yaml.formatted(flag, typed)).etcdFlags());
+    assertEquals(
+        Map.of(flag, value), Loading.valid(yaml.formatted(flag, typed)).get(Keys.ETCD_FLAGS));
   }
 
   @ParameterizedTest
@@ -122,14 +123,14 @@ class TypedValuesTest {
   })
   void oneTimeOfElectionsGetsTheOtherToFit(String written, String other, String value) {
     String yaml = "{cluster: {size: 1}, etcd: {flags: {" + written + "}}}";
-    assertEquals(value, Loading.valid(yaml).etcdFlags().get(other));
+    assertEquals(value, Loading.valid(yaml).get(Keys.ETCD_FLAGS).get(other));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"--snapshot-count", "ETCD_SNAPSHOT_COUNT"})
   void flagsOfEtcdHaveAnyOfTheirNames(String name) {
     String yaml = "{cluster: {size: 1}, etcd: {flags: {" + name + ": 7}}}";
-    assertEquals(Map.of("snapshot-count", "7"), Loading.valid(yaml).etcdFlags());
+    assertEquals(Map.of("snapshot-count", "7"), Loading.valid(yaml).get(Keys.ETCD_FLAGS));
   }
 
   @ParameterizedTest
@@ -158,7 +159,7 @@ class TypedValuesTest {
   @Test
   void aPasswordIsTakenAsItIs() {
     String yaml = "{cluster: {size: 1}, etcd: {user: root, password: \" x7$kQ\\\" \"}}";
-    assertEquals(" x7$kQ\" ", Loading.valid(yaml).etcdUser().password());
+    assertEquals(" x7$kQ\" ", Loading.valid(yaml).get(Keys.ETCD_PASSWORD));
   }
 
   @Test

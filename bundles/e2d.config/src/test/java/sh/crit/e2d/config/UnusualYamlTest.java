@@ -137,7 +137,7 @@ class UnusualYamlTest {
     assertEquals("fd00::2", read.host());
     assertEquals(
         "[[fd00::1]:7980, [2001:db8:0:0:1:0:0:1]:7980, [fd00::3]:7980]",
-        read.discovery().initialPeers().toString());
+        read.get(Keys.INITIAL_PEERS).toString());
   }
 
   @Test

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import sh.crit.e2d.config.Configuration.Keep;
 import sh.crit.e2d.config.Configuration.Recovery;
 
 class V1Beta1Test {
@@ -69,7 +68,7 @@ class V1Beta1Test {
     String both = HEADER + "etcd: {user: node, password: 12hush}\n";
     Configuration configuration = valid(both);
 
-    assertEquals("12hush", configuration.etcdUser().password());
+    assertEquals("12hush", configuration.get(Keys.ETCD_PASSWORD));
     assertFalse(configuration.toString().contains("hush"));
     assertEquals(
         List.of(
@@ -101,13 +100,17 @@ class V1Beta1Test {
                   keep: {all: 2h, hourly: 48h, daily: 0, atLeast: 5}
                 """);
 
-    assertEquals(Recovery.MANUAL, read.recovery());
+    assertEquals(Recovery.MANUAL, read.get(Keys.RECOVERY));
     assertEquals(
         Map.of("quota-backend-bytes", "8589934592", "auto-compaction-mode", "periodic"),
-        read.etcdFlags());
+        read.get(Keys.ETCD_FLAGS));
     assertEquals(
-        new Keep(Duration.ofHours(2), Duration.ofHours(48), Duration.ZERO, 5),
-        read.snapshot().keep());
+        List.<Object>of(Duration.ofHours(2), Duration.ofHours(48), Duration.ZERO, 5),
+        List.of(
+            read.get(Keys.KEEP_ALL),
+            read.get(Keys.KEEP_HOURLY),
+            read.get(Keys.KEEP_DAILY),
+            read.get(Keys.KEEP_AT_LEAST)));
     Map<String, Map<String, Object>> pids = read.toPids();
     assertEquals("manual", pids.get("sh.crit.e2d.core").get("recovery"));
     assertEquals(2, ((String[]) pids.get("sh.crit.e2d.etcd").get("flags")).length);

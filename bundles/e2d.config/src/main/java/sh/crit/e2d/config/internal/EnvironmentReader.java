@@ -1,7 +1,6 @@
 package sh.crit.e2d.config.internal;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,12 +8,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.model.TypedText;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 import sh.crit.e2d.files.Spelling;
 
@@ -73,7 +73,7 @@ public final class EnvironmentReader {
    * takes precedence.
    */
   public void read() {
-    for (Key key : Key.values()) {
+    for (Key<?> key : Keys.all()) {
       List<String> set = key.variables().stream().filter(name -> !text(name).isEmpty()).toList();
       for (String variable : set) {
         if (variable.equals(set.get(0))) {
@@ -90,7 +90,7 @@ public final class EnvironmentReader {
     return TypedText.value(environment.getOrDefault(variable, ""));
   }
 
-  private void offer(String variable, Key key, String text) {
+  private void offer(String variable, Key<?> key, String text) {
     if (draft.has(key)) {
       return;
     }
@@ -123,13 +123,13 @@ public final class EnvironmentReader {
   private void offerDiscovery(String text) {
     int colon = text.indexOf(':');
     String method = colon < 0 ? text : text.substring(0, colon);
-    draft.offer(Key.DISCOVERY_TYPE, new GivenValue.Scalar(method, at(PEER_DISCOVERY)));
-    if (colon >= 0 && !draft.has(Key.DISCOVERY_MATCHES)) {
+    draft.offer(Keys.DISCOVERY_TYPE, new GivenValue.Scalar(method, at(PEER_DISCOVERY)));
+    if (colon >= 0 && !draft.has(Keys.DISCOVERY_MATCHES)) {
       List<GivenValue.Pair> pairs = new ArrayList<>();
       for (GivenValue.Scalar item : items(PEER_DISCOVERY, text.substring(colon + 1))) {
         pairs.add(GivenValue.Pair.of(item));
       }
-      draft.offer(Key.DISCOVERY_MATCHES, new GivenValue.Pairs(pairs, at(PEER_DISCOVERY)));
+      draft.offer(Keys.DISCOVERY_MATCHES, new GivenValue.Pairs(pairs, at(PEER_DISCOVERY)));
     }
   }
 
@@ -175,7 +175,7 @@ public final class EnvironmentReader {
   /** Never shows the values of unknown variables, which may be misspelt credentials. */
   private void warnOfUnknown() {
     TreeSet<String> known = new TreeSet<>(ELSEWHERE);
-    Arrays.stream(Key.values()).map(Key::variables).forEach(known::addAll);
+    Keys.all().stream().map(Key::variables).forEach(known::addAll);
     for (String variable : new TreeSet<>(environment.keySet())) {
       if (variable.toUpperCase(Locale.ROOT).startsWith(PREFIX) && !known.contains(variable)) {
         String near =
@@ -192,7 +192,7 @@ public final class EnvironmentReader {
             "has no effect: etcd gets no variables; set "
                 + flag
                 + " in "
-                + problems.nameOf(Key.ETCD_FLAGS));
+                + problems.nameOf(Keys.ETCD_FLAGS));
       }
     }
   }
@@ -200,7 +200,7 @@ public final class EnvironmentReader {
   /** The variable of the key that this one is named after. */
   private static Optional<String> named(String variable) {
     String key = Spelling.plain(variable.substring(PREFIX.length()));
-    return Arrays.stream(Key.values())
+    return Keys.all().stream()
         .filter(each -> each.names().anyMatch(name -> Spelling.plain(name).equals(key)))
         .map(each -> each.variables().get(0))
         .findFirst();

@@ -19,6 +19,7 @@ import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.Conversion;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.Setting;
@@ -114,7 +115,7 @@ final class LibraryChecker implements ConfigurationChecker {
     ConfigurationLoader loader = new ConfigurationLoader(Set.of(), rareSchemes::add);
     LoadResult any = loader.load(source(choice), environment);
     Configuration named = any.configuration();
-    String type = named.discovery().type();
+    String type = named.get(Keys.DISCOVERY_TYPE);
     if (type.equals("static") && rareSchemes.isEmpty()) {
       return new Read(any, List.of());
     }
@@ -161,13 +162,13 @@ final class LibraryChecker implements ConfigurationChecker {
 
     @Override
     public String discoveryType() {
-      return loaded.configuration().discovery().type();
+      return loaded.configuration().get(Keys.DISCOVERY_TYPE);
     }
 
     @Override
     public boolean isolated() {
       return discoveryType().equals("static")
-          && loaded.configuration().discovery().initialPeers().isEmpty();
+          && loaded.configuration().get(Keys.INITIAL_PEERS).isEmpty();
     }
 
     @Override
@@ -177,8 +178,8 @@ final class LibraryChecker implements ConfigurationChecker {
 
     @Override
     public boolean needsBackups() {
-      Configuration.Snapshot backups = loaded.configuration().snapshot();
-      return (backups.file().isPresent() || backups.follow().isPresent())
+      Configuration read = loaded.configuration();
+      return (read.get(Keys.SNAPSHOT_FILE).isPresent() || read.get(Keys.FOLLOW).isPresent())
           && (!hasData(files.dataDir()) || Files.exists(files.standby()));
     }
 

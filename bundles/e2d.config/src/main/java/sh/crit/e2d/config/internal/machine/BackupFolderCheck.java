@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 
@@ -21,7 +22,8 @@ public final class BackupFolderCheck {
 
   /** Warns if backups cannot be written, or would be lost together with the data. */
   public void check(Configuration configuration, ValueOrigin origin) {
-    Optional<Path> folder = configuration.snapshot().file().flatMap(BackupFolderCheck::folder);
+    Optional<Path> folder =
+        configuration.get(Keys.SNAPSHOT_FILE).flatMap(BackupFolderCheck::folder);
     if (folder.isEmpty()) {
       return;
     }

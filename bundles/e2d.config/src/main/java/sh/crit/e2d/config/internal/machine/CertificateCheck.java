@@ -19,11 +19,11 @@ import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Configuration.Network;
-import sh.crit.e2d.config.Configuration.Snapshot;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.config.internal.schema.Key;
 
 /**
  * Checks that certificate files are usable, and that those for TLS belong together. With some
@@ -51,15 +51,15 @@ public final class CertificateCheck {
   /** Reports files that do not fit. */
   public void check() {
     Certificates files = loaded.configuration().certificates();
-    List<X509Certificate> authorities = read(Key.CA_CERT, files.caCert());
+    List<X509Certificate> authorities = read(Keys.CA_CERT, files.caCert());
     if (!authorities.isEmpty()) {
-      pair(Key.CA_CERT, files.caCert(), authorities, Key.CA_KEY, files.caKey());
+      pair(Keys.CA_CERT, files.caCert(), authorities, Keys.CA_KEY, files.caKey());
       authorityDates(files.caCert().orElseThrow(), authorities);
       files.caKey().ifPresent(key -> issuer(files.caCert().orElseThrow(), authorities));
     }
-    leaf(Key.SERVER_CERT, files.serverCert(), Key.SERVER_KEY, files.serverKey(), authorities);
-    leaf(Key.PEER_CERT, files.peerCert(), Key.PEER_KEY, files.peerKey(), authorities);
-    read(Key.PLUGINS_SIGNERS, loaded.configuration().pluginSigners());
+    leaf(Keys.SERVER_CERT, files.serverCert(), Keys.SERVER_KEY, files.serverKey(), authorities);
+    leaf(Keys.PEER_CERT, files.peerCert(), Keys.PEER_KEY, files.peerKey(), authorities);
+    read(Keys.PLUGINS_SIGNERS, loaded.configuration().get(Keys.PLUGINS_SIGNERS));
     files.caKey().ifPresent(this::backups);
   }
 
@@ -68,19 +68,19 @@ public final class CertificateCheck {
     List<Optional<String>> objections =
         authorities.stream().map(CertificateChain::whyCannotSign).toList();
     if (!objections.contains(Optional.<String>empty())) {
-      unlessEtcdRuns(Key.CA_CERT, file + " " + objections.get(0).orElseThrow());
+      unlessEtcdRuns(Keys.CA_CERT, file + " " + objections.get(0).orElseThrow());
     }
   }
 
   /** The format of the Go version needs an RSA key; with any other, every backup would fail. */
   private void backups(Path caKey) {
-    Snapshot snapshot = loaded.configuration().snapshot();
-    boolean sealed = snapshot.file().isPresent() && snapshot.encryption();
-    if (sealed && snapshot.format() == Format.E2D && isOtherThanRsa(caKey)) {
+    Configuration read = loaded.configuration();
+    boolean sealed = read.get(Keys.SNAPSHOT_FILE).isPresent() && read.get(Keys.SNAPSHOT_ENCRYPTION);
+    if (sealed && read.get(Keys.SNAPSHOT_FORMAT) == Format.E2D && isOtherThanRsa(caKey)) {
       problems.error(
-          origin(Key.SNAPSHOT_FORMAT),
+          origin(Keys.SNAPSHOT_FORMAT),
           "e2d is a format that needs an RSA key, but "
-              + problems.nameOf(Key.CA_KEY)
+              + problems.nameOf(Keys.CA_KEY)
               + " "
               + caKey
               + " is of another type; remove it, or use an authority with an RSA key (e2d certs"
@@ -100,9 +100,9 @@ public final class CertificateCheck {
   }
 
   private void leaf(
-      Key certKey,
+      Key<?> certKey,
       Optional<Path> cert,
-      Key keyKey,
+      Key<?> keyKey,
       Optional<Path> key,
       List<X509Certificate> authorities) {
     boolean issued = loaded.configuration().certificates().issued();
@@ -129,14 +129,14 @@ public final class CertificateCheck {
   }
 
   private void signatures(
-      Key certKey, Path file, List<X509Certificate> chain, List<X509Certificate> authorities) {
+      Key<?> certKey, Path file, List<X509Certificate> chain, List<X509Certificate> authorities) {
     List<CertificateChain> ways = CertificateChain.find(chain.get(0), chain, authorities);
     if (ways.isEmpty()) {
       problems.error(
           origin(certKey),
           file
               + " is not signed by "
-              + problems.nameOf(Key.CA_CERT)
+              + problems.nameOf(Keys.CA_CERT)
               + " "
               + loaded.configuration().certificates().caCert().map(Path::toString).orElse("")
               + ", so other nodes would not trust it; use a certificate of that authority, or set"
@@ -150,9 +150,9 @@ public final class CertificateCheck {
   }
 
   /** Whoever connects compares the address with the certificate. */
-  private void names(Key certKey, Path file, X509Certificate certificate) {
+  private void names(Key<?> certKey, Path file, X509Certificate certificate) {
     Configuration configuration = loaded.configuration();
-    boolean peer = certKey == Key.PEER_CERT;
+    boolean peer = certKey.equals(Keys.PEER_CERT);
     Network network = configuration.network();
     String host = (peer ? network.peer() : network.client()).advertised().host();
     CertificateNames names = CertificateNames.of(certificate);
@@ -171,7 +171,7 @@ public final class CertificateCheck {
                 + ", but others connect to "
                 + host
                 + "; issue it for that too, or set "
-                + problems.nameOf(Key.HOST);
+                + problems.nameOf(Keys.HOST);
     // A single node's peer certificate is shown to nobody, and Java still accepts a common name.
     boolean common = names.names().isEmpty() && !CertificateNames.isAddress(host);
     if (configuration.requiredClusterSize() == 1 && (peer || common)) {
@@ -181,7 +181,7 @@ public final class CertificateCheck {
     }
   }
 
-  private void usage(Key certKey, Path file, X509Certificate certificate) {
+  private void usage(Key<?> certKey, Path file, X509Certificate certificate) {
     List<String> lacking = CertificateChain.lackingUsages(certificate);
     if (!lacking.isEmpty()) {
       unlessEtcdRuns(
@@ -195,7 +195,7 @@ public final class CertificateCheck {
   }
 
   /** Reports an error, or a warning if etcd runs nevertheless. */
-  private void unlessEtcdRuns(Key key, String message) {
+  private void unlessEtcdRuns(Key<?> key, String message) {
     if (etcdRuns) {
       problems.warn(origin(key), message);
     } else {
@@ -204,10 +204,10 @@ public final class CertificateCheck {
   }
 
   private void pair(
-      Key certKey,
+      Key<?> certKey,
       Optional<Path> cert,
       List<X509Certificate> certificates,
-      Key keyKey,
+      Key<?> keyKey,
       Optional<Path> key) {
     if (key.isEmpty()) {
       return;
@@ -238,7 +238,7 @@ public final class CertificateCheck {
   }
 
   /** With the key of an authority, anyone can issue certificates for any name. */
-  private void secrecy(Key key, Path file) {
+  private void secrecy(Key<?> key, Path file) {
     if (isReadableByAll(file)) {
       unlessEtcdRuns(key, file + " can be read by every user of this machine; chmod 600 it");
     }
@@ -254,7 +254,7 @@ public final class CertificateCheck {
     }
   }
 
-  private List<X509Certificate> read(Key key, Optional<Path> file) {
+  private List<X509Certificate> read(Key<?> key, Optional<Path> file) {
     if (file.isEmpty()) {
       return List.of();
     }
@@ -275,14 +275,14 @@ public final class CertificateCheck {
         authorities.stream()
             .max(Comparator.comparing(each -> each.getNotAfter().toInstant()))
             .orElseThrow();
-    dates(Key.CA_CERT, file, last);
+    dates(Keys.CA_CERT, file, last);
   }
 
   /**
    * A certificate that is not valid yet is only a warning, because this machine's clock may be
    * wrong.
    */
-  private void dates(Key key, Path file, X509Certificate certificate) {
+  private void dates(Key<?> key, Path file, X509Certificate certificate) {
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();
     if (now.isAfter(until)) {
@@ -298,7 +298,7 @@ public final class CertificateCheck {
     return instant.atOffset(ZoneOffset.UTC).toLocalDate().toString();
   }
 
-  private ValueOrigin origin(Key key) {
+  private ValueOrigin origin(Key<?> key) {
     return loaded.origin(key);
   }
 }

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.files.EtcdQuota;
 
 /**
@@ -18,7 +19,7 @@ public final class DatabaseQuota {
 
   /** As {@link EtcdQuota#of}. */
   public static long of(Configuration configuration) {
-    return EtcdQuota.of(configuration.etcdFlags().getOrDefault(EtcdQuota.FLAG, ""));
+    return EtcdQuota.of(configuration.get(Keys.ETCD_FLAGS).getOrDefault(EtcdQuota.FLAG, ""));
   }
 
   /** Why etcd would accept no writes; empty if the database has room. */
@@ -36,7 +37,7 @@ public final class DatabaseQuota {
                 + " write a higher one, for example %dGB",
             EtcdQuota.FLAG,
             quota / MEGABYTE,
-            configuration.etcdFlags().containsKey(EtcdQuota.FLAG) ? "" : " by default",
+            configuration.get(Keys.ETCD_FLAGS).containsKey(EtcdQuota.FLAG) ? "" : " by default",
             size / MEGABYTE,
             Math.max(8, 2 * size / 1_000_000_000)));
   }

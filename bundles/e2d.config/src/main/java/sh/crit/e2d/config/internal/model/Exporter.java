@@ -6,30 +6,31 @@ import java.util.Optional;
 import java.util.TreeMap;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.yaml.DocumentWriter;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 /** Writes a configuration as one document that needs neither its environment nor its directory. */
 public final class Exporter {
   /** The names of the files that go with the document. */
-  public static final Map<Key, String> FILES =
+  public static final Map<Key<Optional<Path>>, String> FILES =
       Map.of(
-          Key.CA_CERT,
+          Keys.CA_CERT,
           "ca.crt",
-          Key.CA_KEY,
+          Keys.CA_KEY,
           "ca.key",
-          Key.SERVER_CERT,
+          Keys.SERVER_CERT,
           "server.crt",
-          Key.SERVER_KEY,
+          Keys.SERVER_KEY,
           "server.key",
-          Key.PEER_CERT,
+          Keys.PEER_CERT,
           "peer.crt",
-          Key.PEER_KEY,
+          Keys.PEER_KEY,
           "peer.key",
-          Key.PLUGINS_SIGNERS,
+          Keys.PLUGINS_SIGNERS,
           "plugins.pem");
 
   private static final ValueOrigin MADE = new ValueOrigin("default", 0, "");
@@ -49,7 +50,8 @@ public final class Exporter {
     FILES.forEach(
         (key, name) -> {
           Optional<Path> file =
-              file(key, inForce)
+              inForce
+                  .get(key)
                   .filter(
                       path ->
                           loaded.given().containsKey(key)
@@ -60,33 +62,20 @@ public final class Exporter {
             draft.set(key, text(EffectiveConfiguration.FOLDER + "/" + name));
           }
         });
-    draft.set(Key.DATA_DIR, text(inForce.dataDir()));
-    inForce.etcdBinary().ifPresent(path -> draft.set(Key.ETCD_BINARY, text(path)));
+    draft.set(Keys.DATA_DIR, text(inForce.dataDir()));
+    inForce.get(Keys.ETCD_BINARY).ifPresent(path -> draft.set(Keys.ETCD_BINARY, text(path)));
     inForce
-        .bundle()
-        .passphraseFile()
-        .ifPresent(path -> draft.set(Key.BUNDLE_PASSPHRASE_FILE, text(path)));
-    inForce.snapshot().file().ifPresent(url -> draft.set(Key.SNAPSHOT_FILE, text(url)));
-    if (draft.has(Key.DISCOVERY_MATCHES)) {
-      draft.set(Key.DISCOVERY_MATCHES, pairs(inForce.discovery().matches()));
+        .get(Keys.BUNDLE_PASSPHRASE_FILE)
+        .ifPresent(path -> draft.set(Keys.BUNDLE_PASSPHRASE_FILE, text(path)));
+    inForce.get(Keys.SNAPSHOT_FILE).ifPresent(url -> draft.set(Keys.SNAPSHOT_FILE, text(url)));
+    if (draft.has(Keys.DISCOVERY_MATCHES)) {
+      draft.set(Keys.DISCOVERY_MATCHES, pairs(inForce.get(Keys.DISCOVERY_MATCHES)));
     }
     if (inForce.certificates().caKey().isPresent() && !inForce.certificates().issued()) {
       // A cluster that was founded without TLS would get it with new data, unlike its clients.
-      draft.set(Key.CERT_LIFE, text("0"));
+      draft.set(Keys.CERT_LIFE, text("0"));
     }
     return new EffectiveConfiguration.Export(new DocumentWriter().write(draft), files);
-  }
-
-  private static Optional<Path> file(Key key, Configuration from) {
-    return switch (key) {
-      case CA_CERT -> from.certificates().caCert();
-      case CA_KEY -> from.certificates().caKey();
-      case SERVER_CERT -> from.certificates().serverCert();
-      case SERVER_KEY -> from.certificates().serverKey();
-      case PEER_CERT -> from.certificates().peerCert();
-      case PEER_KEY -> from.certificates().peerKey();
-      default -> from.pluginSigners();
-    };
   }
 
   private static GivenValue pairs(Map<String, String> named) {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.ConfigurationProblem;
+import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.ValueOrigin;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
 /**
@@ -41,7 +41,7 @@ public final class Problems {
   }
 
   /** The name of a key in the document, for messages. */
-  public String nameOf(Key key) {
+  public String nameOf(Key<?> key) {
     return version.nameOf(key);
   }
 

@@ -24,19 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.LoadResult;
-import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.StorageOffers;
-import sh.crit.e2d.config.internal.machine.DatabaseQuota;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 import sh.crit.e2d.config.internal.model.Exporter;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
@@ -176,54 +172,8 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
     }
   }
 
-  /** What would harm a running cluster. */
   private List<ConfigurationProblem> objections(LoadResult.Loaded loaded) {
-    if (inForce == null) {
-      return List.of();
-    }
-    return Stream.of(lostSize(loaded), lowQuota(loaded), badCertificates(loaded))
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  /** Checks changed certificates before etcd is restarted for them. */
-  private List<ConfigurationProblem> badCertificates(LoadResult.Loaded loaded) {
-    return inForce.certificates().equals(loaded.configuration().certificates())
-        ? List.of()
-        : new Preflight(Optional.empty(), Map.of()).checkFiles(loaded).problems();
-  }
-
-  /** Only a lower quota is rejected: a database that is full already must not block other keys. */
-  private List<ConfigurationProblem> lowQuota(LoadResult.Loaded loaded) {
-    Configuration now = loaded.configuration();
-    return DatabaseQuota.of(now) < DatabaseQuota.of(inForce)
-        ? DatabaseQuota.problem(now).stream()
-            .map(
-                problem ->
-                    new ConfigurationProblem(
-                        ErrorCode.BAD_CONFIGURATION, loaded.origin(Key.ETCD_FLAGS), problem))
-            .toList()
-        : List.of();
-  }
-
-  /** Deleting the line with the cluster size must not remove members of a running cluster. */
-  private List<ConfigurationProblem> lostSize(LoadResult.Loaded loaded) {
-    int size = loaded.configuration().requiredClusterSize();
-    boolean lost =
-        inForce.requiredClusterSize() != size && !loaded.origins().containsKey(Key.CLUSTER_SIZE);
-    return lost
-        ? List.of(
-            new ConfigurationProblem(
-                ErrorCode.BAD_CONFIGURATION,
-                loaded.origin(Key.CLUSTER_SIZE),
-                "was "
-                    + inForce.requiredClusterSize()
-                    + " and was removed; write "
-                    + loaded.version().nameOf(Key.CLUSTER_SIZE)
-                    + ": "
-                    + size
-                    + " if the cluster should have that size"))
-        : List.of();
+    return inForce == null ? List.of() : new HarmfulChanges(inForce).in(loaded);
   }
 
   private boolean servesScheme(String scheme) {

@@ -34,7 +34,7 @@ final class HandoverState {
    * @throws IOException if Config Admin cannot store it
    */
   void leave(Configuration inForce) throws IOException {
-    Map<String, Object> all = FlattenedRecord.of(inForce);
+    Map<String, Object> all = FlattenedConfiguration.of(inForce);
     all.put(FRAMEWORK, framework);
     admin.getConfiguration(PID, "?").update(FrameworkUtil.asDictionary(all));
   }
@@ -53,7 +53,6 @@ final class HandoverState {
       return Optional.empty();
     }
     Configuration defaults = loader.load(new ConfigurationSource.None(), Map.of()).configuration();
-    return Optional.of(
-        FlattenedRecord.read(FrameworkUtil.asMap(left), Configuration.class, defaults));
+    return Optional.of(FlattenedConfiguration.read(FrameworkUtil.asMap(left), defaults));
   }
 }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Keys;
 
 /**
  * The values that the installed bundles provide and that are active already. A live change must
@@ -28,7 +29,7 @@ final class Providers {
    * node was started without it, and no change of a file could fix that.
    */
   Set<String> discoveryTypes(Configuration inForce) {
-    String type = inForce.discovery().type();
+    String type = inForce.get(Keys.DISCOVERY_TYPE);
     Set<String> types =
         declared(DISCOVERY, "e2d.available.discovery").stream()
             .map(entry -> name(entry).equals(type) ? bare(entry) : entry)
@@ -47,8 +48,7 @@ final class Providers {
   Set<String> storageSchemes(Configuration inForce) {
     Set<String> schemes = declared(STORAGE, "e2d.available.storage");
     inForce
-        .snapshot()
-        .file()
+        .get(Keys.SNAPSHOT_FILE)
         .filter(url -> url.contains("://"))
         .ifPresent(url -> schemes.add(url.substring(0, url.indexOf("://"))));
     return schemes;

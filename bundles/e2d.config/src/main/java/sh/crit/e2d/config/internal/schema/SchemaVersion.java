@@ -2,6 +2,8 @@ package sh.crit.e2d.config.internal.schema;
 
 import java.util.HashMap;
 import java.util.Map;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 
 /** A version of the configuration, with its keys and their names. */
 public enum SchemaVersion {
@@ -41,14 +43,14 @@ public enum SchemaVersion {
    * The name of a key in this version, nested keys joined by dots. If this version does not have
    * the key, it can still come from the environment; then this is its newest name.
    */
-  public String nameOf(Key key) {
+  public String nameOf(Key<?> key) {
     return this == V1ALPHA1 ? key.alphaName().orElse(key.fullName()) : key.fullName();
   }
 
   /** The keys that a file of this version may contain, by name. */
-  public Map<String, Key> keys() {
-    Map<String, Key> keys = new HashMap<>();
-    for (Key key : Key.values()) {
+  public Map<String, Key<?>> keys() {
+    Map<String, Key<?>> keys = new HashMap<>();
+    for (Key<?> key : Keys.all()) {
       if (this != V1ALPHA1 || key.alphaName().isPresent()) {
         keys.put(nameOf(key), key);
       }
@@ -63,7 +65,7 @@ public enum SchemaVersion {
             + NEWEST.apiVersion
             + "; set that as apiVersion, and convert the other keys with e2d config convert";
     Map<String, String> hints = new HashMap<>(REMOVED);
-    for (Key key : Key.values()) {
+    for (Key<?> key : Keys.all()) {
       String name = key.fullName();
       key.olderNames().forEach(old -> hints.put(old, "write it as " + moved(old, nameOf(key))));
       if (this != V1ALPHA1) {
@@ -72,7 +74,7 @@ public enum SchemaVersion {
             .ifPresent(old -> hints.put(old, "write it as " + name));
       } else if (!nameOf(key).equals(name) || key.alphaName().isEmpty()) {
         hints.putIfAbsent(name, later);
-        hints.putIfAbsent(name.substring(0, name.lastIndexOf('.')), later);
+        hints.putIfAbsent(name.replaceFirst("\\.[^.]*$", ""), later);
       }
     }
     return hints;

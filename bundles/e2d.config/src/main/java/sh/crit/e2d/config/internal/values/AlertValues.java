@@ -5,33 +5,28 @@ import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.config.Configuration.AlertFormat;
-import sh.crit.e2d.config.Configuration.Alerts;
-import sh.crit.e2d.config.internal.schema.Key;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 
 /** Reads the keys of alerts. Messages never repeat the webhook, whose URL is its password. */
-final class AlertValues {
-  private final ValueParser values;
+public final class AlertValues {
+  private AlertValues() {}
 
-  AlertValues(ValueParser values) {
-    this.values = values;
-  }
-
-  Alerts alerts() {
-    String webhook =
-        values.parsed(Key.ALERTS_WEBHOOK, text -> values.isOff(Key.ALERTS_WEBHOOK) ? "" : text);
-    Optional<URI> url = url(webhook);
-    if (url.isEmpty() && !webhook.isEmpty()) {
-      values.refuseSilently(
-          Key.ALERTS_WEBHOOK,
+  public static String webhook(ValueParser values, Key<?> key) {
+    String webhook = values.parsed(key, text -> values.isOff(key) ? "" : text);
+    if (url(webhook).isEmpty() && !webhook.isEmpty()) {
+      values.refuse(
+          key,
           "is not a URL; write https://HOST/PATH, without spaces, with %40 for @ in a password,"
               + " and a host without underscores");
     }
-    AlertFormat usual = url.map(AlertValues::usualFormat).orElse(AlertFormat.JSON);
-    return new Alerts(
-        webhook,
-        values.parsed(Key.ALERTS_FORMAT, usual, AlertValues::format),
-        values.parsed(Key.ALERTS_COMMAND, String::strip),
-        values.duration(Key.ALERTS_AFTER, true));
+    return webhook;
+  }
+
+  public static AlertFormat format(ValueParser values, Key<?> key) {
+    AlertFormat usual =
+        url(values.get(Keys.ALERTS_WEBHOOK)).map(AlertValues::usualFormat).orElse(AlertFormat.JSON);
+    return values.parsed(key, usual, AlertValues::named);
   }
 
   private static Optional<URI> url(String text) {
@@ -56,7 +51,7 @@ final class AlertValues {
         : AlertFormat.JSON;
   }
 
-  private static AlertFormat format(String text) {
+  private static AlertFormat named(String text) {
     return Stream.of(AlertFormat.values())
         .filter(format -> format.name().equalsIgnoreCase(text))
         .findFirst()

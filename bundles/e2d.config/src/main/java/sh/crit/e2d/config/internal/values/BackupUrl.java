@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.files.Spelling;
 
 /**
@@ -37,24 +37,16 @@ final class BackupUrl {
   private static final Pattern OF_AZURE =
       Pattern.compile("(az|azblob|abfss?|wasbs?)://|https://[^/]*\\.dfs\\.core\\.");
 
-  private final Key key;
+  private final Key<?> key;
   private final Draft draft;
   private final ValueParser values;
   private final ProvidedTypes provided;
 
-  /**
-   * @param provided asked only for schemes that are not built in
-   */
-  BackupUrl(Draft draft, ValueParser values, ProvidedTypes provided) {
-    this(Key.SNAPSHOT_FILE, draft, values, provided);
-  }
-
-  /** The same for another key with the URL of a store. */
-  BackupUrl(Key key, Draft draft, ValueParser values, ProvidedTypes provided) {
+  BackupUrl(Key<?> key, ValueParser values) {
     this.key = key;
-    this.draft = draft;
+    this.draft = values.draft();
     this.values = values;
-    this.provided = provided;
+    this.provided = values.provided();
   }
 
   /** The URL as written. */
@@ -64,7 +56,7 @@ final class BackupUrl {
             .scalar(key)
             .filter(url -> !url.text().isEmpty())
             .map(url -> new Scalar(whole(url.text()), url.origin()));
-    given.ifPresent(values::warnOfVariable);
+    given.ifPresent(url -> PathValues.warnOfVariable(values, url));
     given.ifPresent(this::check);
     return given.map(Scalar::text);
   }

@@ -2,6 +2,7 @@ package sh.crit.e2d.config.internal.values;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,18 +11,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.config.Configuration.Discovery;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Items;
 import sh.crit.e2d.config.internal.model.GivenValue.Pair;
 import sh.crit.e2d.config.internal.model.GivenValue.Pairs;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.files.Spelling;
 
 /** Reads the settings of discovery. */
-final class DiscoveryValues {
+public final class DiscoveryValues {
   private static final String STATIC = "static";
   private static final String FILE = "file";
   private static final String PATH = "path";
@@ -39,32 +40,37 @@ final class DiscoveryValues {
   private final Map<String, String> environment;
   private final String remedy;
 
-  DiscoveryValues(
-      Draft draft, ValueParser values, ProvidedTypes provided, Map<String, String> environment) {
-    this.draft = draft;
+  private DiscoveryValues(ValueParser values) {
+    this.draft = values.draft();
     this.values = values;
-    this.offers = DiscoveryOffer.byType(provided.discoveryTypes());
-    this.remedy = provided.remedy();
-    this.environment = environment;
+    this.offers = DiscoveryOffer.byType(values.provided().discoveryTypes());
+    this.remedy = values.provided().remedy();
+    this.environment = values.environment();
   }
 
-  Discovery discovery(String host, int gossipPort) {
-    String chosen = values.parsed(Key.DISCOVERY_TYPE, this::type);
-    Discovery discovery = new Discovery(chosen, peers(host, gossipPort), matches(chosen));
-    if (values.isValid(Key.DISCOVERY_TYPE) && values.isValid(Key.DISCOVERY_MATCHES)) {
-      Optional.ofNullable(offers.get(discovery.type()))
-          .ifPresent(offer -> check(offer, discovery.matches()));
+  public static String readType(ValueParser values, Key<?> key) {
+    return values.parsed(key, new DiscoveryValues(values)::type);
+  }
+
+  public static Map<String, String> readMatches(ValueParser values, Key<?> key) {
+    DiscoveryValues discovery = new DiscoveryValues(values);
+    String type = values.get(Keys.DISCOVERY_TYPE);
+    Map<String, String> matches = discovery.matches(type);
+    if (values.isValid(Keys.DISCOVERY_TYPE)
+        && values.isValid(key)
+        && discovery.offers.containsKey(type)) {
+      discovery.check(discovery.offers.get(type), matches);
     }
-    return discovery;
+    return Collections.unmodifiableMap(matches);
   }
 
   /** Reports missing and unknown matches of a type. */
   private void check(DiscoveryOffer offer, Map<String, String> matches) {
-    Optional<Scalar> type = draft.scalar(Key.DISCOVERY_TYPE);
+    Optional<Scalar> type = draft.scalar(Keys.DISCOVERY_TYPE);
     if (type.isEmpty()) {
       return;
     }
-    for (Pair pair : draft.pairs(Key.DISCOVERY_MATCHES).map(Pairs::pairs).orElse(List.of())) {
+    for (Pair pair : draft.pairs(Keys.DISCOVERY_MATCHES).map(Pairs::pairs).orElse(List.of())) {
       offer
           .known()
           .filter(known -> !known.contains(pair.name()))
@@ -72,10 +78,11 @@ final class DiscoveryValues {
     }
     offer
         .missing(matches.keySet())
-        .ifPresent(key -> values.refuse(Key.DISCOVERY_TYPE, type.get(), "needs " + inMatches(key)));
+        .ifPresent(
+            key -> values.refuse(Keys.DISCOVERY_TYPE, type.get(), "needs " + inMatches(key)));
     offer
         .missing(environment)
-        .ifPresent(what -> values.refuse(Key.DISCOVERY_TYPE, type.get(), "needs " + what));
+        .ifPresent(what -> values.refuse(Keys.DISCOVERY_TYPE, type.get(), "needs " + what));
   }
 
   private static String inMatches(String key) {
@@ -90,7 +97,7 @@ final class DiscoveryValues {
             .map(name -> "did you mean " + name + "? Known: ")
             .orElse("known: ");
     values.refuse(
-        Key.DISCOVERY_MATCHES,
+        Keys.DISCOVERY_MATCHES,
         pair.value().origin(),
         MessageText.quoted(pair.name())
             + " is not supported by "
@@ -127,9 +134,11 @@ final class DiscoveryValues {
             + (form ? remedy : ""));
   }
 
-  private List<HostPort> peers(String host, int gossipPort) {
+  public static List<HostPort> readPeers(ValueParser values, Key<?> key) {
+    String host = values.get(Keys.HOST);
+    int gossipPort = values.get(Keys.LISTEN_GOSSIP).port();
     List<HostPort> peers = new ArrayList<>();
-    for (Scalar item : draft.items(Key.INITIAL_PEERS).map(Items::items).orElse(List.of())) {
+    for (Scalar item : values.draft().items(key).map(Items::items).orElse(List.of())) {
       try {
         Address address = Address.ofPeer(item.text(), gossipPort);
         String reached = Address.isUnspecified(address.host()) ? host : address.host();
@@ -138,21 +147,21 @@ final class DiscoveryValues {
           peers.add(peer);
         }
       } catch (IllegalArgumentException e) {
-        values.refuse(Key.INITIAL_PEERS, item, e.getMessage());
+        values.refuse(key, item, e.getMessage());
       }
     }
-    return peers;
+    return List.copyOf(peers);
   }
 
   /** While no types are known, a node with data must be able to start whatever is written. */
   private String file(Scalar written) {
     try {
-      Path file = ValueParser.path(written);
-      values.warnOfUnreadable(written, file);
+      Path file = PathValues.absolute(written);
+      PathValues.warnOfUnreadable(values, written, file);
       return file.toString();
     } catch (IllegalArgumentException e) {
       if (!offers.isEmpty()) {
-        values.refuse(Key.DISCOVERY_MATCHES, written, e.getMessage());
+        values.refuse(Keys.DISCOVERY_MATCHES, written, e.getMessage());
       }
       return written.text();
     }
@@ -160,10 +169,10 @@ final class DiscoveryValues {
 
   private Map<String, String> matches(String type) {
     Map<String, String> matches = new LinkedHashMap<>();
-    for (Pair pair : draft.pairs(Key.DISCOVERY_MATCHES).map(Pairs::pairs).orElse(List.of())) {
+    for (Pair pair : draft.pairs(Keys.DISCOVERY_MATCHES).map(Pairs::pairs).orElse(List.of())) {
       if (pair.name().isEmpty() || pair.name().indexOf('=') >= 0) {
         values.refuse(
-            Key.DISCOVERY_MATCHES,
+            Keys.DISCOVERY_MATCHES,
             pair.value().origin(),
             MessageText.quoted(pair.name()) + " is not a valid name; write it without \"=\"");
       }

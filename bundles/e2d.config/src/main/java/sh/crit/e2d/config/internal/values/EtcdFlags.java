@@ -1,6 +1,7 @@
 package sh.crit.e2d.config.internal.values;
 
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,19 +9,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Pair;
 import sh.crit.e2d.config.internal.model.GivenValue.Pairs;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.config.internal.schema.Key;
 
 /**
  * Reads the additional flags of etcd. Only etcd knows which flags exist, so it is asked before it
  * is started.
  */
-final class EtcdFlags {
+public final class EtcdFlags {
   private static final String OWN = "is set by e2d itself; remove it";
   private static final String FOUNDING =
       "is set by e2d, which founds and joins clusters; remove it";
@@ -36,30 +38,30 @@ final class EtcdFlags {
   private static final Map<String, String> REFUSED = refused();
 
   /** The keys that set a flag of etcd. */
-  private static final Map<String, List<Key>> REPLACED =
+  private static final Map<String, List<Key<?>>> REPLACED =
       Map.ofEntries(
-          Map.entry("name", List.of(Key.NAME)),
-          Map.entry("data-dir", List.of(Key.DATA_DIR)),
-          Map.entry("listen-client-urls", List.of(Key.LISTEN_CLIENT)),
-          Map.entry("advertise-client-urls", List.of(Key.LISTEN_CLIENT, Key.HOST)),
-          Map.entry("listen-peer-urls", List.of(Key.LISTEN_PEER)),
-          Map.entry("cert-file", List.of(Key.SERVER_CERT)),
-          Map.entry("key-file", List.of(Key.SERVER_KEY)),
-          Map.entry("peer-cert-file", List.of(Key.PEER_CERT)),
-          Map.entry("peer-key-file", List.of(Key.PEER_KEY)),
-          Map.entry("trusted-ca-file", List.of(Key.CA_CERT)),
-          Map.entry("client-cert-auth", List.of(Key.CA_CERT)),
-          Map.entry("peer-trusted-ca-file", List.of(Key.CA_CERT)),
-          Map.entry("peer-client-cert-auth", List.of(Key.CA_CERT)));
+          Map.entry("name", List.of(Keys.NAME)),
+          Map.entry("data-dir", List.of(Keys.DATA_DIR)),
+          Map.entry("listen-client-urls", List.of(Keys.LISTEN_CLIENT)),
+          Map.entry("advertise-client-urls", List.of(Keys.LISTEN_CLIENT, Keys.HOST)),
+          Map.entry("listen-peer-urls", List.of(Keys.LISTEN_PEER)),
+          Map.entry("cert-file", List.of(Keys.SERVER_CERT)),
+          Map.entry("key-file", List.of(Keys.SERVER_KEY)),
+          Map.entry("peer-cert-file", List.of(Keys.PEER_CERT)),
+          Map.entry("peer-key-file", List.of(Keys.PEER_KEY)),
+          Map.entry("trusted-ca-file", List.of(Keys.CA_CERT)),
+          Map.entry("client-cert-auth", List.of(Keys.CA_CERT)),
+          Map.entry("peer-trusted-ca-file", List.of(Keys.CA_CERT)),
+          Map.entry("peer-client-cert-auth", List.of(Keys.CA_CERT)));
 
   private final Draft draft;
   private final ValueParser values;
   private final Problems problems;
 
-  EtcdFlags(Draft draft, ValueParser values, Problems problems) {
-    this.draft = draft;
+  private EtcdFlags(ValueParser values) {
+    this.draft = values.draft();
     this.values = values;
-    this.problems = problems;
+    this.problems = values.problems();
   }
 
   private static Map<String, String> refused() {
@@ -76,9 +78,13 @@ final class EtcdFlags {
   }
 
   /** The flags by name, without leading hyphens, in the given order. */
-  Map<String, String> flags() {
+  public static Map<String, String> read(ValueParser values, Key<?> key) {
+    return Collections.unmodifiableMap(new EtcdFlags(values).flags(key));
+  }
+
+  private Map<String, String> flags(Key<?> key) {
     Map<String, String> flags = new LinkedHashMap<>();
-    for (Pair written : draft.pairs(Key.ETCD_FLAGS).map(Pairs::pairs).orElse(List.of())) {
+    for (Pair written : draft.pairs(key).map(Pairs::pairs).orElse(List.of())) {
       Pair pair = new Pair(name(written.name()), written.value());
       if (flags.containsKey(pair.name())) {
         problems.warn(
@@ -90,14 +96,14 @@ final class EtcdFlags {
         flags.put(pair.name(), FlagValue.of(pair.name(), pair.value().text()));
         warnOfFile(pair);
       } else {
-        values.refuse(Key.ETCD_FLAGS, pair.value().origin(), problem);
+        values.refuse(key, pair.value().origin(), problem);
       }
     }
     fitElection(flags);
     boolean byRevision = "revision".equals(flags.get("auto-compaction-mode"));
     if (byRevision && !flags.getOrDefault(RETENTION, "").matches("[1-9]\\d*")) {
       problems.warn(
-          draft.pairs(Key.ETCD_FLAGS).get().origin(),
+          draft.pairs(key).get().origin(),
           "auto-compaction-mode revision compacts nothing without "
               + RETENTION
               + ", the number of revisions to keep; write one, for example 10000");
@@ -111,7 +117,7 @@ final class EtcdFlags {
       return;
     }
     if (value.text().startsWith("/")) {
-      values.warnOfUnreadable(value, Path.of(value.text()));
+      PathValues.warnOfUnreadable(values, value, Path.of(value.text()));
     } else {
       problems.warn(value.origin(), value.text() + " is relative; write an absolute path");
     }

@@ -3,6 +3,7 @@ package sh.crit.e2d.config.internal.values;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,18 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Configuration.Listener;
-import sh.crit.e2d.config.Configuration.Network;
-import sh.crit.e2d.config.Configuration.StatusPage;
+import sh.crit.e2d.config.Configuration.WebAddresses;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Items;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.config.internal.schema.Key;
 
 /** Determines the node's listening and advertised addresses. */
-final class NetworkValues {
+public final class NetworkValues {
   /** The default port of {@code listen.web}. */
   private static final int WEB_PORT = 7981;
 
@@ -52,15 +52,15 @@ final class NetworkValues {
   NetworkValues(Draft draft, ValueParser values, HostAddresses hosts, NodeFiles files) {
     this.values = values;
     this.hosts = hosts;
-    this.client = address(Key.LISTEN_CLIENT);
-    this.peer = address(Key.LISTEN_PEER);
-    this.gossip = address(Key.LISTEN_GOSSIP);
+    this.client = address(Keys.LISTEN_CLIENT);
+    this.peer = address(Keys.LISTEN_PEER);
+    this.gossip = address(Keys.LISTEN_GOSSIP);
     this.peers = peers(draft);
     String type =
-        draft.scalar(Key.DISCOVERY_TYPE).map(Scalar::text).orElse(Key.DISCOVERY_TYPE.fallback());
-    this.discovered = !type.equalsIgnoreCase(Key.DISCOVERY_TYPE.fallback());
+        draft.scalar(Keys.DISCOVERY_TYPE).map(Scalar::text).orElse(Keys.DISCOVERY_TYPE.fallback());
+    this.discovered = !type.equalsIgnoreCase(Keys.DISCOVERY_TYPE.fallback());
     this.cloud = discovered && !type.toLowerCase(Locale.ROOT).matches("(file|dns).*");
-    Optional<String> given = draft.scalar(Key.HOST).flatMap(this::checked);
+    Optional<String> given = draft.scalar(Keys.HOST).flatMap(this::checked);
     this.detected =
         given.isPresent()
             ? Optional.empty()
@@ -86,7 +86,7 @@ final class NetworkValues {
 
   private static List<String> peers(Draft draft) {
     List<String> hosts = new ArrayList<>();
-    for (Scalar item : draft.items(Key.INITIAL_PEERS).map(Items::items).orElse(List.of())) {
+    for (Scalar item : draft.items(Keys.INITIAL_PEERS).map(Items::items).orElse(List.of())) {
       try {
         hosts.add(Address.ofPeer(item.text(), 1).host());
       } catch (IllegalArgumentException e) {
@@ -117,8 +117,8 @@ final class NetworkValues {
   }
 
   /** The advertised host of an address without its own host. */
-  String host() {
-    return host;
+  public static String host(ValueParser values, Key<?> key) {
+    return values.network().host;
   }
 
   /** This machine's address and why it was chosen; empty when the user wrote one. */
@@ -126,39 +126,50 @@ final class NetworkValues {
     return detected;
   }
 
-  Network network(Certificates certificates) {
-    return new Network(
-        listener(client, host, certificates.serverCert().isPresent() && !certificates.plaintext()),
-        listener(peer, host, certificates.peerCert().isPresent() && !certificates.plaintext()),
-        listener(gossip, heard(), certificates.caKey().isPresent()));
+  public static Listener client(ValueParser values, Key<?> key) {
+    return values.network().ofEtcd(values.network().client, Keys.SERVER_CERT);
   }
 
-  /** Empty unless an address is set, because it is served without certificates. */
-  Optional<HostPort> web() {
-    return optional(Key.LISTEN_WEB, WEB_PORT);
+  public static Listener peer(ValueParser values, Key<?> key) {
+    return values.network().ofEtcd(values.network().peer, Keys.PEER_CERT);
+  }
+
+  private Listener ofEtcd(Address address, Key<Optional<Path>> certificate) {
+    boolean tls = values.get(certificate).isPresent() && !values.get(Keys.ALLOW_PLAINTEXT);
+    return listener(address, host, tls);
+  }
+
+  public static Listener gossip(ValueParser values, Key<?> key) {
+    NetworkValues network = values.network();
+    return network.listener(network.gossip, network.heard(), values.get(Keys.CA_KEY).isPresent());
+  }
+
+  public static Optional<HostPort> page(ValueParser values, Key<?> key) {
+    return values.network().optional(key, SECURE_PAGE_PORT);
   }
 
   /** Nodes that share a machine have a loopback address each, and serve their pages there. */
-  StatusPage page(Network network, Optional<HostPort> web) {
+  public static WebAddresses web(ValueParser values, Key<?> key) {
+    NetworkValues network = values.network();
+    Optional<HostPort> web = network.optional(key, WEB_PORT);
     boolean covered =
         web.map(HostPort::host)
             .filter(at -> Address.isLoopback(at) || Address.isUnspecified(at))
             .isPresent();
-    String gossipHost = network.gossip().bindHost();
+    String gossipHost = values.get(Keys.LISTEN_GOSSIP).bindHost();
     List<Integer> taken =
-        List.of(network.client().port(), network.peer().port(), network.gossip().port());
+        List.of(network.client.port(), network.peer.port(), network.gossip.port());
     int port = LOOPBACK_PAGE_PORT;
     while (taken.contains(port)) {
       port--;
     }
     HostPort loopback =
         new HostPort(Address.isLoopback(gossipHost) ? gossipHost : "127.0.0.1", port);
-    return new StatusPage(
-        Optional.of(loopback).filter(at -> !covered && !values.isOff(Key.LISTEN_WEB)),
-        optional(Key.LISTEN_PAGE, SECURE_PAGE_PORT));
+    return new WebAddresses(
+        web, Optional.of(loopback).filter(at -> !covered && !values.isOff(key)));
   }
 
-  private Optional<HostPort> optional(Key key, int defaultPort) {
+  private Optional<HostPort> optional(Key<?> key, int defaultPort) {
     if (!values.given(key) || values.isOff(key)) {
       return Optional.empty();
     }
@@ -171,7 +182,7 @@ final class NetworkValues {
     return Optional.of(new HostPort(listener.bindHost(), listener.port()));
   }
 
-  private Address address(Key key) {
+  private Address address(Key<?> key) {
     int defaultPort = Address.parse(key.fallback(), 0).port();
     return values.parsed(
         key,
@@ -188,12 +199,12 @@ final class NetworkValues {
     String bare = brackets ? text.substring(1, text.length() - 1) : Address.plain(text);
     if (!Address.isHost(bare)) {
       values.refuse(
-          Key.HOST, given, "is not a host; write an address or a name without port or scheme");
+          Keys.HOST, given, "is not a host; write an address or a name without port or scheme");
       return Optional.empty();
     }
     if (bare.toLowerCase(Locale.ROOT).startsWith("fe80:")) {
       values.refuse(
-          Key.HOST,
+          Keys.HOST,
           given,
           "is a link-local address, which other machines cannot use without the name of an"
               + " interface; write another address of this machine");
@@ -201,7 +212,7 @@ final class NetworkValues {
     }
     if (Address.isUnspecified(bare)) {
       values.refuse(
-          Key.HOST,
+          Keys.HOST,
           given,
           "is not an address that peers can reach; write an address of this machine");
       return Optional.empty();
@@ -209,7 +220,7 @@ final class NetworkValues {
     try {
       return Optional.of(inUrl(bare));
     } catch (IllegalArgumentException e) {
-      values.refuse(Key.HOST, given, e.getMessage());
+      values.refuse(Keys.HOST, given, e.getMessage());
       return Optional.empty();
     }
   }

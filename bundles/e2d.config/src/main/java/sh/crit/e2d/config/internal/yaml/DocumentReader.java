@@ -6,21 +6,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 import sh.crit.e2d.files.Spelling;
 
@@ -31,11 +29,8 @@ public final class DocumentReader {
   /** The keys that identify the type and version of the document. */
   private static final List<String> HEADER = List.of("apiVersion", "kind");
 
-  private static final List<String> SECRETS =
-      List.of("accesskey", "secretkey", "accesstoken", "password");
-
   private final String source;
-  private final Map<String, Key> keys;
+  private final Map<String, Key<?>> keys;
   private final Map<String, String> hints;
 
   /** The keys of each section, by the name of the section followed by a dot. */
@@ -188,9 +183,13 @@ public final class DocumentReader {
   }
 
   private void readField(Node value, String prefix, String name, ValueOrigin origin) {
-    Key key = keys.get(origin.key());
+    Key<?> key = keys.get(origin.key());
     if (key == null && !sections.containsKey(origin.key() + ".")) {
-      problems.error(origin, problems.isFull() ? "" : unknown(prefix, name, origin));
+      problems.error(
+          origin,
+          problems.isFull()
+              ? ""
+              : new UnknownKeys(hints, sections, names).explain(prefix, name, origin));
     } else if (key != null && value.getTag().equals(Tag.NULL)) {
       // A template produces this if its variable is empty.
       problems.warn(origin, "has no value and is ignored; write one, or remove the key");
@@ -208,63 +207,5 @@ public final class DocumentReader {
               + String.join(", ", sections.get(origin.key() + "."))
               + " below it");
     }
-  }
-
-  private String unknown(String prefix, String name, ValueOrigin origin) {
-    String hint = hints.get(origin.key());
-    if (hint != null) {
-      return "is not a key of this version; " + hint;
-    }
-    if (name.equals("<<")) {
-      return "merge keys are not supported; write the keys themselves";
-    }
-    String plain = Spelling.plain(name);
-    if (SECRETS.stream().anyMatch(plain::contains)) {
-      return "is not a key: credentials are set in the environment, for example E2D_AWS_ACCESS_KEY"
-          + " with E2D_AWS_SECRET_KEY";
-    }
-    SortedSet<String> here = sections.get(prefix);
-    Optional<String> near = Spelling.nearest(name, here);
-    if (near.isPresent()) {
-      return "is not a known key; did you mean " + near.get() + "?";
-    }
-    return elsewhere(name)
-        .map(key -> "is not a key here; did you mean " + key + "?")
-        .orElseGet(
-            () ->
-                "is not a known key; known here: "
-                    + MessageText.printable(String.join(", ", here)));
-  }
-
-  /**
-   * The full name of a key or section whose name in another section is this one, ends so, or is
-   * similar.
-   */
-  private Optional<String> elsewhere(String name) {
-    String plain = Spelling.plain(name);
-    return in(name)
-        .or(
-            () ->
-                names.keySet().stream()
-                    .filter(each -> plain.length() > 2 && each.endsWith(plain))
-                    .map(names::get)
-                    .sorted()
-                    .findFirst())
-        .or(
-            () ->
-                Spelling.nearest(
-                        name,
-                        sections.values().stream()
-                            .flatMap(Set::stream)
-                            .collect(Collectors.toCollection(TreeSet::new)))
-                    .flatMap(this::in));
-  }
-
-  /** The full name of a key or section that has this name in any section. */
-  private Optional<String> in(String name) {
-    return sections.entrySet().stream()
-        .filter(section -> section.getValue().contains(name))
-        .map(section -> section.getKey() + name)
-        .findFirst();
   }
 }

@@ -20,9 +20,10 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 import org.yaml.snakeyaml.serializer.Serializer;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
@@ -35,7 +36,7 @@ public final class DocumentWriter {
     Map<String, Object> top = new LinkedHashMap<>();
     top.put("apiVersion", text(SchemaVersion.NEWEST.apiVersion()));
     top.put("kind", text(DocumentReader.KIND));
-    for (Key key : Key.values()) {
+    for (Key<?> key : Keys.all()) {
       draft.value(key).ifPresent(given -> put(top, key.fullName(), node(key.shape(), given)));
     }
     return serialized(mapping(top));

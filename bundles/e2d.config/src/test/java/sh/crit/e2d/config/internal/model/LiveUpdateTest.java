@@ -117,6 +117,6 @@ class LiveUpdateTest {
             "tls.peerKey",
             "snapshot"),
         afterRestart(update));
-    assertEquals(RUNNING.snapshot(), update.inForce().snapshot());
+    assertEquals(RUNNING, update.inForce());
   }
 }

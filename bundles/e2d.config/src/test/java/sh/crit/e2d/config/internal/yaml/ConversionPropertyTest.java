@@ -3,7 +3,7 @@ package sh.crit.e2d.config.internal.yaml;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -12,10 +12,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.config.internal.schema.Key;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
 /** A converted document has the same values as the original. */
@@ -79,7 +80,7 @@ class ConversionPropertyTest {
   void conversionKeepsTheMeaningOfEveryDocument() throws Exception {
     for (int i = 0; i < DOCUMENTS; i++) {
       String document = document();
-      Map<Key, Object> before = given(document);
+      Map<Key<?>, Object> before = given(document);
       String converted =
           ConfigurationLoader.convert(new ConfigurationSource.StandardInput(document)).document();
 
@@ -91,15 +92,15 @@ class ConversionPropertyTest {
   }
 
   /** The values in the internal model, without their origins. */
-  private static Map<Key, Object> given(String document) {
+  private static Map<Key<?>, Object> given(String document) {
     Problems problems = new Problems();
     Draft draft = new Draft();
     new YamlReader("a file", problems)
         .read(document)
         .ifPresent(root -> DocumentReader.read("a file", root, draft, problems));
     assertEquals(List.of(), problems.errors(), document);
-    Map<Key, Object> given = new EnumMap<>(Key.class);
-    for (Key key : Key.values()) {
+    Map<Key<?>, Object> given = new HashMap<>();
+    for (Key<?> key : Keys.all()) {
       draft.value(key).ifPresent(value -> given.put(key, plain(value)));
     }
     return given;
@@ -117,7 +118,7 @@ class ConversionPropertyTest {
   /** Some of the keys in random order, each section as a mapping in one line. */
   private String document() {
     Map<String, List<String>> sections = new TreeMap<>();
-    for (Key key : Key.values()) {
+    for (Key<?> key : Keys.all()) {
       if (key.alphaName().isPresent() && random.nextInt(3) == 0) {
         String name = key.alphaName().orElseThrow();
         int dot = name.lastIndexOf('.');

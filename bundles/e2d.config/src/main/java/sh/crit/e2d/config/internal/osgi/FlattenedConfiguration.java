@@ -1,5 +1,6 @@
 package sh.crit.e2d.config.internal.osgi;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -14,32 +15,87 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 
 /**
- * Converts a record to texts by the paths of its components, which do not depend on the record's
- * class. A component may be a record, an optional, a list, a map, or a type that {@link #parse}
- * supports.
+ * Converts a configuration to texts by paths, which do not depend on the classes of this bundle. A
+ * value may be a record, an optional, a list, a map, or a type that {@link #parse} supports.
  */
-final class FlattenedRecord {
+final class FlattenedConfiguration {
+  /**
+   * The beginnings of paths that are stored under another name, because released versions of this
+   * bundle read and write them there. The first match counts. A new key needs no entry.
+   */
+  private static final List<Map.Entry<String, String>> RENAMED =
+      List.of(
+          Map.entry("/cluster/size", "/requiredClusterSize"),
+          Map.entry("/cluster/token", "/clusterToken"),
+          Map.entry("/cluster/recovery", "/recovery"),
+          Map.entry("/cluster/", "/timing/"),
+          Map.entry("/listen/web/configured", "/webAddress"),
+          Map.entry("/listen/web/loopback", "/page/loopback"),
+          Map.entry("/listen/page", "/page/secure"),
+          Map.entry("/listen/", "/network/"),
+          Map.entry("/tls/certLife", "/certificates/life"),
+          Map.entry("/tls/allowPlaintext", "/certificates/plaintext"),
+          Map.entry("/tls/", "/certificates/"),
+          Map.entry("/etcd/binary", "/etcdBinary"),
+          Map.entry("/etcd/flags", "/etcdFlags"),
+          Map.entry("/etcd/defragment", "/defragmenting"),
+          Map.entry("/etcd/user", "/etcdUser/name"),
+          Map.entry("/etcd/password", "/etcdUser/password"),
+          Map.entry("/follow", "/snapshot/follow"),
+          Map.entry("/plugins/signers", "/pluginSigners"));
+
   private final Map<String, Object> texts;
 
-  private FlattenedRecord(Map<String, Object> texts) {
+  private FlattenedConfiguration(Map<String, Object> texts) {
     this.texts = texts;
   }
 
-  static Map<String, Object> of(Record from) {
-    FlattenedRecord flat = new FlattenedRecord(new LinkedHashMap<>());
-    flat.write("", from);
+  static Map<String, Object> of(Configuration from) {
+    FlattenedConfiguration flat = new FlattenedConfiguration(new LinkedHashMap<>());
+    Keys.all().forEach(key -> flat.write(path(key), from.get(key)));
     return flat.texts;
   }
 
   /**
-   * Restores the record.
+   * Restores the configuration.
    *
-   * @param defaults for components that the writing class did not have, or had with another type
+   * @param defaults for keys and choices that only one of the two versions knows
    */
-  static <R extends Record> R read(Map<String, Object> texts, Class<R> type, R defaults) {
-    return type.cast(new FlattenedRecord(texts).read("", type, defaults));
+  static Configuration read(Map<String, Object> texts, Configuration defaults) {
+    FlattenedConfiguration flat = new FlattenedConfiguration(texts);
+    return Configuration.of(key -> flat.read(path(key), typeOf(key), defaults.get(key)));
+  }
+
+  /** The type argument of the constant that declares the key. */
+  private static Type typeOf(Key<?> key) {
+    try {
+      for (Field constant : Keys.class.getFields()) {
+        if (key.equals(constant.get(null))) {
+          return ((ParameterizedType) constant.getGenericType()).getActualTypeArguments()[0];
+        }
+      }
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException("the keys cannot be read", e);
+    }
+    throw new IllegalStateException(key + " is not a public constant");
+  }
+
+  private static String path(Key<?> key) {
+    return "/" + key.fullName().replace('.', '/');
+  }
+
+  private static String stored(String path) {
+    for (Map.Entry<String, String> renamed : RENAMED) {
+      if (path.startsWith(renamed.getKey())) {
+        return renamed.getValue() + path.substring(renamed.getKey().length());
+      }
+    }
+    return path;
   }
 
   private void write(String path, Object value) {
@@ -54,12 +110,12 @@ final class FlattenedRecord {
       map.forEach((key, named) -> Collections.addAll(both, key, named));
       write(path, both);
     } else if (value instanceof List<?> list) {
-      texts.put(path, Integer.toString(list.size()));
+      texts.put(stored(path), Integer.toString(list.size()));
       for (int i = 0; i < list.size(); i++) {
         write(path + "/" + i, list.get(i));
       }
     } else {
-      texts.put(path, value instanceof Enum<?> word ? word.name() : value.toString());
+      texts.put(stored(path), value instanceof Enum<?> word ? word.name() : value.toString());
     }
   }
 
@@ -67,7 +123,7 @@ final class FlattenedRecord {
     if (type instanceof Class<?> plain && plain.isRecord()) {
       return record(path, plain, fallback);
     }
-    Object text = texts.get(path);
+    Object text = texts.get(stored(path));
     if (text == null) {
       return fallback;
     }
@@ -126,6 +182,9 @@ final class FlattenedRecord {
     return Map.<Class<?>, Function<String, Object>>of(
             String.class, each -> each,
             int.class, Integer::valueOf,
+            Integer.class, Integer::valueOf,
+            Long.class, Long::valueOf,
+            Boolean.class, Boolean::valueOf,
             boolean.class, Boolean::valueOf,
             Duration.class, Duration::parse,
             Path.class, Path::of,

@@ -1,0 +1,161 @@
+package sh.crit.e2d.config;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import sh.crit.e2d.config.internal.schema.Pid;
+import sh.crit.e2d.config.internal.schema.ValueShape;
+import sh.crit.e2d.config.internal.values.Syntax;
+
+/**
+ * A configuration key. All keys are declared in {@link Keys}.
+ *
+ * @param <T> the type of its value
+ * @param fullName its name in the newest version, nested keys joined by dots
+ * @param alphaName its name in {@code v1alpha1}; empty if that version does not have it
+ * @param olderNames names that no version uses any more
+ * @param variables its environment variables, of which the first one that is set counts
+ * @param fallback its default as written in a file; empty if there is none, or if it is computed
+ * @param defaultInWords describes a computed default for the manual
+ * @param hidden whether its value is never shown
+ * @param properties the name under which each PID gets its value
+ * @param meaning its description in the manual, in Markdown
+ */
+public record Key<T>(
+    String fullName,
+    Optional<String> alphaName,
+    List<String> olderNames,
+    List<String> variables,
+    Syntax<T> syntax,
+    String fallback,
+    String defaultInWords,
+    Effect effect,
+    boolean hidden,
+    Map<Pid, String> properties,
+    String meaning) {
+  /** When a change of the value takes effect. */
+  public enum Effect {
+    /** Seconds after the file is saved. */
+    LIVE,
+    /** When the nodes have restarted their etcds, which they do by themselves. */
+    IN_TURN,
+    /** At the next start of e2d. Until then, the bundles keep the former value. */
+    RESTART
+  }
+
+  /** All names that it has or had in a file. */
+  public Stream<String> names() {
+    return Stream.of(Stream.of(fullName), alphaName.stream(), olderNames.stream())
+        .flatMap(each -> each);
+  }
+
+  public ValueShape shape() {
+    return syntax.shape();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Key<?> key && fullName.equals(key.fullName);
+  }
+
+  @Override
+  public int hashCode() {
+    return fullName.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return fullName;
+  }
+
+  /** Builds a key. Unless it is told otherwise, the key has no default and changes live. */
+  static final class Declaration<T> {
+    private final String fullName;
+    private final Syntax<T> syntax;
+    private final Consumer<Key<?>> declared;
+    private final List<String> variables = new ArrayList<>();
+    private final List<String> olderNames = new ArrayList<>();
+    private final Map<Pid, String> properties = new EnumMap<>(Pid.class);
+    private Optional<String> alphaName = Optional.empty();
+    private String fallback = "";
+    private String defaultInWords = "";
+    private Effect effect = Effect.LIVE;
+    private boolean hidden;
+
+    Declaration(String fullName, String variable, Syntax<T> syntax, Consumer<Key<?>> declared) {
+      this.fullName = fullName;
+      this.syntax = syntax;
+      this.declared = declared;
+      variables.add(variable);
+    }
+
+    Declaration<T> byDefault(String written) {
+      fallback = written;
+      return this;
+    }
+
+    Declaration<T> defaultInWords(String words) {
+      defaultInWords = words;
+      return this;
+    }
+
+    /** Lets {@code v1alpha1} have the key too. That version gets no new keys. */
+    Declaration<T> inAlpha() {
+      return inAlpha(fullName);
+    }
+
+    Declaration<T> inAlpha(String name) {
+      alphaName = Optional.of(name);
+      return this;
+    }
+
+    /** Adds names and variables that the key had in early releases of the Go program. */
+    Declaration<T> formerly(String... names) {
+      for (String name : names) {
+        (name.startsWith("E2D_") ? variables : olderNames).add(name);
+      }
+      return this;
+    }
+
+    Declaration<T> effect(Effect ofChange) {
+      effect = ofChange;
+      return this;
+    }
+
+    Declaration<T> hidden() {
+      hidden = true;
+      return this;
+    }
+
+    /** Passes the value to these PIDs. A duration arrives in milliseconds. */
+    Declaration<T> property(String name, Pid... pids) {
+      for (Pid pid : pids) {
+        properties.put(pid, name);
+      }
+      return this;
+    }
+
+    /** Completes the declaration with the sentences for the manual. */
+    Key<T> means(String meaning) {
+      Key<T> key =
+          new Key<>(
+              fullName,
+              alphaName,
+              List.copyOf(olderNames),
+              List.copyOf(variables),
+              syntax,
+              fallback,
+              defaultInWords,
+              effect,
+              hidden,
+              Map.copyOf(properties),
+              meaning);
+      declared.accept(key);
+      return key;
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package sh.crit.e2d.config.internal.schema;
+
+/** The configurations in Config Admin, in the order of publication. Core needs the others first. */
+public enum Pid {
+  CERTIFICATES("sh.crit.e2d.certificates"),
+  ETCD("sh.crit.e2d.etcd"),
+  GOSSIP("sh.crit.e2d.gossip"),
+  STATIC_DISCOVERY("sh.crit.e2d.discovery.static"),
+  SHELL("sh.crit.e2d.shell"),
+  S3("sh.crit.e2d.storage.s3"),
+  DB("sh.crit.e2d.db"),
+  PLUGINS("sh.crit.e2d.plugins"),
+  SNAPSHOT("sh.crit.e2d.snapshot"),
+  RECOVERY("sh.crit.e2d.recovery"),
+  WEB("sh.crit.e2d.web"),
+  CORE("sh.crit.e2d.core");
+
+  private final String id;
+
+  Pid(String id) {
+    this.id = id;
+  }
+
+  public String id() {
+    return id;
+  }
+}

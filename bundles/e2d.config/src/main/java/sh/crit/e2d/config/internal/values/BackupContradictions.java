@@ -1,0 +1,129 @@
+package sh.crit.e2d.config.internal.values;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Configuration.Compression;
+import sh.crit.e2d.config.Configuration.Format;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+
+/** Finds settings of backups that contradict each other or have no effect. */
+final class BackupContradictions {
+  private final ValueParser values;
+
+  BackupContradictions(ValueParser values) {
+    this.values = values;
+  }
+
+  void check(Configuration configuration) {
+    encryption(configuration);
+    compression(configuration);
+    deltas(configuration);
+    noBackups(configuration);
+    s3(configuration);
+    bucket(configuration);
+  }
+
+  private void encryption(Configuration configuration) {
+    if (configuration.get(Keys.SNAPSHOT_ENCRYPTION) && !values.given(Keys.CA_KEY)) {
+      String caKey = values.problems().nameOf(Keys.CA_KEY);
+      values.refuse(
+          Keys.SNAPSHOT_ENCRYPTION,
+          "true needs "
+              + caKey
+              + ", which the encryption key is derived from; set "
+              + values.problems().nameOf(Keys.CA_CERT)
+              + " and "
+              + caKey);
+    }
+  }
+
+  private void compression(Configuration configuration) {
+    if (configuration.get(Keys.SNAPSHOT_COMPRESSION) != Compression.ZSTD) {
+      return;
+    }
+    if (configuration.get(Keys.SNAPSHOT_FORMAT) == Format.E2D) {
+      values.refuse(
+          Keys.SNAPSHOT_COMPRESSION,
+          "zstd is not supported by the Go program; write gzip, or remove snapshot.format");
+    } else if (configuration.get(Keys.SNAPSHOT_ENCRYPTION)) {
+      values.warn(Keys.SNAPSHOT_COMPRESSION, "has no effect on encrypted backups; remove it");
+    }
+  }
+
+  private void deltas(Configuration configuration) {
+    boolean sound =
+        values.isValid(Keys.SNAPSHOT_DELTA_INTERVAL) && values.isValid(Keys.SNAPSHOT_INTERVAL);
+    if (!sound || configuration.get(Keys.SNAPSHOT_DELTA_INTERVAL).isZero()) {
+      return;
+    }
+    if (configuration.get(Keys.SNAPSHOT_INTERVAL).isZero()) {
+      values.refuse(
+          Keys.SNAPSHOT_DELTA_INTERVAL,
+          "needs scheduled backups, which snapshot.interval 0 disables; set that to 5m");
+    } else if (configuration
+            .get(Keys.SNAPSHOT_DELTA_INTERVAL)
+            .compareTo(configuration.get(Keys.SNAPSHOT_INTERVAL))
+        >= 0) {
+      values.refuse(
+          Keys.SNAPSHOT_DELTA_INTERVAL,
+          GoDuration.format(configuration.get(Keys.SNAPSHOT_DELTA_INTERVAL))
+              + " is not less than snapshot.interval, "
+              + GoDuration.format(configuration.get(Keys.SNAPSHOT_INTERVAL))
+              + "; write less, for example 2s");
+    }
+  }
+
+  private void noBackups(Configuration configuration) {
+    boolean none =
+        configuration.get(Keys.SNAPSHOT_FILE).isEmpty() && values.isValid(Keys.SNAPSHOT_FILE);
+    Keys.all().stream()
+        .filter(key -> none && key.fullName().startsWith("snapshot.") && values.given(key))
+        .findFirst()
+        .ifPresent(
+            key ->
+                values.warn(
+                    key,
+                    "has no effect: no backups are made without snapshot.file; set it to the URL of"
+                        + " the backup"));
+  }
+
+  private void s3(Configuration configuration) {
+    Optional<String> url =
+        configuration.get(Keys.SNAPSHOT_FILE).filter(any -> values.isValid(Keys.SNAPSHOT_FILE));
+    boolean amazon = url.filter(any -> any.startsWith("s3://")).isPresent();
+    Predicate<Key<?>> given = key -> values.given(key) && values.isValid(key);
+    if (url.isPresent()
+        && !amazon
+        && !configuration.inSpaces()
+        && !values.holds(Keys.BUNDLE_URL, "s3:")) {
+      Stream.of(Keys.S3_ENDPOINT, Keys.S3_REGION, Keys.S3_PATH_STYLE, Keys.S3_ROLE_ARN)
+          .filter(given)
+          .forEach(key -> values.warn(key, "has no effect without an s3:// URL in snapshot.file"));
+    } else if (configuration.inSpaces()) {
+      Stream.of(Keys.S3_REGION, Keys.S3_ROLE_ARN)
+          .filter(given)
+          .forEach(key -> values.warn(key, "has no effect with DigitalOcean Spaces; remove it"));
+    }
+  }
+
+  /** Names of some old buckets have capitals, all others none. */
+  private void bucket(Configuration configuration) {
+    configuration
+        .get(Keys.SNAPSHOT_FILE)
+        .filter(url -> url.startsWith("s3://") && values.isValid(Keys.SNAPSHOT_FILE))
+        .map(url -> url.substring("s3://".length()).split("/", 2)[0])
+        .filter(name -> !name.equals(name.toLowerCase(Locale.ROOT)))
+        .ifPresent(
+            name ->
+                values.warn(
+                    Keys.SNAPSHOT_FILE,
+                    "names the bucket "
+                        + name
+                        + ", but names of buckets have no capitals since 2018; check whether it is "
+                        + name.toLowerCase(Locale.ROOT)));
+  }
+}

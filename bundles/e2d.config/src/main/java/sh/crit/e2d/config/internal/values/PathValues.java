@@ -1,0 +1,141 @@
+package sh.crit.e2d.config.internal.values;
+
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
+import sh.crit.e2d.config.internal.model.MessageText;
+
+/** Reads the keys that name files and directories. */
+public final class PathValues {
+  private static final Pattern VARIABLE =
+      Pattern.compile("\\$\\{[^}]*}?|\\{\\{[^}]*}{0,2}|(?<=/)\\$\\w+");
+
+  private PathValues() {}
+
+  public static Path dataDir(ValueParser values, Key<?> key) {
+    Path path = path(values, key).orElseThrow();
+    if (path.getNameCount() == 0) {
+      values
+          .draft()
+          .scalar(key)
+          .ifPresent(
+              value -> values.refuse(key, value, "is the root directory; write another directory"));
+    }
+    return path;
+  }
+
+  /** A file whose absence is only a warning, because it must not keep a node from serving. */
+  public static Optional<Path> expectedFile(ValueParser values, Key<?> key) {
+    Optional<Path> path = path(values, key);
+    path.ifPresent(
+        file -> warnOfUnreadable(values, values.draft().scalar(key).orElseThrow(), file));
+    return path;
+  }
+
+  /**
+   * An absolute path. A relative path in a file counts from the file's directory; elsewhere it is
+   * refused, because it would depend on the working directory of the process.
+   */
+  static Optional<Path> path(ValueParser values, Key<?> key) {
+    values.draft().scalar(key).ifPresent(value -> warnOfVariable(values, value));
+    Optional<Path> base = values.draft().scalar(key).flatMap(value -> directory(value.origin()));
+    Optional<Path> fallback =
+        Optional.of(key.fallback()).filter(text -> !text.isEmpty()).map(Path::of);
+    return values.parsed(key, fallback, text -> Optional.of(absolute(text, base)));
+  }
+
+  /**
+   * The same for a path within the value of another key.
+   *
+   * @throws IllegalArgumentException with the problem
+   */
+  static Path absolute(Scalar value) {
+    return absolute(value.text(), directory(value.origin()));
+  }
+
+  /** Warns of a file that cannot be read now. Another program may have to write it yet. */
+  static void warnOfUnreadable(ValueParser values, Scalar value, Path file) {
+    if (Files.isDirectory(file)) {
+      values.problems().warn(value.origin(), file + " is a directory; write the path of a file");
+    } else if (Files.notExists(file)) {
+      values
+          .problems()
+          .warn(value.origin(), file + " does not exist; create it, or write another path");
+    } else if (!Files.isReadable(file)) {
+      values
+          .problems()
+          .warn(
+              value.origin(),
+              file + " cannot be read by the user " + System.getProperty("user.name"));
+    }
+  }
+
+  private static Path absolute(String text, Optional<Path> base) {
+    if (text.isEmpty()) {
+      throw new IllegalArgumentException("is empty; write a path");
+    }
+    if (text.equals("~") || text.startsWith("~/")) {
+      throw new IllegalArgumentException(
+          "begins with ~, which only a shell understands; write "
+              + MessageText.printable(System.getProperty("user.home") + text.substring(1)));
+    }
+    if (text.startsWith("$")) {
+      throw new IllegalArgumentException(
+          "begins with a shell variable, which is not replaced; write the whole path");
+    }
+    try {
+      Path path = Path.of(text);
+      if (!path.isAbsolute() && base.isEmpty()) {
+        throw new IllegalArgumentException("is relative; write an absolute path");
+      }
+      return base.map(directory -> directory.resolve(path)).orElse(path).normalize();
+    } catch (InvalidPathException e) {
+      throw new IllegalArgumentException("is not a path; remove the unusual characters", e);
+    }
+  }
+
+  /** A variable of a shell or template that nobody filled may lead all nodes to one place. */
+  static void warnOfVariable(ValueParser values, Scalar value) {
+    if (VARIABLE.matcher(value.text()).find()) {
+      values
+          .problems()
+          .warn(value.origin(), "holds a variable, which is not replaced; write its value");
+    }
+  }
+
+  /** The directory of the file with the value; empty for the environment and standard input. */
+  private static Optional<Path> directory(ValueOrigin origin) {
+    try {
+      Path source = Path.of(origin.source());
+      return source.isAbsolute() ? Optional.ofNullable(source.getParent()) : Optional.empty();
+    } catch (InvalidPathException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** An existing, readable file. */
+  static Optional<Path> file(ValueParser values, Key<?> key) {
+    Optional<Path> path = path(values, key);
+    path.ifPresent(file -> check(values, key, file));
+    return path;
+  }
+
+  private static void check(ValueParser values, Key<?> key, Path file) {
+    Scalar value = values.draft().scalar(key).orElseThrow();
+    String right = "; write the path of an existing PEM file that this user can read";
+    if (Files.isDirectory(file)) {
+      values.refuse(key, value, "is a directory" + right);
+    } else if (Files.notExists(file)) {
+      values.refuse(key, value, "does not exist" + right);
+    } else if (!Files.isReadable(file)) {
+      String user = System.getProperty("user.name");
+      values.refuse(
+          key, value, "cannot be read by the user " + user + "; make that user its owner");
+    }
+  }
+}

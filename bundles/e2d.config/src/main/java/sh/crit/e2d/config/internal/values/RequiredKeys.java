@@ -1,0 +1,43 @@
+package sh.crit.e2d.config.internal.values;
+
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+
+/** Finds keys that are set without another key that they need. */
+final class RequiredKeys {
+  private final ValueParser values;
+
+  RequiredKeys(ValueParser values) {
+    this.values = values;
+  }
+
+  void check() {
+    uselessWithout(Keys.BUNDLE_URL, Keys.SNAPSHOT_FILE);
+    uselessWithout(Keys.BUNDLE_INTERVAL, Keys.BUNDLE_URL);
+    uselessWithout(Keys.BUNDLE_KEEP, Keys.BUNDLE_URL);
+    needs(Keys.SERVER_CERT, Keys.SERVER_KEY, "the key of this certificate");
+    needs(Keys.SERVER_KEY, Keys.SERVER_CERT, "the certificate of this key");
+    needs(Keys.PEER_CERT, Keys.PEER_KEY, "the key of this certificate");
+    needs(Keys.PEER_KEY, Keys.PEER_CERT, "the certificate of this key");
+    needs(Keys.CA_KEY, Keys.CA_CERT, "the certificate of this key");
+    needs(Keys.SERVER_CERT, Keys.CA_CERT, "the CA that signed this certificate");
+    needs(Keys.PEER_CERT, Keys.CA_CERT, "the CA that signed this certificate");
+    needs(Keys.ETCD_USER, Keys.ETCD_PASSWORD, "the password of this user");
+    needs(Keys.ETCD_PASSWORD, Keys.ETCD_USER, "the user of this password");
+    needs(
+        Keys.BUNDLE_URL, Keys.BUNDLE_PASSPHRASE_FILE, "a file with the passphrase of the bundles");
+  }
+
+  private void uselessWithout(Key<?> key, Key<?> other) {
+    if (values.given(key) && !values.given(other)) {
+      values.warn(key, "has no effect without " + other.fullName() + "; set that");
+    }
+  }
+
+  private void needs(Key<?> has, Key<?> wants, String file) {
+    if (values.given(has) && !values.given(wants)) {
+      String name = values.problems().nameOf(wants);
+      values.refuse(has, "is set without " + name + "; set " + name + " to " + file);
+    }
+  }
+}

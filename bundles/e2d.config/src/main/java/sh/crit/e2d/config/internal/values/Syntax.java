@@ -1,0 +1,108 @@
+package sh.crit.e2d.config.internal.values;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.internal.schema.ValueShape;
+
+/**
+ * How the value of a key is written and read.
+ *
+ * @param <T> the type of the value
+ * @param reader returns the value or its default. It reports mistakes to the parser, and may ask
+ *     the parser for the values of other keys
+ */
+public record Syntax<T>(ValueShape shape, BiFunction<ValueParser, Key<?>, T> reader) {
+  /** A boolean in any spelling of YAML 1.1, or as a digit, which scripts use. */
+  public static final Syntax<Boolean> BOOLEAN = parsed(ValueShape.FLAG, Syntax::flag);
+
+  public static final Syntax<Duration> DURATION =
+      parsed(ValueShape.LITERAL, text -> duration(text, false));
+
+  /** A duration that may also be zero, or a word such as {@code off}. */
+  public static final Syntax<Duration> DURATION_OR_OFF =
+      parsed(ValueShape.LITERAL, text -> duration(text, true));
+
+  public static final Syntax<String> WORD =
+      matching(
+          "[\\w.-]{1,128}",
+          "has characters that are not allowed, or none; use up to 128 letters, digits, - _ and .");
+
+  public static final Syntax<Optional<Path>> PATH = new Syntax<>(ValueShape.TEXT, PathValues::path);
+
+  /** The path of a file that exists and can be read. */
+  public static final Syntax<Optional<Path>> PEM_FILE =
+      new Syntax<>(ValueShape.TEXT, PathValues::file);
+
+  /** A certificate or key of etcd, which the node may make itself. */
+  public static final Syntax<Optional<Path>> PAIR_FILE =
+      new Syntax<>(ValueShape.TEXT, CertificateValues::pairFile);
+
+  public static final Syntax<Optional<String>> STORE_URL =
+      new Syntax<>(ValueShape.TEXT, (values, key) -> new BackupUrl(key, values).url());
+
+  private static final Duration SHORTEST = Duration.ofMillis(100);
+  private static final Duration MAX_DURATION = Duration.ofDays(365);
+
+  /**
+   * A value that depends on its text alone.
+   *
+   * @param parser also parses the default; throws IllegalArgumentException with the problem
+   */
+  public static <T> Syntax<T> parsed(ValueShape shape, Function<String, T> parser) {
+    return new Syntax<>(shape, (values, key) -> values.parsed(key, parser));
+  }
+
+  /** A text that has to match a regular expression if it is set. */
+  public static Syntax<String> matching(String regex, String problem) {
+    return new Syntax<>(
+        ValueShape.TEXT,
+        (values, key) -> values.parsed(key, key.fallback(), text -> require(text, regex, problem)));
+  }
+
+  /** A number of things, from 1 to 9999. */
+  public static Syntax<Integer> count(String things) {
+    String problem = "is not a number of " + things + "; write one from 1 to 9999";
+    return parsed(
+        ValueShape.NUMBER, text -> Integer.valueOf(require(text, "[1-9][0-9]{0,3}", problem)));
+  }
+
+  T read(ValueParser values, Key<?> key) {
+    return reader.apply(values, key);
+  }
+
+  private static String require(String text, String regex, String problem) {
+    if (!text.matches(regex)) {
+      throw new IllegalArgumentException(problem);
+    }
+    return text;
+  }
+
+  private static Duration duration(String text, boolean zeroAllowed) {
+    Duration duration =
+        zeroAllowed && ValueParser.NEVER.contains(text.toLowerCase(Locale.ROOT))
+            ? Duration.ZERO
+            : GoDuration.parse(text);
+    if (duration.isZero() && zeroAllowed) {
+      return duration;
+    }
+    if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(
+          "is out of range; write a duration from 100ms to 8760h"
+              + (zeroAllowed ? ", or 0 to switch it off" : ""));
+    }
+    return duration;
+  }
+
+  private static boolean flag(String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "true", "yes", "on", "y", "1" -> true;
+      case "false", "no", "off", "n", "0" -> false;
+      default -> throw new IllegalArgumentException("is not a boolean; write true or false");
+    };
+  }
+}

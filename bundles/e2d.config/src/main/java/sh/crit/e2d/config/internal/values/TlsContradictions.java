@@ -1,0 +1,79 @@
+package sh.crit.e2d.config.internal.values;
+
+import java.util.stream.Stream;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Configuration.Certificates;
+import sh.crit.e2d.config.Keys;
+
+/** Finds keys that need certificates which the node does not have. */
+final class TlsContradictions {
+  private final ValueParser values;
+
+  TlsContradictions(ValueParser values) {
+    this.values = values;
+  }
+
+  void check(Configuration configuration) {
+    plaintext(configuration);
+    page(configuration);
+    halfSecured(configuration);
+  }
+
+  /**
+   * Other nodes find out by TLS whether this one has certificates, so both sides of etcd must use
+   * them.
+   */
+  private void plaintext(Configuration configuration) {
+    Certificates files = configuration.certificates();
+    boolean both = files.serverCert().isPresent() && files.peerCert().isPresent();
+    if (files.plaintext() && !both) {
+      String caCert = values.problems().nameOf(Keys.CA_CERT);
+      values.refuse(
+          Keys.ALLOW_PLAINTEXT,
+          "true is for a cluster that is being changed to TLS; set "
+              + caCert
+              + " and "
+              + values.problems().nameOf(Keys.CA_KEY)
+              + " with it, or "
+              + caCert
+              + " and the pairs for server and peer");
+    }
+  }
+
+  private void page(Configuration configuration) {
+    if (configuration.get(Keys.LISTEN_PAGE).isPresent()
+        && configuration.certificates().serverCert().isEmpty()) {
+      values.refuse(
+          Keys.LISTEN_PAGE,
+          "is served with TLS only; set "
+              + values.problems().nameOf(Keys.CA_CERT)
+              + " and "
+              + values.problems().nameOf(Keys.CA_KEY)
+              + ", or reach the page by ssh: e2d page");
+    }
+  }
+
+  /** Whoever names some of the files wants TLS everywhere. */
+  private void halfSecured(Configuration configuration) {
+    Certificates files = configuration.certificates();
+    boolean server = files.serverCert().isPresent();
+    boolean peer = files.peerCert().isPresent();
+    boolean sound = Stream.of(Keys.CA_CERT, Keys.CA_KEY).allMatch(values::isValid);
+    if (!values.given(Keys.CA_CERT) || !sound || files.caKey().isPresent() || (server && peer)) {
+      return;
+    }
+    String missing =
+        server || peer
+            ? values.problems().nameOf(server ? Keys.PEER_CERT : Keys.SERVER_CERT)
+                + " and "
+                + values.problems().nameOf(server ? Keys.PEER_KEY : Keys.SERVER_KEY)
+            : values.problems().nameOf(Keys.CA_KEY)
+                + ", or certificates and keys for server and peer";
+    values.warn(
+        Keys.CA_CERT,
+        "is set, but "
+            + (server ? "members" : peer ? "clients" : "members and clients")
+            + " talk to etcd in plain text; set "
+            + missing);
+  }
+}
