@@ -23,31 +23,30 @@ final class Worker {
   Worker(String name, String work, Duration patience) {
     loop = new Loop(work, patience, LOG::error);
     executor = Loop.scheduler(name, 1);
-    executor.setRejectedExecutionHandler(
-        (task, stopped) -> LOG.debug("{} has stopped and does not run {}", name, task));
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   void run(Runnable task) {
-    executor.execute(() -> loop.turn(task));
+    runIn(Duration.ZERO, task);
   }
 
   void runIn(Duration delay, Runnable task) {
-    var unused = executor.schedule(() -> loop.turn(task), delay.toMillis(), TimeUnit.MILLISECONDS);
+    schedule(delay, () -> loop.turn(task));
   }
 
   /** Repeats a task, and asks for the length of each pause. */
   void runEvery(Supplier<Duration> interval, Runnable task) {
-    Runnable again = () -> runEvery(interval, task);
-    runIn(
-        interval.get(),
+    Duration first = interval.get();
+    Supplier<Duration> turn =
         () -> {
-          try {
-            task.run();
-          } finally {
-            Loop.insist(again);
-          }
-        });
+          task.run();
+          return interval.get();
+        };
+    loop.repeatOn(this::schedule, first, turn, first);
+  }
+
+  private void schedule(Duration delay, Runnable turn) {
+    Loop.schedule(executor, delay, turn);
   }
 
   /** Ends after the current task, which is interrupted when the timeout has passed. */

@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +38,9 @@ public final class Loop implements AutoCloseable {
    * own for their progress, because a loop with this patience or more is never interrupted.
    */
   public static final Duration LASTING = Duration.ofHours(6);
+
+  /** The patience for turns that may take any time, such as a wait for the next connection. */
+  public static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
   /** Fewer failures in a row happen while a bundle is replaced, and the next turn mends them. */
   private static final int FAILURES = 3;
@@ -119,6 +125,14 @@ public final class Loop implements AutoCloseable {
     }
   }
 
+  /** Does work on this thread as the only turn of a loop, and returns whether it has succeeded. */
+  public static boolean once(
+      String name, Duration patience, BiConsumer<String, Throwable> log, Runnable work) {
+    try (Loop loop = new Loop(name, patience, log)) {
+      return loop.turn(work);
+    }
+  }
+
   /** The interrupt was meant for the turn, and must not reach what its thread does next. */
   private synchronized void endTurn() {
     turning = null;
@@ -158,12 +172,12 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * Repeats turns on this thread until {@link #close}, the first one at once.
+   * Repeats turns on this thread until {@link #close}, each of which chooses the next pause.
    *
    * @param afterFailure the pause after a turn that has failed
    */
-  public void repeat(PacedTurn work, Duration afterFailure) {
-    pacedTurns(Duration.ZERO, work, afterFailure).run();
+  public void repeat(Duration first, PacedTurn work, Duration afterFailure) {
+    pacedTurns(first, work, afterFailure).run();
   }
 
   /** Ends the pause of a loop that has a thread. During a turn, it ends the pause after that. */
@@ -204,6 +218,52 @@ public final class Loop implements AutoCloseable {
       LockSupport.parkNanos(end - System.nanoTime());
     } while (end - System.nanoTime() > 0);
     return !closed;
+  }
+
+  /**
+   * Repeats turns until {@link #close} without a thread of its own, and returns at once.
+   *
+   * @param timer runs a task after a delay, on shared threads or in the time of a test
+   * @param work returns the pause before the next turn
+   * @param afterFailure the pause after a turn that has failed
+   */
+  public void repeatOn(
+      BiConsumer<Duration, Runnable> timer,
+      Duration first,
+      Supplier<Duration> work,
+      Duration afterFailure) {
+    Runnable turns =
+        new Runnable() {
+          private Duration pause;
+          private final Runnable scheduleNext = () -> timer.accept(pause, this);
+
+          @Override
+          public void run() {
+            if (!closed) {
+              pause = turn(work, afterFailure);
+              insist(scheduleNext);
+            }
+          }
+        };
+    timer.accept(first, turns);
+  }
+
+  /**
+   * Runs a task on a {@link #scheduler} after a delay, also if the heap is full for a while.
+   *
+   * @return false if the pool has been shut down
+   */
+  public static boolean schedule(ScheduledExecutorService pool, Duration delay, Runnable task) {
+    while (true) {
+      try {
+        Future<?> unused = pool.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        return true;
+      } catch (RejectedExecutionException e) {
+        return false;
+      } catch (OutOfMemoryError e) {
+        LockSupport.parkNanos(WITHOUT_MEMORY_NANOS);
+      }
+    }
   }
 
   /**

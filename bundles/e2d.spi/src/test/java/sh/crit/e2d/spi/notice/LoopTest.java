@@ -6,13 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +61,51 @@ class LoopTest {
     thread.join(20_000);
     assertFalse(thread.isAlive());
     assertEquals(0, turns.get());
+  }
+
+  @Test
+  void wakingEndsAPauseAndIsNotLostDuringATurn() throws Exception {
+    BlockingQueue<Boolean> turns = new LinkedBlockingQueue<>();
+    try (Loop loop = loop("the test", Loop.BRIEF)) {
+      Loop.PacedTurn work =
+          woken -> {
+            if (!woken) {
+              loop.wake();
+            }
+            turns.add(woken);
+            return Loop.LASTING;
+          };
+      new Thread(() -> loop.repeat(Duration.ZERO, work, Loop.LASTING)).start();
+
+      assertEquals(false, turns.poll(20, SECONDS));
+      assertEquals(true, turns.poll(20, SECONDS));
+      loop.wake();
+      assertEquals(true, turns.poll(20, SECONDS));
+    }
+  }
+
+  @Test
+  void goesOnWithATimerAfterErrorsOfTheTurnAndOfTheTimer() {
+    List<Long> pauses = new ArrayList<>();
+    List<Runnable> due = new ArrayList<>();
+    BiConsumer<Duration, Runnable> timer =
+        (pause, task) -> {
+          pauses.add(pause.toSeconds());
+          if (pauses.size() == 2) {
+            runOutOfMemory();
+          }
+          due.add(task);
+        };
+    Supplier<Duration> failsSecond = List.of(Duration.ofSeconds(2)).iterator()::next;
+    try (Loop loop = loop("the test", Loop.BRIEF)) {
+      loop.repeatOn(timer, Duration.ofSeconds(1), failsSecond, Duration.ofSeconds(3));
+      due.remove(0).run();
+      due.remove(0).run();
+    }
+    due.remove(0).run();
+
+    assertEquals(List.of(1L, 2L, 2L, 3L), pauses);
+    assertEquals(1, logged.size());
   }
 
   @Test

@@ -81,10 +81,10 @@ final class StandbyService implements StandbyControl {
     endings.add(services.process().onChange(roleLoop::wake)::close);
     threads.execute(
         () -> {
-          roleLoop.repeat(this::keepRole, AFTER_MISTAKE);
+          roleLoop.repeat(Duration.ZERO, this::keepRole, AFTER_MISTAKE);
           standby.close();
         });
-    threads.execute(() -> storeLoop.repeat(standby::watchStore, AFTER_MISTAKE));
+    threads.execute(() -> storeLoop.repeat(Duration.ZERO, standby::watchStore, AFTER_MISTAKE));
   }
 
   private Duration keepRole(boolean woken) {

@@ -7,11 +7,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -29,18 +26,14 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
   private final Exception outOfMemory = new IllegalStateException("the heap was full");
 
-  private final ScheduledExecutorService decisions;
-  private final ExecutorService workers;
+  private final ScheduledExecutorService decisions = Loop.scheduler("e2d-engine", 1);
+
+  /** Each caller waits for its answer before it calls again, which bounds the number of threads. */
+  private final ExecutorService workers =
+      Executors.newCachedThreadPool(DaemonThreads.named("e2d-work"));
+
   private final Loop deciding = new Loop("the decision loop", Loop.BRIEF, LOG::error);
   private final List<Loop> repeated = new CopyOnWriteArrayList<>();
-
-  public ThreadScheduler() {
-    ScheduledThreadPoolExecutor single = Loop.scheduler("e2d-engine", 1);
-    single.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    decisions = single;
-    // Each caller waits for its answer before it calls again, which bounds the number of threads.
-    workers = Executors.newCachedThreadPool(DaemonThreads.named("e2d-work"));
-  }
 
   @Override
   public long nanos() {
@@ -54,21 +47,12 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
   @Override
   public void execute(Runnable task) {
-    Loop.insist(() -> submit(decisions, () -> deciding.turn(task)));
+    after(Duration.ZERO, task);
   }
 
   @Override
   public void after(Duration delay, Runnable task) {
-    try {
-      Loop.insist(
-          () -> {
-            Future<?> unused =
-                decisions.schedule(
-                    () -> deciding.turn(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-          });
-    } catch (RejectedExecutionException e) {
-      LOG.debug("closed before a delayed task");
-    }
+    Loop.schedule(decisions, delay, () -> deciding.turn(task));
   }
 
   @Override
@@ -83,7 +67,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
   <T> void call(String name, Duration patience, Callable<T> work, Consumer<Result<T>> then) {
     try {
-      submit(workers, answering(name, patience, work, then));
+      submit(answering(name, patience, work, then));
     } catch (OutOfMemoryError e) {
       // No thread can be started. The work is tried again, because its caller waits for its result.
       LOG.error("no thread for {}; it will be tried again", name, e);
@@ -97,9 +81,12 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     AtomicReference<Result<T>> result = new AtomicReference<>(new Result<>(null, outOfMemory));
     Runnable answer = () -> execute(() -> then.accept(result.get()));
     return () -> {
-      try (Loop loop =
-          new Loop("a task of the decision loop (" + name + ")", patience, LOG::error)) {
-        loop.turn(() -> result.set(perform(name, work)));
+      try {
+        Loop.once(
+            "a task of the decision loop (" + name + ")",
+            patience,
+            LOG::error,
+            () -> result.set(perform(name, work)));
       } finally {
         Loop.insist(answer);
       }
@@ -116,7 +103,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   public void repeat(String name, Duration pause, Duration patience, Runnable work) {
     Loop loop = new Loop(name, patience, LOG::error);
     repeated.add(loop);
-    submit(workers, () -> loop.repeat(pause, pause, work));
+    submit(() -> loop.repeat(pause, pause, work));
   }
 
   private static <T> Result<T> perform(String name, Callable<T> work) {
@@ -133,9 +120,9 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     }
   }
 
-  private static void submit(ExecutorService to, Runnable task) {
+  private void submit(Runnable task) {
     try {
-      to.execute(task);
+      workers.execute(task);
     } catch (RejectedExecutionException e) {
       LOG.debug("closed before a task");
     }

@@ -7,7 +7,6 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -96,8 +95,7 @@ final class LinkServerSocket extends ServerSocket {
 
   private void receive() {
     // It waits for connections for as long as it takes.
-    try (Loop loop =
-        new Loop("the port for gossip", ChronoUnit.CENTURIES.getDuration(), LOG::error)) {
+    try (Loop loop = new Loop("the port for gossip", Loop.UNLIMITED, LOG::error)) {
       Supplier<Boolean> turn = this::receiveNext;
       while (!isClosed()) {
         if (!loop.turn(turn, false) && !isClosed()) {

@@ -95,7 +95,7 @@ public final class Recorder {
   }
 
   /** Makes the next turn look for a new backup. Any thread. */
-  public void look() {
+  public void noteNewBackup() {
     refresh = true;
   }
 

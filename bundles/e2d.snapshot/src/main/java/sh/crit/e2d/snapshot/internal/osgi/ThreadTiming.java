@@ -2,8 +2,6 @@ package sh.crit.e2d.snapshot.internal.osgi;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -34,25 +32,7 @@ final class ThreadTiming implements Timing, AutoCloseable {
 
   @Override
   public void after(Duration delay, Runnable task) {
-    try {
-      Loop.insist(
-          () -> {
-            Future<?> unused =
-                threads.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-          });
-    } catch (RejectedExecutionException e) {
-      LOG.debug("closed before a delayed task");
-    }
-  }
-
-  /** The pool would keep a failure to itself. */
-  private static void run(Runnable task) {
-    try {
-      // A loop lets this error pass only if it could not schedule its next turn.
-      Loop.insist(task);
-    } catch (RuntimeException | Error e) {
-      LOG.error("a task of the backups has failed", e);
-    }
+    Loop.schedule(threads, delay, task);
   }
 
   /** Interrupts running work, and waits a short time for its end. */

@@ -31,6 +31,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.snapshot.Replication;
 
 /** Creates and connects the parts that make backups on this node, and runs their schedules. */
@@ -152,7 +153,7 @@ public final class BackupNode {
     @Override
     public void backUp() {
       if (!running.get()) {
-        timing.after(Duration.ZERO, this::backUpNow);
+        once(Duration.ZERO, "the backup in place of the missing changes", this::backUpNow);
       }
     }
 
@@ -162,7 +163,7 @@ public final class BackupNode {
       } else if (running.compareAndSet(false, true)) {
         try {
           service.makeScheduled(Topic.FOLLOWER, line -> LOG.debug("backup: {}", line));
-        } catch (E2dException | RuntimeException | Error e) {
+        } catch (E2dException e) {
           LOG.warn("the backup in place of the missing changes has failed: {}", e.toString());
         } finally {
           running.set(false);
@@ -200,7 +201,7 @@ public final class BackupNode {
   public void start() {
     tester.clean();
     service.watch();
-    timing.after(GLANCE, this::glance);
+    glanceSoon();
     if (!settings.interval().isZero()) {
       Job job =
           new Job("backup", settings.interval(), BEFORE_FIRST, leads, this::backUp, status::next);
@@ -210,14 +211,22 @@ public final class BackupNode {
     }
     FollowerBackups followerBackups =
         new FollowerBackups(service, status, member, settings, timing);
-    Schedule.Work look = () -> look(followerBackups);
+    Schedule.Work read = () -> checkStore(followerBackups);
     schedule(
-        new Job("check of the backups", LOOK, BEFORE_FIRST_LOOK, () -> true, look, time -> {}));
+        new Job("check of the backups", LOOK, BEFORE_FIRST_LOOK, () -> true, read, time -> {}));
     if (!settings.drillInterval().isZero()) {
       Duration interval = settings.drillInterval();
       Schedule.Work drill = this::drillUnlessDone;
       schedule(new Job("restore test", interval, BEFORE_FIRST_DRILL, leads, drill, time -> {}));
     }
+  }
+
+  private void once(Duration delay, String name, Runnable work) {
+    timing.after(delay, () -> Loop.once(name, Loop.UNLIMITED, LOG::error, work));
+  }
+
+  private void glanceSoon() {
+    once(GLANCE, "the first reading of the backups", this::glance);
   }
 
   /**
@@ -233,24 +242,24 @@ public final class BackupNode {
     } catch (E2dException e) {
       LOG.debug("the status does not know the backups yet", e);
       if (!answers) {
-        timing.after(GLANCE, this::glance);
+        glanceSoon();
       }
     }
   }
 
   private void backUp() throws E2dException {
     service.makeScheduled(Topic.BACKUP, line -> LOG.debug("backup: {}", line));
-    recorder.ifPresent(Recorder::look);
+    recorder.ifPresent(Recorder::noteNewBackup);
   }
 
   /**
    * Reads the store, for the status. The leader's node makes a backup at once if a restore would
    * not use one of this cluster, as when the store was emptied or a copy of the cluster uses it.
    */
-  private void look(FollowerBackups followerBackups) throws E2dException {
+  private void checkStore(FollowerBackups followerBackups) throws E2dException {
     Listing listing;
     try {
-      listing = service.look();
+      listing = service.refreshStatus();
     } catch (E2dException e) {
       followerBackups.rest();
       throw e;
@@ -259,7 +268,7 @@ public final class BackupNode {
       return;
     }
     if (!leads.getAsBoolean()) {
-      followerBackups.look(listing);
+      followerBackups.backUpIfLate(listing);
       return;
     }
     followerBackups.rest();

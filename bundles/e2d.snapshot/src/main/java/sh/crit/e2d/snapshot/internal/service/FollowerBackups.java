@@ -61,7 +61,7 @@ final class FollowerBackups {
    *
    * @param listing what is in the store now
    */
-  void look(Listing listing) throws E2dException {
+  void backUpIfLate(Listing listing) throws E2dException {
     boolean again = ready;
     // A member without a quorum may belong to a cluster that has been replaced.
     ready = member.catchUp();

@@ -43,6 +43,7 @@ final class RecordingCheck implements AutoCloseable {
   /** How long a recorder or a question may make no progress before it has to begin again. */
   static final Duration STUCK = Duration.ofMinutes(2);
 
+  private static final String NAME = "the check of the recording";
   private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
 
   private final BackupSettings settings;
@@ -54,7 +55,7 @@ final class RecordingCheck implements AutoCloseable {
   private final Timing timing;
   private final StoreTurns questions;
   private final AtomicBoolean asking = new AtomicBoolean();
-  private final Loop loop = new Loop("the check of the recording", Loop.LASTING, LOG::error);
+  private final Loop loop = new Loop(NAME, Loop.LASTING, LOG::error);
   private long cluster;
   private long seen;
 
@@ -114,29 +115,25 @@ final class RecordingCheck implements AutoCloseable {
   }
 
   void start() {
-    timing.after(TICK, this::tick);
+    loop.repeatOn(timing::after, TICK, this::tick, TICK);
   }
 
-  private void tick() {
-    loop.turn(
-        () -> {
-          if (!asking.get()) {
-            timing.after(Duration.ZERO, this::askOnce);
-          } else if (questions.isSilent(TICK)) {
-            unanswered();
-            questions.interruptIfSilent(STUCK);
-          }
-        });
-    Loop.insist(this::start);
+  private Duration tick() {
+    if (!asking.get()) {
+      timing.after(Duration.ZERO, this::askOnce);
+    } else if (questions.isSilent(TICK)) {
+      unanswered();
+      questions.interruptIfSilent(STUCK);
+    }
+    return TICK;
   }
 
   private void askOnce() {
     if (asking.compareAndSet(false, true)) {
       try {
-        questions.turn(this::ask);
-      } catch (RuntimeException | Error e) {
-        unanswered();
-        LOG.error("the check of the recording has failed; it will be tried again", e);
+        if (!Loop.once(NAME, Loop.LASTING, LOG::error, () -> questions.turn(this::ask))) {
+          unanswered();
+        }
       } finally {
         asking.set(false);
       }
@@ -158,12 +155,12 @@ final class RecordingCheck implements AutoCloseable {
       // Nobody records without a quorum, and this member may be of a cluster that was replaced.
       postpone();
     } else if (due.isPresent()) {
-      look(now, due.get());
+      compareWithStore(now, due.get());
     }
     return true;
   }
 
-  private void look(MemberStatus now, Awaited due) {
+  private void compareWithStore(MemberStatus now, Awaited due) {
     try (Catalog catalog = questions.open()) {
       Listing listing = catalog.look();
       if (now.leaderId() == now.memberId() || isShared(listing, now)) {

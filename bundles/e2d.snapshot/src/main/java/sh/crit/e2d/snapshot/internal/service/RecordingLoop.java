@@ -40,12 +40,7 @@ final class RecordingLoop implements AutoCloseable {
   }
 
   void start() {
-    timing.after(recorder.shortly(), this::run);
-  }
-
-  private void run() {
-    Duration pause = loop.turn(() -> turns.turn(this::turn), AFTER_MISTAKE);
-    Loop.insist(() -> timing.after(pause, this::run));
+    loop.repeatOn(timing::after, recorder.shortly(), () -> turns.turn(this::turn), AFTER_MISTAKE);
   }
 
   private Duration turn() {

@@ -21,12 +21,9 @@ final class Schedule implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Schedule.class);
 
   /** How often a node checks whether it is the leader's. */
-  private static final Duration LOOK = Duration.ofSeconds(30);
+  private static final Duration CHECK = Duration.ofSeconds(30);
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(15);
-
-  /** A run takes as long as the database is large, and has its own limits for its progress. */
-  private static final Duration NEVER = Duration.ofDays(365);
 
   private static final int MOST_DOUBLINGS = 20;
   private static final double JITTER = 0.1;
@@ -40,7 +37,8 @@ final class Schedule implements AutoCloseable {
   private int failures;
   private String lastFailure = "";
   private final AtomicBoolean wanted = new AtomicBoolean();
-  private volatile Duration ended; // of the last run; far ahead during one
+  private volatile boolean running;
+  private volatile Duration ended; // of the last run
 
   interface Work {
     void run() throws E2dException;
@@ -69,29 +67,32 @@ final class Schedule implements AutoCloseable {
     this.job = job;
     this.timing = timing;
     this.random = random;
-    this.loop = new Loop("the " + job.name(), NEVER, LOG::error);
-    this.ended = timing.elapsed().minus(LOOK);
+    // A run takes as long as the database is large, and has its own limits for its progress.
+    this.loop = new Loop("the " + job.name(), Loop.UNLIMITED, LOG::error);
+    this.ended = timing.elapsed().minus(CHECK);
   }
 
   void start() {
-    timing.after(varied(shorter(LOOK, job.interval())), this::tick);
+    Duration first = varied(shorter(CHECK, job.interval()));
+    loop.repeatOn(this::after, first, this::runIfDue, shorter(FIRST_RETRY, job.interval()));
   }
 
   /** Makes it run now, or at the next check if it runs or has just run. Any thread. */
   void soon() {
-    if (!wanted.getAndSet(true) && timing.elapsed().minus(ended).compareTo(LOOK) >= 0) {
-      timing.after(Duration.ZERO, this::check);
+    if (!wanted.getAndSet(true)
+        && !running
+        && timing.elapsed().minus(ended).compareTo(CHECK) >= 0) {
+      after(Duration.ZERO, () -> loop.turn(this::runIfDue));
     }
   }
 
-  private void tick() {
-    Duration pause = check();
-    Loop.insist(() -> timing.after(pause, this::tick));
+  /** A wanted turn and a regular one may be due together, and must not overlap. */
+  private void after(Duration pause, Runnable turn) {
+    timing.after(pause, () -> runAlone(turn));
   }
 
-  /** Returns the time until the next one. */
-  private synchronized Duration check() {
-    return loop.turn(this::look, shorter(FIRST_RETRY, job.interval()));
+  private synchronized void runAlone(Runnable turn) {
+    turn.run();
   }
 
   @Override
@@ -99,11 +100,12 @@ final class Schedule implements AutoCloseable {
     loop.close();
   }
 
-  private Duration look() {
+  /** Returns the time until the next check. */
+  private Duration runIfDue() {
     if (!job.leads().getAsBoolean()) {
       failures = 0;
       plan(Optional.empty());
-      return varied(shorter(LOOK, job.interval()));
+      return varied(shorter(CHECK, job.interval()));
     }
     Instant now = timing.instant();
     // The clock was set back: a run that was due in an hour must not wait until the clock reaches
@@ -112,15 +114,23 @@ final class Schedule implements AutoCloseable {
       planIn(due.isEmpty() ? job.begin() : wait);
     }
     if (wanted.getAndSet(false) || !due.get().isAfter(now)) {
-      ended = timing.elapsed().plus(NEVER);
-      try {
-        planIn(attempt());
-      } finally {
-        ended = timing.elapsed();
-      }
+      run();
     }
     Duration left = Duration.between(timing.instant(), due.get());
-    return left.isNegative() ? Duration.ZERO : shorter(left, LOOK);
+    return left.isNegative() ? Duration.ZERO : shorter(left, CHECK);
+  }
+
+  private void run() {
+    Optional<Duration> next = Optional.empty();
+    running = true;
+    try {
+      next = Optional.of(attempt());
+    } finally {
+      ended = timing.elapsed();
+      running = false;
+      // A run that has ended abruptly is reported by the loop, and repeated like any that failed.
+      planIn(next.orElseGet(this::countFailure));
+    }
   }
 
   private Duration attempt() {
@@ -133,14 +143,9 @@ final class Schedule implements AutoCloseable {
       lastFailure = "";
       return varied(job.interval());
     } catch (E2dException e) {
-      failures++;
-      Duration wait = retry();
+      Duration wait = countFailure();
       logOnce(e, wait);
       return wait;
-    } catch (RuntimeException | Error e) {
-      failures++;
-      planIn(retry());
-      throw e;
     }
   }
 
@@ -154,7 +159,9 @@ final class Schedule implements AutoCloseable {
     lastFailure = e.getMessage();
   }
 
-  private Duration retry() {
+  /** Returns the time until the next attempt. */
+  private Duration countFailure() {
+    failures++;
     long factor = 1L << Math.min(failures - 1, MOST_DOUBLINGS);
     return varied(shorter(FIRST_RETRY.multipliedBy(factor), job.interval()));
   }

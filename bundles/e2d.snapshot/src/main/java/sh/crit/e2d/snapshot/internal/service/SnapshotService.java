@@ -95,16 +95,16 @@ public final class SnapshotService implements Snapshots {
   }
 
   /** Reads the store, for the status. */
-  Listing look() throws E2dException {
+  Listing refreshStatus() throws E2dException {
     try (Catalog catalog = known.open()) {
-      return look(catalog);
+      return refreshStatus(catalog);
     } catch (E2dException e) {
       status.tried(Topic.READING, e.getMessage());
       throw e;
     }
   }
 
-  private Listing look(Catalog catalog) throws E2dException {
+  private Listing refreshStatus(Catalog catalog) throws E2dException {
     Listing listing = catalog.look();
     tell(catalog, listing, foreign(catalog, listing));
     return listing;
@@ -137,7 +137,7 @@ public final class SnapshotService implements Snapshots {
     if (foreign.isPresent() && file.isEmpty()) {
       known.used().remember();
     }
-    known.used().look(listing).ifPresent(problems::add);
+    known.used().detectLoss(listing).ifPresent(problems::add);
     listing
         .newest()
         .flatMap(e -> e.newerVersion().map(why -> catalog.store().url(e.object()) + " " + why))
@@ -204,7 +204,7 @@ public final class SnapshotService implements Snapshots {
       Catalog catalog, Occasion occasion, boolean prunes, Consumer<String> progress)
       throws E2dException {
     Listing before = catalog.look();
-    Optional<String> lost = known.used().look(before);
+    Optional<String> lost = known.used().detectLoss(before);
     BackupMaker.Made result = makeWithRoom(catalog, before, occasion, progress);
     for (String incident : List.of(lost.orElse(""), result.incident())) {
       if (!incident.isEmpty()) {
@@ -218,7 +218,7 @@ public final class SnapshotService implements Snapshots {
       pruneAfterwards(catalog);
     }
     try {
-      look(catalog);
+      refreshStatus(catalog);
     } catch (E2dException e) {
       LOG.debug("the store could not be read again, but the backup is complete", e);
     }

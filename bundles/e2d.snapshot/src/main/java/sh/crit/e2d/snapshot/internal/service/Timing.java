@@ -8,6 +8,9 @@ public interface Timing extends InstantSource {
   /** Returns the time since a fixed moment, which does not depend on the clock. */
   Duration elapsed();
 
-  /** Runs a task on another thread after a delay, unless this is closed before. */
+  /**
+   * Runs a task on another thread after a delay, unless this is closed before. Nobody learns what
+   * the task throws, so it should be the turn of a {@link sh.crit.e2d.spi.notice.Loop}.
+   */
   void after(Duration delay, Runnable task);
 }

@@ -42,7 +42,7 @@ final class UsedStores {
    *
    * @return a message for the operator about a store that has become empty
    */
-  synchronized Optional<String> look(Listing listing) {
+  synchronized Optional<String> detectLoss(Listing listing) {
     if (!listing.entries().isEmpty()) {
       remember();
       return Optional.empty();
@@ -64,7 +64,7 @@ final class UsedStores {
 
   /** Refuses a store that has become empty, even if this node does not remember it. */
   void demand(Store store, Listing listing) throws E2dException {
-    Optional<String> lost = look(listing);
+    Optional<String> lost = detectLoss(listing);
     if (lost.isEmpty() && listing.nothing() && store.wasUsed()) {
       lost = lost();
     }

@@ -145,7 +145,7 @@ class RecorderTest {
       bench.catchUp(recorder);
     }
     Files.delete(bench.chunkFiles().get(0));
-    recorder.look();
+    recorder.noteNewBackup();
     for (int i = 0; i < 3; i++) {
       recorder.turn(true);
     }
@@ -182,7 +182,7 @@ class RecorderTest {
     bench.catchUp(recorder);
     Files.copy(
         SampleSnapshots.OTHER_KEY.orElseThrow(), bench.caKey, StandardCopyOption.REPLACE_EXISTING);
-    recorder.look();
+    recorder.noteNewBackup();
     for (int i = 0; i < 3; i++) {
       recorder.turn(true);
     }
@@ -283,7 +283,7 @@ class RecorderTest {
     }
     assertEquals(fresh + "@" + third, furthest());
     assertEquals(base, bench.chunkFiles().get(0).getParent().getFileName().toString());
-    recorder.look();
+    recorder.noteNewBackup();
     bench.catchUp(recorder);
     recorder.end();
     assertEquals(fresh + "@" + third, furthest());
@@ -300,7 +300,7 @@ class RecorderTest {
     String fresh = bench.backup();
     bench.etcd.put("key", "2");
     bench.etcd.compact(bench.etcd.put("key", "3"));
-    recorder.look();
+    recorder.noteNewBackup();
     bench.catchUp(recorder);
     recorder.end();
     assertEquals(0, bench.backupsWanted, bench.told::toString);

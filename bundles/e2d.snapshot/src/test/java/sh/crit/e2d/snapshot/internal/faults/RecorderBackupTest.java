@@ -133,7 +133,7 @@ class RecorderBackupTest {
     recorder.turn(true);
     record();
     String backup = slowBackup(() -> {});
-    recorder.look();
+    recorder.noteNewBackup();
     record();
     record();
 

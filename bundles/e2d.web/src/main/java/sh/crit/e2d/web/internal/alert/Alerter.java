@@ -97,7 +97,7 @@ public final class Alerter {
    *     anybody may claim the turn, and nobody tells what was sent. Then this node also sends what
    *     has lasted for long, and follows up its own alerts.
    */
-  public synchronized void look(List<Alert> current, boolean sender, boolean proven) {
+  public synchronized void sendDue(List<Alert> current, boolean sender, boolean proven) {
     long now = nanos.getAsLong();
     senderSince = sender ? OptionalLong.of(senderSince.orElse(now)) : OptionalLong.empty();
     changes.keySet().retainAll(current.stream().map(Alert::topic).toList());

@@ -95,7 +95,7 @@ final class BackupWatch {
    * @param watched whether a page is open
    * @param alerting whether a late backup is to be noticed even if this node has no doubt
    */
-  Summary look(Snapshots snapshots, ClusterState cluster, boolean watched, boolean alerting) {
+  Summary summarize(Snapshots snapshots, ClusterState cluster, boolean watched, boolean alerting) {
     Instant now = clock.instant();
     noticeHang(now);
     Snapshots.State state = snapshots.state();

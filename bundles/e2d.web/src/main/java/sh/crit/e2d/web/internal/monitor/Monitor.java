@@ -12,11 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -68,8 +65,6 @@ public final class Monitor implements AutoCloseable {
   private final String version;
   private final String dataDir;
   private final InstantSource clock;
-  private final ScheduledThreadPoolExecutor thread = Loop.scheduler("e2d-monitor", 1);
-  private final Runnable step = this::step;
   private final ExecutorService pool =
       new ThreadPoolExecutor(
           0,
@@ -82,9 +77,12 @@ public final class Monitor implements AutoCloseable {
   private final Executor calls = task -> Loop.insist(() -> pool.execute(task));
   private final Loop loop =
       new Loop("the monitor for the page and the alerts", Loop.BRIEF, LOG::error);
+  private final Thread thread =
+      DaemonThreads.named("e2d-monitor")
+          .newThread(() -> loop.repeat(AT_REST, woken -> turn(), AT_REST));
   private final Lock rendering = new ReentrantLock();
   private final SideChannel files;
-  private final Viewers viewers = new Viewers(this::wake);
+  private final Viewers viewers = new Viewers(loop::wake);
   private final TimelineStore timeline;
   private final Sampler sampler;
   private final PeerReports peers;
@@ -96,7 +94,6 @@ public final class Monitor implements AutoCloseable {
   /** For each topic of alerts, its cause and when that began. */
   private final Map<String, Map.Entry<String, Instant>> topics = new HashMap<>();
 
-  private Future<?> next = CompletableFuture.completedFuture(null);
   private Headline headline = Headline.STARTING;
   private Instant since;
   private Optional<BackupWatch.Summary> summary = Optional.empty();
@@ -123,7 +120,6 @@ public final class Monitor implements AutoCloseable {
 
   /** Does nothing until {@link #start}. */
   public Monitor(Sources sources, Setup setup, InstantSource clock) {
-    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     this.sources = sources;
     this.version = setup.version();
     this.dataDir = setup.files().dataDir().toString();
@@ -148,8 +144,7 @@ public final class Monitor implements AutoCloseable {
    * Begins after a moment, which a starting node needs for its etcd; at once if a page is opened.
    */
   public void start() {
-    thread.execute(
-        () -> next = thread.schedule(this::tick, AT_REST.toMillis(), TimeUnit.MILLISECONDS));
+    thread.start();
   }
 
   public Viewers viewers() {
@@ -165,25 +160,11 @@ public final class Monitor implements AutoCloseable {
     return Stream.concat(alerter.warnings().stream(), files.warnings().stream()).toList();
   }
 
-  private void wake() {
-    thread.execute(this::tick);
-  }
-
-  private void tick() {
-    Loop.insist(step);
-  }
-
-  private void step() {
-    next.cancel(false);
-    Duration pause = loop.turn(this::turn, AT_REST);
-    next = thread.schedule(this::tick, pause.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
   /** Returns the time until the next turn. */
   private Duration turn() {
     boolean watched = viewers.any();
     Optional<Appliance> appliance = sources.appliance();
-    Optional<Overview.Details> details = appliance.flatMap(core -> look(core, watched));
+    Optional<Overview.Details> details = appliance.flatMap(core -> assess(core, watched));
     // The first sample takes a moment, which is no reason to call the node starting.
     if (watched && (details.isPresent() || appliance.isEmpty())) {
       if (details.isEmpty()) {
@@ -209,10 +190,10 @@ public final class Monitor implements AutoCloseable {
   }
 
   /** Returns the details if a page is open and there is a sample. */
-  private Optional<Overview.Details> look(Appliance appliance, boolean watched) {
+  private Optional<Overview.Details> assess(Appliance appliance, boolean watched) {
     List<Peer> others = peers.poll(watched || sampled || alerter.isPending());
 
-    sampled = sampler.poll(appliance, news(appliance, others), isUnsettled(), this::wake);
+    sampled = sampler.poll(appliance, news(appliance, others), isUnsettled(), loop::wake);
     Optional<Sample> sample = sampler.last();
     if (sample.isEmpty()) {
       return Optional.empty();
@@ -221,7 +202,7 @@ public final class Monitor implements AutoCloseable {
     summary =
         sources
             .snapshots()
-            .map(service -> backups.look(service, cluster, watched, alerter.hasReceivers()));
+            .map(service -> backups.summarize(service, cluster, watched, alerter.hasReceivers()));
     boolean proven = sources.gossip().filter(gossip -> gossip.state().secured()).isPresent();
     List<Peer> trusted = proven ? others : List.of();
     trusted.forEach(peer -> peer.report().alerts().forEach(sent::hear));
@@ -234,7 +215,7 @@ public final class Monitor implements AutoCloseable {
               ? cluster
               : ClusterState.withoutWordsOfPeers(
                   sample.get(), report(sample.get()), others, this::etcd);
-      alerter.look(
+      alerter.sendDue(
           alerts(new Diagnosis(told), told),
           cluster.isInCharge(node -> node.report().alerting()),
           proven);
@@ -372,11 +353,12 @@ public final class Monitor implements AutoCloseable {
   public void close() {
     loop.close();
     sampler.close();
-    thread.shutdownNow();
+    thread.interrupt();
     pool.shutdownNow();
     try {
       // The next instance of this class answers other nodes and writes the same files.
-      if (!thread.awaitTermination(5, TimeUnit.SECONDS)) {
+      TimeUnit.SECONDS.timedJoin(thread, 5);
+      if (thread.isAlive()) {
         LOG.warn("the monitor does not stop");
       }
     } catch (InterruptedException e) {

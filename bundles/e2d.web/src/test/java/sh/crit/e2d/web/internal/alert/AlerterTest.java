@@ -76,7 +76,7 @@ class AlerterTest {
   private void pass(int seconds, String cause, boolean sender) {
     for (int i = 0; i < seconds; i++) {
       nanos += 1_000_000_000L;
-      alerter.look(List.of(alert(cause, "second " + i)), sender, proven);
+      alerter.sendDue(List.of(alert(cause, "second " + i)), sender, proven);
     }
   }
 

@@ -45,9 +45,9 @@ class BackupWatchTest {
   private String after(int minutes, boolean alerting) {
     for (int i = 0; i < minutes; i++) {
       now = now.plusSeconds(60);
-      watch.look(store, cluster.state(), false, alerting);
+      watch.summarize(store, cluster.state(), false, alerting);
     }
-    return watch.look(store, cluster.state(), false, alerting).late();
+    return watch.summarize(store, cluster.state(), false, alerting).late();
   }
 
   @Test
@@ -109,11 +109,11 @@ class BackupWatchTest {
   void onlyTheStoreProvesThatNothingIsLate() {
     store.failure = "refused";
     after(1, true);
-    assertFalse(watch.look(store, cluster.state(), false, true).proven());
+    assertFalse(watch.summarize(store, cluster.state(), false, true).proven());
 
     store.failure = "";
     after(5, true);
-    assertTrue(watch.look(store, cluster.state(), false, true).proven());
+    assertTrue(watch.summarize(store, cluster.state(), false, true).proven());
   }
 
   @Test
@@ -122,7 +122,7 @@ class BackupWatchTest {
         new Snapshots.State(
             "", null, "changes: " + BackupState.FIRST_BACKUP_AWAITED, "", "", "", "");
 
-    assertEquals("", watch.look(store, cluster.state(), false, true).failure());
+    assertEquals("", watch.summarize(store, cluster.state(), false, true).failure());
   }
 
   @Test
@@ -131,7 +131,7 @@ class BackupWatchTest {
     store.state = new Snapshots.State("", store.stored.get(0), "", "", "", "", "", 1, "not stored");
 
     assertEquals("not stored", after(1, true));
-    assertFalse(watch.look(store, cluster.state(), false, true).proven());
+    assertFalse(watch.summarize(store, cluster.state(), false, true).proven());
   }
 
   @Test
