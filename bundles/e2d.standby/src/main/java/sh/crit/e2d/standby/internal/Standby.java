@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
@@ -158,6 +159,9 @@ final class Standby {
             parts.memory().see(parts.store().within(left).read(node.ownStore()).record());
         return;
       } catch (E2dException e) {
+        if (e.code() == ErrorCode.CANCELLED) {
+          throw e;
+        }
         if (parts.isOver(begun, START_CHECK.minus(RETRY.multipliedBy(2)))) {
           LOG.warn("etcd starts although a standby may have taken over: {}", e.getMessage());
           return;

@@ -1,6 +1,8 @@
 package sh.crit.e2d.standby.internal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -72,6 +74,23 @@ class StartCheckTest {
   @Test
   void waitsForAStoreThatComesAfterTheBundle() throws E2dException {
     assertTrue(startsReadOnly(2, 8));
+  }
+
+  /** The store has not failed then, so the node has no excuse for serving without its record. */
+  @Test
+  void doesNotStartWhenThisBundleStopsMeanwhile() {
+    StandbyThreads threads = new StandbyThreads();
+    threads.close();
+    StandbyStore store =
+        new StandbyStore(parts.store().service(), threads, world::now, Duration.ZERO);
+    Standby standby = new Standby(new StandbyParts(parts.node(), parts.etcd(), store, memory));
+
+    E2dException e =
+        assertThrows(
+            E2dException.class,
+            () -> standby.isReadOnlyAtStart(EtcdLaunch.Mode.RESTART, List.of(), false));
+
+    assertEquals(ErrorCode.CANCELLED, e.code());
   }
 
   @Test
