@@ -96,7 +96,7 @@ final class StandbyDuties {
     observe(state, role);
     try {
       if (woken || request != 0 || parts.isOver(lookedNanos, LOOK)) {
-        look(state, role);
+        readPrimaryStore(state, role);
       }
       if (read.isPresent() && read.get().record().isBy(state.clusterId())) {
         handOver(state, role, read.get());
@@ -107,7 +107,7 @@ final class StandbyDuties {
       if (state.leads() && read.filter(r -> r.record().stage() == Stage.PRIMARY).isPresent()) {
         register(read.get());
         if (!more) {
-          lookAfter(state, role);
+          maintain(state, role);
         }
       }
       boolean slowly = !applies || failures >= ATTEMPTS;
@@ -150,7 +150,7 @@ final class StandbyDuties {
     return heartbeat.revision() != position;
   }
 
-  private void look(State state, ClusterRole role) throws E2dException {
+  private void readPrimaryStore(State state, ClusterRole role) throws E2dException {
     read = Optional.empty();
     try {
       read = Optional.of(parts.store().read(role.source()));
@@ -256,7 +256,7 @@ final class StandbyDuties {
   }
 
   /** What is left to the leader's node when no more changes can be applied. */
-  private void lookAfter(State state, ClusterRole role) throws E2dException {
+  private void maintain(State state, ClusterRole role) throws E2dException {
     if (role.restoring() != 0 && !parts.isRestoring(role)) {
       // A node that starts later would wait for that restore again.
       boolean unused = parts.set(state, role.restoringAt(Instant.EPOCH));

@@ -132,7 +132,7 @@ final class TakeBackOrder {
       node.pause(100);
     }
     node.wake();
-    return TakeoverOrder.outcome(parts);
+    return TakeoverRun.outcome(parts);
   }
 
   private boolean set(ClusterRole role, boolean last) throws E2dException {

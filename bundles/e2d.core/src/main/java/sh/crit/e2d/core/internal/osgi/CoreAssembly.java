@@ -37,8 +37,7 @@ import sh.crit.e2d.spi.standby.StandbyControl;
 final class CoreAssembly implements AutoCloseable {
   private final String instance = UUID.randomUUID().toString();
   private final ThreadScheduler scheduler = new ThreadScheduler();
-  private final ProviderRegistry providers =
-      new ProviderRegistry(System::nanoTime, () -> ThreadLocalRandom.current().nextDouble());
+  private final ProviderDiscovery providers;
   private final CoreServices services;
   private final boolean secured;
   private final StandbyControl standby;
@@ -58,6 +57,13 @@ final class CoreAssembly implements AutoCloseable {
     standby = services.standbys().open(files, new EngineHost(this, services));
     restorer = restorer(files);
     lost = new LostFiles(files, store, () -> standby.process().state().running());
+    providers =
+        new ProviderDiscovery(
+            System::nanoTime,
+            () -> ThreadLocalRandom.current().nextDouble(),
+            () -> engine().providersChanged(),
+            this::addresses,
+            services.gossip()::sightings);
     selectDiscovery();
     EngineParts parts = engineParts(store);
     engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
@@ -69,7 +75,7 @@ final class CoreAssembly implements AutoCloseable {
             orders,
             this::warnings,
             lost::warnings,
-            providers::look,
+            providers::askNow,
             services.snapshots(),
             () -> services.certificates().get().map(NodeCertificates::state).orElse(List.of()));
   }
@@ -108,7 +114,6 @@ final class CoreAssembly implements AutoCloseable {
 
   void start() {
     standby.start();
-    providers.serve(engine::providersChanged, this::addresses, services.gossip()::sightings);
     engine.start();
     scheduler.repeat("the watch over loops", Duration.ofSeconds(15), BRIEF, Loop::interruptStuck);
     scheduler.repeat("the check of the files", Duration.ofSeconds(5), BRIEF, this::checkFiles);
@@ -134,7 +139,7 @@ final class CoreAssembly implements AutoCloseable {
   private void selectDiscovery() {
     providers.select(
         config.discoveryType(),
-        ProviderRegistry.matches(config.discoveryMatches()),
+        ProviderDiscovery.matches(config.discoveryMatches()),
         EngineConfig.gossip(config).port());
   }
 
@@ -178,7 +183,7 @@ final class CoreAssembly implements AutoCloseable {
     return orders;
   }
 
-  ProviderRegistry providers() {
+  ProviderDiscovery providers() {
     return providers;
   }
 

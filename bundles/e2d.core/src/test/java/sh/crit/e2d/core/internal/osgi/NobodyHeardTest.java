@@ -15,7 +15,6 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 /** After a move to another network, or new leases of DHCP for all nodes. */
 class NobodyHeardTest {
   private long nanos = 7;
-  private final ProviderRegistry registry = new ProviderRegistry(() -> nanos, () -> 1);
 
   @ParameterizedTest
   @CsvSource({"static,as discovery.initialPeers", "file,into the file that discovery reads"})
@@ -23,11 +22,12 @@ class NobodyHeardTest {
     HostPort own = new HostPort("10.0.0.9", 7980);
     HostPort other = new HostPort("10.0.0.2", 7980);
     List<PeerSighting> heard = new ArrayList<>();
-    registry.serve(() -> {}, () -> List.of(own), () -> heard);
-    registry.select(type, Map.of(), 7980);
-    registry.add(type, query -> DiscoveryProvider.Answer.of(List.of(own, other)));
-    registry.ask();
-    assertEquals(List.of(), registry.warnings(), "they may be starting");
+    ProviderDiscovery providers =
+        new ProviderDiscovery(() -> nanos, () -> 1, () -> {}, () -> List.of(own), () -> heard);
+    providers.select(type, Map.of(), 7980);
+    providers.add(type, query -> DiscoveryProvider.Answer.of(List.of(own, other)));
+    providers.ask();
+    assertEquals(List.of(), providers.warnings(), "they may be starting");
 
     nanos += TimeUnit.SECONDS.toNanos(31);
     assertEquals(
@@ -35,9 +35,9 @@ class NobodyHeardTest {
             "discovery: no node answers at 10.0.0.2:7980; if the nodes have other addresses now,"
                 + " write those "
                 + place),
-        registry.warnings());
+        providers.warnings());
 
     heard.add(new PeerSighting(null, nanos));
-    assertEquals(List.of(), registry.warnings());
+    assertEquals(List.of(), providers.warnings());
   }
 }

@@ -40,16 +40,17 @@ class ProviderWatchTest {
   @Test
   void replacesAHangingProvider() throws Exception {
     Hanging hanging = new Hanging();
-    ProviderRegistry registry = new ProviderRegistry(System::nanoTime, () -> 1);
-    registry.select("x/hangs", Map.of(), 7980);
-    registry.add("x/hangs", hanging);
+    ProviderDiscovery providers =
+        new ProviderDiscovery(System::nanoTime, () -> 1, () -> {}, List::of, List::of);
+    providers.select("x/hangs", Map.of(), 7980);
+    providers.add("x/hangs", hanging);
     hanging.begun.await();
-    registry.add("x/other", query -> DiscoveryProvider.Answer.of(List.of()));
+    providers.add("x/other", query -> DiscoveryProvider.Answer.of(List.of()));
 
-    registry.select("x/other", Map.of(), 7980);
+    providers.select("x/other", Map.of(), 7980);
 
-    assertEquals(List.of(), registry.ask());
-    registry.close();
+    assertEquals(List.of(), providers.ask());
+    providers.close();
     hanging.end.countDown();
   }
 

@@ -25,11 +25,14 @@ import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** A failing provider is asked less often, and its last failure is repeated meanwhile. */
-class ProviderRegistryTest {
+class ProviderDiscoveryTest {
   private long nanos = 7;
   private int asked;
   private E2dException failure = new E2dException(ErrorCode.REFUSED_FOR_NOW, "x", "x", "too often");
-  private final ProviderRegistry registry = new ProviderRegistry(() -> nanos, () -> 1);
+  private Runnable onNews = () -> {};
+  private List<HostPort> announced = List.of();
+  private final ProviderDiscovery providers =
+      new ProviderDiscovery(() -> nanos, () -> 1, () -> onNews.run(), () -> announced, List::of);
   private final DiscoveryProvider cloud =
       query -> {
         asked++;
@@ -40,17 +43,17 @@ class ProviderRegistryTest {
             List.of(new HostPort("10.0.0.1", query.defaultPort())), List.of("i-1: stopped"));
       };
 
-  ProviderRegistryTest() {
-    registry.select("cloud", Map.of("b", "2", "a", "1"), 7980);
+  ProviderDiscoveryTest() {
+    providers.select("cloud", Map.of("b", "2", "a", "1"), 7980);
   }
 
   private E2dException refusal() {
-    return assertThrows(E2dException.class, registry::ask);
+    return assertThrows(E2dException.class, providers::ask);
   }
 
   @Test
   void asksAFailingProviderLessAndLessOften() {
-    registry.add("cloud", cloud);
+    providers.add("cloud", cloud);
     List<Long> times = new ArrayList<>();
     int before = 0;
     for (long second = 0; second < 300; second++) {
@@ -67,9 +70,9 @@ class ProviderRegistryTest {
 
   @Test
   void warnsWhileAFailureLasts() throws Exception {
-    registry.add("cloud", cloud);
+    providers.add("cloud", cloud);
     refusal();
-    assertEquals(List.of(), registry.warnings());
+    assertEquals(List.of(), providers.warnings());
     nanos += TimeUnit.SECONDS.toNanos(5);
     refusal();
     nanos += TimeUnit.SECONDS.toNanos(300);
@@ -78,51 +81,51 @@ class ProviderRegistryTest {
         List.of(
             "discovery.type: 'cloud' has failed for 5 min: too often; known nodes stay known, and"
                 + " discovery is retried"),
-        registry.warnings());
+        providers.warnings());
 
     failure = null;
-    registry.ask();
-    assertEquals(List.of(), registry.warnings());
+    providers.ask();
+    assertEquals(List.of(), providers.warnings());
   }
 
   /** A cloud API does not report mistyped tags as an error. */
   @Test
   void warnsAboutAnEmptyAnswerWithTheCriteria() throws Exception {
-    registry.add("cloud", query -> DiscoveryProvider.Answer.of(List.of()));
-    assertEquals(List.of(), registry.ask());
+    providers.add("cloud", query -> DiscoveryProvider.Answer.of(List.of()));
+    assertEquals(List.of(), providers.ask());
 
     assertEquals(
         List.of(
             "discovery.type: 'cloud' finds no nodes by a=1, b=2, not even this node; correct"
                 + " discovery.matches, and check with e2d discover which nodes are left out"),
-        registry.warnings());
+        providers.warnings());
 
-    registry.select("static", Map.of(), 7980);
-    registry.add("static", query -> DiscoveryProvider.Answer.of(List.of()));
-    registry.ask();
-    assertEquals(List.of(), registry.warnings(), "a single node needs no list");
+    providers.select("static", Map.of(), 7980);
+    providers.add("static", query -> DiscoveryProvider.Answer.of(List.of()));
+    providers.ask();
+    assertEquals(List.of(), providers.warnings(), "a single node needs no list");
   }
 
   @Test
   void successEndsThePause() throws Exception {
-    registry.add("cloud", cloud);
+    providers.add("cloud", cloud);
     refusal();
     failure = null;
     nanos += TimeUnit.SECONDS.toNanos(4);
 
-    assertEquals(List.of(new HostPort("10.0.0.1", 7980)), registry.ask());
-    registry.ask();
+    assertEquals(List.of(new HostPort("10.0.0.1", 7980)), providers.ask());
+    providers.ask();
 
     assertEquals(3, asked);
   }
 
   @Test
   void asksAnotherProviderOrConfigurationAtOnce() {
-    registry.add("cloud", cloud);
+    providers.add("cloud", cloud);
     refusal();
-    registry.add("cloud", cloud);
+    providers.add("cloud", cloud);
     refusal();
-    registry.select("cloud", Map.of(), 7980);
+    providers.select("cloud", Map.of(), 7980);
     refusal();
 
     assertEquals(3, asked);
@@ -136,18 +139,18 @@ class ProviderRegistryTest {
             + " available are: ",
         e.getMessage());
     failure = null;
-    registry.add("cloud", cloud);
+    providers.add("cloud", cloud);
 
-    assertEquals(1, registry.ask().size());
+    assertEquals(1, providers.ask().size());
   }
 
   @Test
   void operatorIsAnsweredDuringAPause() {
-    registry.add("cloud", cloud);
+    providers.add("cloud", cloud);
     refusal();
     failure = null;
 
-    DiscoveryView view = registry.look();
+    DiscoveryView view = providers.askNow();
 
     assertEquals(2, asked);
     assertEquals(List.of("a=1", "b=2"), view.matches());
@@ -158,23 +161,23 @@ class ProviderRegistryTest {
 
   @Test
   void brokenProviderIsOnlyAFailure() {
-    registry.add(
+    providers.add(
         "cloud",
         query -> {
           throw new IllegalStateException("a bug");
         });
 
     assertEquals(ErrorCode.FAILED, refusal().code());
-    assertTrue(registry.look().problem().contains("the provider of 'cloud' failed"));
+    assertTrue(providers.askNow().problem().contains("the provider of 'cloud' failed"));
   }
 
   /** A provider registered for one type must not answer for the configuration of another. */
   @Test
   void dropsTheAnswerToAnOldConfiguration() {
-    registry.add(
+    providers.add(
         "cloud",
         query -> {
-          registry.select("cloud", Map.of("other", "1"), 7980);
+          providers.select("cloud", Map.of("other", "1"), 7980);
           return DiscoveryProvider.Answer.of(List.of(new HostPort("10.9.9.9", 1)));
         });
 
@@ -183,19 +186,19 @@ class ProviderRegistryTest {
 
   @Test
   void failureOfAnOldConfigurationDoesNotDelayTheNewOne() throws Exception {
-    registry.add(
+    providers.add(
         "cloud",
         query -> {
           asked++;
           if (query.matches().containsKey("a")) {
-            registry.select("cloud", Map.of(), 7980);
+            providers.select("cloud", Map.of(), 7980);
             throw failure;
           }
           return DiscoveryProvider.Answer.of(List.of());
         });
     assertSame(failure, refusal());
 
-    assertEquals(List.of(), registry.ask());
+    assertEquals(List.of(), providers.ask());
     assertEquals(2, asked);
   }
 
@@ -205,7 +208,7 @@ class ProviderRegistryTest {
     AtomicInteger most = new AtomicInteger();
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch end = new CountDownLatch(1);
-    registry.add(
+    providers.add(
         "cloud",
         query -> {
           most.accumulateAndGet(inside.incrementAndGet(), Math::max);
@@ -214,9 +217,9 @@ class ProviderRegistryTest {
           inside.decrementAndGet();
           return DiscoveryProvider.Answer.of(List.of());
         });
-    CompletableFuture<DiscoveryView> first = CompletableFuture.supplyAsync(registry::look);
+    CompletableFuture<DiscoveryView> first = CompletableFuture.supplyAsync(providers::askNow);
     begun.await();
-    CompletableFuture<DiscoveryView> second = CompletableFuture.supplyAsync(registry::look);
+    CompletableFuture<DiscoveryView> second = CompletableFuture.supplyAsync(providers::askNow);
     assertThrows(TimeoutException.class, () -> second.get(200, TimeUnit.MILLISECONDS));
     end.countDown();
 
@@ -258,15 +261,15 @@ class ProviderRegistryTest {
   @Test
   void asksAtOnceAfterAReportedChange() throws Exception {
     List<String> said = new CopyOnWriteArrayList<>();
-    registry.serve(() -> said.add("news"), List::of, List::of);
+    onNews = () -> said.add("news");
     Watched watched = new Watched(said);
-    registry.add("cloud", watched);
+    providers.add("cloud", watched);
     assertSame(failure, refusal());
     failure = null;
 
     watched.changed.run();
 
-    assertEquals(1, registry.ask().size());
+    assertEquals(1, providers.ask().size());
     assertEquals(List.of("watch {a=1, b=2}", "news"), said);
   }
 
@@ -274,15 +277,15 @@ class ProviderRegistryTest {
   void watchesOnlyWhatIsConfigured() {
     List<String> said = new CopyOnWriteArrayList<>();
     Watched watched = new Watched(said);
-    registry.add("other", new Watched(said));
-    registry.add("cloud", watched);
-    registry.select("cloud", Map.of("a", "1", "b", "2"), 7980);
+    providers.add("other", new Watched(said));
+    providers.add("cloud", watched);
+    providers.select("cloud", Map.of("a", "1", "b", "2"), 7980);
     awaitSaid(said, "watch {a=1, b=2}");
 
-    registry.select("cloud", Map.of("c", "3"), 7980);
+    providers.select("cloud", Map.of("c", "3"), 7980);
     awaitSaid(said, "watch {a=1, b=2}", "close", "watch {c=3}");
-    registry.remove("cloud", watched);
-    registry.close();
+    providers.remove("cloud", watched);
+    providers.close();
 
     awaitSaid(said, "watch {a=1, b=2}", "close", "watch {c=3}", "close");
   }
@@ -296,7 +299,7 @@ class ProviderRegistryTest {
   @Test
   void stillAsksAProviderThatCannotWatch() throws Exception {
     failure = null;
-    registry.add(
+    providers.add(
         "cloud",
         new DiscoveryProvider() {
           @Override
@@ -310,7 +313,7 @@ class ProviderRegistryTest {
           }
         });
 
-    assertEquals(1, registry.ask().size());
+    assertEquals(1, providers.ask().size());
   }
 
   /** A third-party provider with every mistake that compiles. */
@@ -333,29 +336,29 @@ class ProviderRegistryTest {
             return null;
           }
         };
-    registry.add("cloud", broken);
+    providers.add("cloud", broken);
     assertTrue(refusal().getMessage().contains("'cloud' returned null"));
     nanos += java.util.concurrent.TimeUnit.HOURS.toNanos(1);
     assertTrue(refusal().getMessage().contains("com/example/Missing"), refusal().getMessage());
 
     failure = null;
-    registry.add("other", cloud);
-    registry.select("other", Map.of(), 7980);
-    assertEquals(1, registry.ask().size());
-    registry.close();
+    providers.add("other", cloud);
+    providers.select("other", Map.of(), 7980);
+    assertEquals(1, providers.ask().size());
+    providers.close();
   }
 
   @Test
   void fallsBackToTheOlderProviderOfAType() throws Exception {
     DiscoveryProvider newer = query -> DiscoveryProvider.Answer.of(List.of());
     failure = null;
-    registry.add("cloud", cloud);
-    registry.add("cloud", newer);
-    assertEquals(List.of(), registry.ask());
+    providers.add("cloud", cloud);
+    providers.add("cloud", newer);
+    assertEquals(List.of(), providers.ask());
 
-    registry.remove("cloud", newer);
+    providers.remove("cloud", newer);
 
-    assertEquals(1, registry.ask().size());
+    assertEquals(1, providers.ask().size());
   }
 
   /** Otherwise a node waits forever to hear itself, or a node that it hears all the time. */
@@ -364,7 +367,7 @@ class ProviderRegistryTest {
     HostPort name = new HostPort("localhost", 7980);
     HostPort six = new HostPort("fd00::1", 7980);
     HostPort noName = new HostPort("etcd-0.invalid", 7980);
-    registry.serve(() -> {}, () -> List.of(name, six, noName), List::of);
+    announced = List.of(name, six, noName);
     for (String same : List.of("localhost", "127.0.0.1")) {
       assertEquals(List.of(name), found(same));
     }
@@ -382,7 +385,7 @@ class ProviderRegistryTest {
   }
 
   private List<HostPort> found(String host) throws E2dException {
-    registry.add("cloud", query -> DiscoveryProvider.Answer.of(List.of(new HostPort(host, 7980))));
-    return registry.ask();
+    providers.add("cloud", query -> DiscoveryProvider.Answer.of(List.of(new HostPort(host, 7980))));
+    return providers.ask();
   }
 }

@@ -1,0 +1,98 @@
+package sh.crit.e2d.core.internal.osgi;
+
+import static sh.crit.e2d.core.internal.osgi.ProviderDiscovery.STATIC;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.ProviderState;
+import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.Selection;
+
+/** Words the problems of discovery that need the operator. */
+final class DiscoveryWarnings {
+  /** Nodes that are started together have heard each other by then. */
+  private static final long UNHEARD_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private static final Set<String> STATIC_TYPES = Set.of(STATIC, "file");
+
+  private DiscoveryWarnings() {}
+
+  /**
+   * Returns at most one line about a provider that is present.
+   *
+   * @param told the addresses that nodes announce, that of this node first
+   */
+  static List<String> of(
+      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> heard) {
+    String type = now.selection().type();
+    ProviderBackoff backoff = now.backoff();
+    return backoff
+        .lasting(nanos)
+        .map(time -> failing(type, time, backoff.failure()))
+        .or(() -> nothingFound(now))
+        .or(() -> nobodyHeard(now, nanos, told, heard))
+        .stream()
+        .toList();
+  }
+
+  /** A cloud provider finds at least this node; a static list may leave it out. */
+  private static Optional<String> nothingFound(ProviderState now) {
+    Selection asked = now.selection();
+    String by = asked.matches().isEmpty() ? "" : " by " + String.join(", ", asked.shown());
+    return now.found().filter(List::isEmpty).isPresent() && !STATIC_TYPES.contains(asked.type())
+        ? Optional.of(
+            "discovery.type: '"
+                + asked.type()
+                + "' finds no nodes"
+                + by
+                + ", not even this node; correct discovery.matches, and check with e2d discover"
+                + " which nodes are left out")
+        : Optional.empty();
+  }
+
+  /** Nodes that all have new addresses do not find each other at the old ones. */
+  private static Optional<String> nobodyHeard(
+      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> heard) {
+    List<HostPort> own = told.stream().limit(1).toList();
+    String others =
+        now.found().orElse(List.of()).stream()
+            .filter(address -> !own.contains(address))
+            .map(HostPort::toString)
+            .collect(Collectors.joining(", "));
+    long before = nanos - UNHEARD_NANOS;
+    boolean alone =
+        now.sinceNanos() - before < 0
+            && heard.stream().allMatch(other -> other.heardNanos() - before < 0);
+    return alone && !own.isEmpty() && !others.isEmpty()
+        ? Optional.of(
+            "discovery: no node answers at "
+                + others
+                + (STATIC_TYPES.contains(now.selection().type())
+                    ? "; if the nodes have other addresses now, write those "
+                        + (now.selection().type().equals(STATIC)
+                            ? "as discovery.initialPeers"
+                            : "into the file that discovery reads")
+                    : "; check that the nodes can connect to each other there"))
+        : Optional.empty();
+  }
+
+  private static String failing(String type, Duration time, E2dException failure) {
+    long seconds = time.toSeconds();
+    return ("discovery.type: '%s' has failed for %s: %s; known nodes stay known, and discovery is"
+            + " retried")
+        .formatted(
+            type, seconds < 120 ? seconds + " s" : seconds / 60 + " min", failure.getMessage());
+  }
+
+  static String missing(String type, List<String> available) {
+    return "discovery.type: '"
+        + type
+        + "': no bundle provides it; waiting for a plugin in plugins/; available are: "
+        + String.join(", ", available);
+  }
+}

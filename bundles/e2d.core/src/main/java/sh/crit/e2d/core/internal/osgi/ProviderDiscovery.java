@@ -1,0 +1,229 @@
+package sh.crit.e2d.core.internal.osgi;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.service.DiscoveryView;
+import sh.crit.e2d.core.internal.engine.Discovery;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
+import sh.crit.e2d.spi.discovery.PartialAnswer;
+
+/** Asks the configured discovery provider, if it is available, and lets it watch for changes. */
+final class ProviderDiscovery implements Discovery {
+  private static final Duration DEADLINE = Duration.ofSeconds(20);
+  static final String STATIC = "static";
+
+  private final ProviderRegistry providers = new ProviderRegistry();
+  private final LongSupplier nanos;
+  private final DoubleSupplier chance;
+  private final AtomicReference<ProviderState> current;
+  private final Runnable news;
+  private final Supplier<List<HostPort>> told;
+  private final Supplier<List<PeerSighting>> heard;
+  private Watching watching = () -> {};
+
+  record Selection(String type, Map<String, String> matches, int defaultPort) {
+    Query query() {
+      return new Query(matches, defaultPort, DEADLINE);
+    }
+
+    List<String> shown() {
+      return matches.entrySet().stream()
+          .map(e -> e.getKey() + "=" + e.getValue())
+          .sorted()
+          .toList();
+    }
+  }
+
+  /**
+   * The selected provider and the state of its answers, which starts again with another selection.
+   *
+   * @param sinceNanos when it was selected
+   * @param found the last answer; empty before the first
+   */
+  record ProviderState(
+      Selection selection,
+      long sinceNanos,
+      ProviderBackoff backoff,
+      Optional<List<HostPort>> found) {
+    ProviderState with(ProviderBackoff other) {
+      return new ProviderState(selection, sinceNanos, other, found);
+    }
+
+    ProviderState having(List<HostPort> answer) {
+      return new ProviderState(selection, sinceNanos, ProviderBackoff.none(), Optional.of(answer));
+    }
+  }
+
+  private ProviderState begin(Selection selection) {
+    return new ProviderState(
+        selection, nanos.getAsLong(), ProviderBackoff.none(), Optional.empty());
+  }
+
+  /**
+   * @param nanos a monotonic clock
+   * @param chance random, from 0 to 1, so that not all nodes ask again at once
+   * @param news called from any thread when it is time to ask again; must return at once
+   * @param told the address of this node, and those of nodes heard, as they announce them
+   * @param heard the sightings of other nodes
+   */
+  ProviderDiscovery(
+      LongSupplier nanos,
+      DoubleSupplier chance,
+      Runnable news,
+      Supplier<List<HostPort>> told,
+      Supplier<List<PeerSighting>> heard) {
+    this.nanos = nanos;
+    this.chance = chance;
+    this.news = news;
+    this.told = told;
+    this.heard = heard;
+    this.current = new AtomicReference<>(begin(new Selection(STATIC, Map.of(), 1)));
+  }
+
+  synchronized void add(String type, DiscoveryProvider provider) {
+    providers.add(type, provider);
+    changed(type);
+  }
+
+  synchronized void remove(String type, DiscoveryProvider provider) {
+    providers.remove(type, provider);
+    changed(type);
+  }
+
+  /** The conditions of nodes, each given as {@code NAME=VALUE}. */
+  static Map<String, String> matches(String... pairs) {
+    return Arrays.stream(pairs)
+        .map(pair -> pair.split("=", 2))
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+  }
+
+  synchronized void select(String type, Map<String, String> matches, int defaultPort) {
+    Selection selection = new Selection(type, Map.copyOf(matches), defaultPort);
+    if (!selection.equals(current.get().selection())) {
+      current.set(begin(selection));
+      watch(selection);
+    }
+  }
+
+  /** Stops watching. */
+  synchronized void close() {
+    watching.close();
+    watching = () -> {};
+  }
+
+  private void changed(String type) {
+    Selection selection = current.get().selection();
+    if (selection.type().equals(type)) {
+      current.set(begin(selection));
+      watch(selection);
+    }
+  }
+
+  private void watch(Selection selection) {
+    watching.close();
+    watching =
+        providers
+            .newest(selection.type())
+            .map(offer -> offer.watch(selection.query(), this::askAgain))
+            .orElse(() -> {});
+  }
+
+  private void askAgain() {
+    current.updateAndGet(now -> now.with(ProviderBackoff.none()));
+    news.run();
+  }
+
+  /** Asks a failing provider less and less often, and repeats its last failure in between. */
+  @Override
+  public List<HostPort> ask() throws E2dException {
+    ProviderState before = current.get();
+    before.backoff().check(nanos.getAsLong());
+    List<HostPort> resolved;
+    try {
+      resolved = resolved(discover(before.selection()));
+    } catch (E2dException e) {
+      // A missing provider needs no pause.
+      ProviderBackoff after =
+          e.code() == ErrorCode.NOT_FOUND && providers.newest(before.selection().type()).isEmpty()
+              ? ProviderBackoff.none()
+              : before.backoff().after(e, nanos.getAsLong(), chance.getAsDouble());
+      current.compareAndSet(before, before.with(after));
+      throw e;
+    }
+    current.compareAndSet(before, before.having(resolved));
+    if (!current.get().selection().equals(before.selection())) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "discovery",
+          before.selection().type(),
+          "discovery: the configuration changed during the request; asking again");
+    }
+    return resolved;
+  }
+
+  /** Asks the configured provider now, even during a pause. */
+  DiscoveryView askNow() {
+    Selection now = current.get().selection();
+    long begin = nanos.getAsLong();
+    try {
+      Answer answer = discover(now);
+      return view(now, resolved(answer), answer.leftOut(), "", begin);
+    } catch (E2dException e) {
+      Answer some = PartialAnswer.of(e);
+      return view(now, resolved(some), some.leftOut(), e.getMessage(), begin);
+    }
+  }
+
+  private DiscoveryView view(
+      Selection now, List<HostPort> peers, List<String> leftOut, String problem, long begin) {
+    return new DiscoveryView(
+        now.type(),
+        now.shown(),
+        peers.stream().map(HostPort::toString).toList(),
+        leftOut,
+        problem,
+        TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - begin));
+  }
+
+  /** Discovery problems that need the operator, one line each. */
+  List<String> warnings() {
+    ProviderState now = current.get();
+    String type = now.selection().type();
+    if (providers.newest(type).isEmpty()) {
+      return List.of(missing(type));
+    }
+    return DiscoveryWarnings.of(now, nanos.getAsLong(), told.get(), heard.get());
+  }
+
+  private String missing(String type) {
+    return DiscoveryWarnings.missing(type, providers.types());
+  }
+
+  private Answer discover(Selection now) throws E2dException {
+    Optional<ProviderHandle> offer = providers.newest(now.type());
+    if (offer.isEmpty()) {
+      throw new E2dException(ErrorCode.NOT_FOUND, "discovery", now.type(), missing(now.type()));
+    }
+    return offer.get().ask(now.query(), DEADLINE);
+  }
+
+  private List<HostPort> resolved(Answer answer) {
+    return new AddressForms(told.get()).of(answer.peers());
+  }
+}

@@ -1,0 +1,140 @@
+package sh.crit.e2d.snapshot.internal.delta;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+
+/**
+ * Chooses the chain that the recorder's watch continues, and moves the watch on to the chain of
+ * each new backup. One thread at a time.
+ */
+final class ChainChoice {
+  private static final Logger LOG = LoggerFactory.getLogger(ChainChoice.class);
+
+  /** A longer chain is slow to read, so a new backup begins the next one. */
+  private static final int MOST_CHUNKS = 5_000;
+
+  /** How soon backups by other nodes are noticed. */
+  private static final Duration SEARCH = Duration.ofMinutes(1);
+
+  private final Recorder.Sources sources;
+  private final InstantSource clock;
+  private final ChainRecording.RecentTimes times;
+  private final AwaitedBackup waiting;
+  private final BackupRequests requests;
+  private final ChainEnds ends;
+  private String abandoned = ""; // the backup whose chain has failed last
+  private Instant searched = Instant.EPOCH;
+  private volatile boolean searchWanted;
+
+  ChainChoice(
+      Recorder.Sources sources,
+      InstantSource clock,
+      ChainRecording.RecentTimes times,
+      AwaitedBackup waiting,
+      BackupRequests requests) {
+    this.sources = sources;
+    this.clock = clock;
+    this.times = times;
+    this.waiting = waiting;
+    this.requests = requests;
+    this.ends = new ChainEnds(sources);
+  }
+
+  /** Makes a search for a new backup due. Any thread. */
+  void wantSearch() {
+    searchWanted = true;
+  }
+
+  boolean isSearchDue() {
+    Instant now = clock.instant();
+    return searchWanted || now.isAfter(searched.plus(SEARCH)) || now.isBefore(searched);
+  }
+
+  /**
+   * Must be called before the store is listed, so that a backup during the listing is not missed.
+   */
+  void beginSearch() {
+    searched = clock.instant();
+    searchWanted = false;
+  }
+
+  /** The chain of this backup is not continued once there is a newer backup. */
+  void abandon(String backup) {
+    abandoned = backup;
+  }
+
+  /** Returns a watch for a chain, which asks etcd for as few past changes as possible. */
+  ChainWatch open(Catalog catalog, Listing listing, Chain chain) throws E2dException {
+    ChainRecording newest = ends.recording(catalog, chain);
+    Optional<ChainWatch> kept = waiting.takeFor(chain.base());
+    if (kept.isPresent()) {
+      kept.get().switchTo(newest);
+      return kept.get();
+    }
+    ends.requireSameHistory(chain);
+    Optional<Chain> former =
+        ends.unfinished(catalog, listing, chain).filter(c -> !c.base().id().equals(abandoned));
+    if (former.isPresent()) {
+      try {
+        ends.requireNear(former.get().base(), former.get().reach());
+        ChainWatch watch =
+            new ChainWatch(sources, clock, times, listing, ends.recording(catalog, former.get()));
+        watch.switchTo(newest);
+        return watch;
+      } catch (E2dException e) {
+        Failures.rethrowUnless(e, ErrorCode.COMPACTED, ErrorCode.SNAPSHOT_DAMAGED);
+        LOG.debug("the chain of the former backup is not continued", e);
+      }
+    }
+    ends.requireNear(chain.base(), chain.reach());
+    return new ChainWatch(sources, clock, times, listing, newest);
+  }
+
+  /**
+   * Looks for a new backup.
+   *
+   * @return false if the watch cannot go on, as when the store has lost a part of its chain
+   */
+  boolean follow(Catalog catalog, ChainWatch watch) throws E2dException {
+    ChainRecording current = watch.chain();
+    ends.requireNear(current.base(), current.reach());
+    if (watch.next().filter(ChainSwitch::hasBegun).isPresent()) {
+      return true;
+    }
+    beginSearch();
+    Optional<Entry> found = catalog.look().verifiedOf(sources.member().status().clusterId());
+    if (found.isEmpty()) {
+      return false;
+    }
+    Entry newest = found.get();
+    if (watch.next().filter(next -> next.target().base().id().equals(newest.id())).isPresent()) {
+      return true;
+    }
+    if (!newest.id().equals(current.base().id())) {
+      Chain chain = sources.chains().follow(catalog, newest);
+      boolean covered = chain.broken().isEmpty() && watch.covers(newest);
+      if (covered) {
+        watch.switchTo(ends.recording(catalog, chain));
+      }
+      return covered;
+    }
+    if (watch.next().isPresent()
+        || sources.chains().follow(catalog, newest).chunks().size() < current.chunks()) {
+      return false;
+    }
+    if (current.chunks() >= MOST_CHUNKS || sources.chunks().hasOtherFormThan(newest)) {
+      requests.want();
+    }
+    return true;
+  }
+}
