@@ -55,6 +55,7 @@ class WebServerTest {
             sources,
             new Monitor.Setup("1.2.3", new NodeFiles(dir), Duration.ZERO, List.of(), Duration.ZERO),
             InstantSource.system());
+    monitor.start();
     PageAccess access = new PageAccess(new PageTokens(Optional::empty, "", InstantSource.system()));
     Routes routes = new Routes(new Answers(sources, "1.2.3", cached), monitor, access);
     server =

@@ -78,6 +78,7 @@ class MonitorTest implements Gossip, Questions {
             new Monitor.Setup(
                 "1", new NodeFiles(dir), Duration.ZERO, List.of(webhook), Duration.ZERO),
             InstantSource.system());
+    monitor.start();
     monitor.viewers().enter();
   }
 
