@@ -63,7 +63,7 @@ public final class EtcdUser implements ClientInterceptor {
     return !name.isEmpty();
   }
 
-  /** The header {@code token} for calls without gRPC; empty for none. */
+  /** The header {@code token} for calls without gRPC's channel; empty for none. */
   public String token() {
     return token;
   }

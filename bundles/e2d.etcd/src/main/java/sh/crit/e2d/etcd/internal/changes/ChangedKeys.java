@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.options.GetOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,8 +17,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.client.StreamedCall;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 
 /**
  * Finds the keys that were changed after a revision. Only deletions need etcd's history. Keys are
@@ -32,13 +35,19 @@ public record ChangedKeys(String url, ChannelPool channels) {
   /** See {@link sh.crit.e2d.spi.etcd.EtcdStandby#changedAfter}. */
   public boolean after(long revision, Consumer<Change> each) throws E2dException {
     UnaryCalls calls = new UnaryCalls("etcd.changed", url, channels, DEADLINE);
-    long last = calls.range(StandbyKeys.all()).getHeader().getRevision();
+    long last = calls.standbyKeys().getHeader().getRevision();
     for (Keys now = new Keys(calls, last); now.hasNext(); ) {
       KeyValue key = now.next();
       if (key.getModRevision() > revision && !StandbyKeys.isOwn(WatchCall.bytes(key.getKey()))) {
-        RangeRequest whole =
-            RangeRequest.newBuilder().setKey(key.getKey()).setRevision(last).build();
-        calls.range(whole).getKvsList().forEach(found -> each.accept(WatchCall.put(found)));
+        for (var whole : calls.get(key.getKey(), GetOption.builder().withRevision(last)).getKvs()) {
+          each.accept(
+              new Put(
+                  WatchCall.bytes(key.getKey()),
+                  Bytes.of(whole.getValue().getBytes()),
+                  whole.getLease(),
+                  whole.getCreateRevision(),
+                  whole.getVersion()));
+        }
       }
     }
     try {

@@ -1,13 +1,14 @@
 package sh.crit.e2d.etcd.internal.changes;
 
-import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
-import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.options.LeaseOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
+import sh.crit.e2d.etcd.internal.client.LeaseCalls;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /** Watches and replays changes over connections that another object owns. */
@@ -38,10 +39,8 @@ public final class ChangesClient implements EtcdChanges {
   @Override
   public OptionalLong grantedTtl(String endpoint, long lease, Duration deadline)
       throws E2dException {
-    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     LeaseTimeToLiveResponse answer =
-        new UnaryCalls("etcd.lease", endpoint, channels, deadline)
-            .lease(stub -> stub.leaseTimeToLive(request));
+        new LeaseCalls(endpoint, channels, deadline).describe(lease, LeaseOption.DEFAULT);
     // For an expired lease etcd reports a remaining time of -1 and a granted time of 0.
     return answer.getTTL() < 0 || answer.getGrantedTTL() <= 0
         ? OptionalLong.empty()
@@ -57,8 +56,8 @@ public final class ChangesClient implements EtcdChanges {
    */
   public void revoke(String endpoint, List<Long> leases, Duration deadline) throws E2dException {
     UnaryCalls calls = new UnaryCalls("etcd.revoke", endpoint, channels, deadline);
-    try (LeaseKeeper keeper = new LeaseKeeper(calls.channel())) {
-      calls.leases().forEach(keeper::add);
+    try (LeaseKeeper keeper = calls.keeper()) {
+      calls.leases().list().forEach(keeper::add);
       for (long lease : leases) {
         keeper.remove(lease);
         SlowRequest.revoke(calls, lease);

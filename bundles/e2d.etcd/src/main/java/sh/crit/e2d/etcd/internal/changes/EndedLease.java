@@ -1,11 +1,13 @@
 package sh.crit.e2d.etcd.internal.changes;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
-import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.options.GetOption;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -30,11 +32,9 @@ record EndedLease(long id, long seconds) {
     if (!areDeletionsInOrder(changes)) {
       return Optional.empty();
     }
-    var first = RevisionEncoder.leaseOf(RevisionEncoder.string(changes.get(0).key()));
+    ByteString first = RevisionEncoder.string(changes.get(0).key());
     long lease =
-        calls.range(first.getRequestRange()).getKvsList().stream()
-            .mapToLong(KeyValue::getLease)
-            .sum();
+        calls.get(first, GetOption.builder()).getKvs().stream().mapToLong(KeyValue::getLease).sum();
     return lease == 0 ? Optional.empty() : withTheseKeys(lease, changes, calls);
   }
 

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>There may be very many leases. At each renewal etcd confirms that it is still the leader, and
  * it handles the renewals of one call one after the other, so several calls share the work. Each
  * call has one renewal under way at a time, because queued ones take memory and delay urgent ones.
+ * jetcd's client has only one call for all leases.
  */
 final class LeaseKeeper implements AutoCloseable {
   static final int CALLS = 64;
@@ -45,10 +46,17 @@ final class LeaseKeeper implements AutoCloseable {
       new PriorityQueue<>(Comparator.comparingLong(Renewal::end));
 
   private final List<Call> calls;
+  private final Runnable hangUp;
   private final ScheduledThreadPoolExecutor thread;
   private volatile boolean failed;
 
-  LeaseKeeper(Channel channel) {
+  /**
+   * Keeps no lease yet.
+   *
+   * @param hangUp closes the channel, which ends its calls
+   */
+  LeaseKeeper(Channel channel, Runnable hangUp) {
+    this.hangUp = hangUp;
     thread =
         new ScheduledThreadPoolExecutor(
             1,
@@ -122,6 +130,8 @@ final class LeaseKeeper implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } finally {
+      hangUp.run();
     }
   }
 

@@ -1,8 +1,7 @@
 package sh.crit.e2d.etcd.internal.changes;
 
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.options.GetOption;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +58,7 @@ public final class LiveMirror implements EtcdStandby.Mirror {
     this.leases = new StandbyLeases(url, channels);
   }
 
-  private UnaryCalls calls() throws E2dException {
+  private UnaryCalls calls() {
     return new UnaryCalls(OPERATION, url, channels, DEADLINE);
   }
 
@@ -76,12 +75,12 @@ public final class LiveMirror implements EtcdStandby.Mirror {
           revisions.subList((int) (at.revision() - first.number() + 1), revisions.size());
       long transactions = Math.max(1, (end - System.nanoTime()) / latencyNanos);
       List<Revision> batch = shared(rest, (int) ((rest.size() + transactions - 1) / transactions));
-      Optional<RangeResponse> refusal = transact(read.roleRevision(), at, batch, ttls);
+      Optional<GetResponse> refusal = transact(read.roleRevision(), at, batch, ttls);
       if (refusal.isEmpty()) {
         at = MirrorStep.position(last(batch));
         continue;
       }
-      RangeResponse keys = refusal.get();
+      GetResponse keys = refusal.get();
       if (StandbyKeys.roleRevision(keys) != read.roleRevision()) {
         return;
       }
@@ -126,7 +125,7 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   }
 
   /** Returns the role and the position if the revisions were refused. */
-  private Optional<RangeResponse> transact(
+  private Optional<GetResponse> transact(
       long role, Position before, List<Revision> batch, Map<Long, Long> ttls) throws E2dException {
     try {
       UnaryCalls calls = calls();
@@ -134,7 +133,7 @@ public final class LiveMirror implements EtcdStandby.Mirror {
         leases.grant(calls, revision, ttls);
       }
       long begun = System.nanoTime();
-      Optional<RangeResponse> refusal =
+      Optional<GetResponse> refusal =
           new MirrorStep(calls, role, before, this::applied).apply(batch);
       if (!RevisionEncoder.isLarge(batch.get(0).changes())) {
         latencyNanos += (System.nanoTime() - begun - latencyNanos) / 4;
@@ -156,11 +155,13 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   @Override
   public Optional<LocalChange> localChange(State read) throws E2dException {
     if (checked == 0) {
-      RangeResponse keys = calls().range(StandbyKeys.all());
-      KeyValue position =
-          StandbyKeys.find(keys, StandbyKeys.POSITION).orElse(KeyValue.getDefaultInstance());
+      GetResponse keys = calls().standbyKeys();
+
       // Before the first change, all that happened since the restore is unchecked.
-      checked = position.getVersion() == 1 ? read.position().revision() : position.getModRevision();
+      checked =
+          StandbyKeys.find(keys, StandbyKeys.POSITION)
+              .map(key -> key.getVersion() == 1 ? read.position().revision() : key.getModRevision())
+              .orElse(0L);
     }
     while (checked < read.revision()) {
       Optional<LocalChange> found = scan(read.revision());
@@ -214,17 +215,14 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   }
 
   private boolean hadLease(Bytes key, long revision) throws E2dException {
-    RangeRequest before =
-        RangeRequest.newBuilder()
-            .setKey(RevisionEncoder.string(key))
-            .setRevision(revision - 1)
-            .build();
-    return calls().range(before).getKvsList().stream().anyMatch(found -> found.getLease() != 0);
+    GetOption.Builder before = GetOption.builder().withRevision(revision - 1);
+    return calls().get(RevisionEncoder.string(key), before).getKvs().stream()
+        .anyMatch(found -> found.getLease() != 0);
   }
 
   @Override
   public boolean hasBegunNext() throws E2dException {
-    return StandbyKeys.hasBegunNext(calls().range(StandbyKeys.all()));
+    return StandbyKeys.hasBegunNext(calls().standbyKeys());
   }
 
   @Override

@@ -1,8 +1,7 @@
 package sh.crit.e2d.etcd.internal.changes;
 
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
-import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.options.LeaseOption;
 import io.grpc.Status;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -30,9 +29,9 @@ final class LiveReplay implements Replay {
 
   /** Starts a replay; existing leases are kept alive from now on. */
   static LiveReplay begin(UnaryCalls calls) throws E2dException {
-    LeaseKeeper keeper = new LeaseKeeper(calls.channel());
+    LeaseKeeper keeper = calls.keeper();
     try {
-      calls.leases().forEach(keeper::add);
+      calls.leases().list().forEach(keeper::add);
       return new LiveReplay(calls, keeper);
     } catch (E2dException e) {
       keeper.close();
@@ -45,9 +44,7 @@ final class LiveReplay implements Replay {
     if (keeper.has(lease)) {
       return;
     }
-    LeaseGrantRequest request =
-        LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttlSeconds).build();
-    calls.lease(stub -> stub.leaseGrant(request));
+    calls.leases().grant(lease, ttlSeconds);
     keeper.add(lease, ttlSeconds);
     granted.add(lease);
   }
@@ -83,11 +80,11 @@ final class LiveReplay implements Replay {
 
   /** One that has run out is left to {@link #hasLostLease}. */
   private boolean isUnused(long lease) throws E2dException {
-    LeaseTimeToLiveRequest request =
-        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+
     try {
-      LeaseTimeToLiveResponse answer = calls.lease(stub -> stub.leaseTimeToLive(request));
-      return answer.getKeysCount() == 0 && answer.getTTL() >= 0;
+      LeaseTimeToLiveResponse answer =
+          calls.leases().describe(lease, LeaseOption.builder().withAttachedKeys().build());
+      return answer.getKeys().isEmpty() && answer.getTTL() >= 0;
     } catch (E2dException e) {
       if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
         throw e;
@@ -134,7 +131,7 @@ final class LiveReplay implements Replay {
 
   @Override
   public boolean hasLostLease() throws E2dException {
-    return !keeper.hasOnly(calls.leases());
+    return !keeper.hasOnly(calls.leases().list());
   }
 
   @Override

@@ -1,9 +1,10 @@
 package sh.crit.e2d.etcd.internal.changes;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.kv.GetResponse;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -58,7 +59,7 @@ record MirrorStep(
    *
    * @return the role and the position if they were refused
    */
-  Optional<RangeResponse> apply(List<Revision> batch) throws E2dException {
+  Optional<GetResponse> apply(List<Revision> batch) throws E2dException {
     Position after = position(batch.get(batch.size() - 1));
     if (batch.size() > 1) {
       return together(batch, MirrorStep::isMirrored, after, RevisionEncoder.MOST_BYTES);
@@ -72,7 +73,7 @@ record MirrorStep(
     }
     Map<Bytes, Boolean> renewed = renewedBeforeOwnKeys(changes);
     if (!renewed.isEmpty()) {
-      Optional<RangeResponse> refusal =
+      Optional<GetResponse> refusal =
           inPieces(
               changes,
               change -> change instanceof Put && renewed.containsKey(change.key()),
@@ -118,7 +119,7 @@ record MirrorStep(
     return isMirrored(put) && RevisionEncoder.ORDER.compare(key, StandbyKeys.AFTER_OWN) < 0;
   }
 
-  private Optional<RangeResponse> together(
+  private Optional<GetResponse> together(
       List<Revision> batch, Predicate<Change> wanted, Position after, long limit)
       throws E2dException {
     ChangeRequest request = begin();
@@ -129,7 +130,7 @@ record MirrorStep(
               .sparing(StandbyKeys.OWN_BEGINNINGS)
               .readingLeases((int) Math.max(0, LEASES_READ - deletions));
       if (!encoder.encode(limit)) {
-        return Optional.of(calls.range(StandbyKeys.all()));
+        return Optional.of(calls.standbyKeys());
       }
       deletions += encoder.deletions();
     }
@@ -137,13 +138,13 @@ record MirrorStep(
   }
 
   /** Deletes the keys of some changes one by one, whether they exist or not. */
-  private Optional<RangeResponse> inPieces(
+  private Optional<GetResponse> inPieces(
       List<Change> changes, Predicate<Change> wanted, Position after) throws E2dException {
     ChangeRequest request = begin();
     boolean empty = true;
     for (Change change : changes) {
       if (request.bytes() > PIECE_BYTES) {
-        Optional<RangeResponse> refusal = send(request, before);
+        Optional<GetResponse> refusal = send(request, before);
         if (refusal.isPresent()) {
           return refusal;
         }
@@ -172,15 +173,15 @@ record MirrorStep(
     return request;
   }
 
-  private Optional<RangeResponse> send(ChangeRequest request, Position position)
-      throws E2dException {
+  private Optional<GetResponse> send(ChangeRequest request, Position position) throws E2dException {
     if (position.equals(before)) {
       request.then(StandbyKeys.begunAfter(before));
     }
     request.then(StandbyKeys.put(position));
     ChangeRequest.Answer answer = request.send(calls);
     if (!answer.succeeded()) {
-      return Optional.of(answer.reads().get(0).getResponseRange());
+      return Optional.of(
+          new GetResponse(answer.reads().get(0).getResponseRange(), ByteSequence.EMPTY));
     }
     listener.accept(answer);
     return Optional.empty();

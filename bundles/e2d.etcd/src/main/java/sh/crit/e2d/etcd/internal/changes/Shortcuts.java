@@ -1,13 +1,16 @@
 package sh.crit.e2d.etcd.internal.changes;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.ResponseOp;
-import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import sh.crit.e2d.api.error.E2dException;
@@ -46,16 +49,16 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
   BitSet find(List<Change> changes) throws E2dException {
     BitSet found = new BitSet();
     List<Integer> asked = new ArrayList<>();
-    TxnRequest.Builder questions = TxnRequest.newBuilder();
+    List<Op> questions = new ArrayList<>();
     int ranges = 0;
     for (int i = 1; i < changes.size(); i++) {
       if (mayExtend(changes.get(i - 1), changes.get(i))) {
         ranges++;
         asked.add(i);
-        questions.addSuccess(count(key(changes.get(i - 1)), key(changes.get(i))));
+        questions.add(count(key(changes.get(i - 1)), key(changes.get(i))));
       } else if (changes.get(i) instanceof Put put && mayKeepValue(put)) {
         asked.add(i);
-        questions.addSuccess(hasValue(put));
+        questions.add(hasValue(put));
       }
     }
     if (ranges > 1
@@ -63,12 +66,17 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
         && counted(key(changes.get(0)), key(changes.get(ranges))) == ranges) {
       found.set(1, changes.size());
     } else if (!asked.isEmpty()) {
-      List<ResponseOp> answers = calls.transact(questions.build()).getResponsesList();
-      for (int i = 0; i < asked.size(); i++) {
-        ResponseOp answer = answers.get(i);
+      TxnResponse answers =
+          calls.call(
+              client -> client.getKVClient().txn().Then(questions.toArray(Op[]::new)).commit());
+      Iterator<GetResponse> counts = answers.getGetResponses().iterator();
+      Iterator<TxnResponse> comparisons = answers.getTxnResponses().iterator();
+      for (int i : asked) {
         found.set(
-            asked.get(i),
-            answer.getResponseRange().getCount() == 1 || answer.getResponseTxn().getSucceeded());
+            i,
+            changes.get(i) instanceof Put
+                ? comparisons.next().isSucceeded()
+                : counts.next().getCount() == 1);
       }
     }
     return found;
@@ -129,20 +137,21 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
   }
 
   private long counted(ByteString begin, ByteString end) throws E2dException {
-    return calls.range(count(begin, end).getRequestRange()).getCount();
+    return calls.get(begin, countUpTo(end)).getCount();
   }
 
-  private static RequestOp.Builder count(ByteString begin, ByteString end) {
-    return RequestOp.newBuilder()
-        .setRequestRange(
-            RangeRequest.newBuilder().setKey(begin).setRangeEnd(end).setCountOnly(true));
+  private static Op count(ByteString begin, ByteString end) {
+    return Op.get(ByteSequence.from(begin), countUpTo(end).build());
   }
 
-  private static RequestOp.Builder hasValue(Put put) {
-    Compare.Builder same =
-        RevisionEncoder.equal(key(put), Compare.CompareTarget.VALUE)
-            .setValue(RevisionEncoder.string(put.value()));
-    return RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addCompare(same));
+  private static GetOption.Builder countUpTo(ByteString end) {
+    return GetOption.builder().withRange(ByteSequence.from(end)).withCountOnly(true);
+  }
+
+  private static Op hasValue(Put put) {
+    ByteSequence value = ByteSequence.from(put.value().toArray());
+    Cmp same = new Cmp(ByteSequence.from(key(put)), Cmp.Op.EQUAL, CmpTarget.value(value));
+    return Op.txn(new Cmp[] {same}, new Op[0], new Op[0]);
   }
 
   private static ByteString key(Change change) {

@@ -1,7 +1,6 @@
 package sh.crit.e2d.etcd.internal.changes;
 
-import io.etcd.jetcd.api.LeaseRevokeRequest;
-import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.options.GetOption;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import sh.crit.e2d.api.error.E2dException;
@@ -12,9 +11,6 @@ import sh.crit.e2d.api.error.ErrorCode;
  * seconds, and goes on with the request.
  */
 final class SlowRequest {
-  /** Is answered when all that etcd has committed is applied. */
-  private static final RangeRequest PROBE =
-      RangeRequest.newBuilder().setKey(RevisionEncoder.ZERO).setCountOnly(true).build();
 
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -30,11 +26,11 @@ final class SlowRequest {
 
   /** Revokes a lease with any number of keys; returns the revision after that. */
   static long revoke(UnaryCalls calls, long lease) throws E2dException {
-    LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
+
     try {
-      return calls.lease(stub -> stub.leaseRevoke(request)).getHeader().getRevision();
+      return calls.leases().revoke(lease);
     } catch (E2dException e) {
-      return await(calls, e, revision -> !calls.leases().contains(lease));
+      return await(calls, e, revision -> !calls.leases().list().contains(lease));
     }
   }
 
@@ -65,7 +61,11 @@ final class SlowRequest {
     throw failure;
   }
 
+  /** Is answered when all that etcd has committed is applied. */
   private static long revision(UnaryCalls calls) throws E2dException {
-    return calls.range(PROBE).getHeader().getRevision();
+    return calls
+        .get(RevisionEncoder.ZERO, GetOption.builder().withCountOnly(true))
+        .getHeader()
+        .getRevision();
   }
 }

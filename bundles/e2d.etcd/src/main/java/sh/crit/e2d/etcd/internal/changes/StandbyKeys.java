@@ -1,14 +1,25 @@
 package sh.crit.e2d.etcd.internal.changes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -38,26 +49,50 @@ public final class StandbyKeys {
   /** The first key after all keys of e2d. */
   static final ByteString AFTER_OWN = ByteString.copyFromUtf8("/_e2d0");
 
+  private static final ByteString END = ROLE.concat(ByteString.copyFrom(new byte[1]));
+
+  /** With {@link #ALL}, this reads the role and the position. */
+  public static final ByteSequence FIRST = ByteSequence.from(POSITION);
+
+  public static final GetOption ALL = GetOption.builder().withRange(ByteSequence.from(END)).build();
+
   private StandbyKeys() {}
 
-  /** Reads these keys. */
-  public static RangeRequest all() {
-    ByteString end = ROLE.concat(ByteString.copyFrom(new byte[1]));
-    return RangeRequest.newBuilder().setKey(POSITION).setRangeEnd(end).build();
+  /** Writes a role, and perhaps a position, if the present role has this revision. */
+  public static UnaryOperator<Txn> setRole(
+      long revision, String role, Optional<Position> position) {
+    ByteSequence key = ByteSequence.from(ROLE);
+    List<Op> puts = new ArrayList<>();
+    puts.add(Op.put(key, ByteSequence.from(role, UTF_8), PutOption.DEFAULT));
+    position.ifPresent(
+        at ->
+            puts.add(
+                Op.put(
+                    ByteSequence.from(POSITION), ByteSequence.from(text(at)), PutOption.DEFAULT)));
+    return txn ->
+        txn.If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.modRevision(revision)))
+            .Then(puts.toArray(Op[]::new));
   }
 
-  public static Optional<KeyValue> find(RangeResponse keys, ByteString key) {
-    return keys.getKvsList().stream().filter(found -> found.getKey().equals(key)).findFirst();
+  /** Reads these keys within a {@link ChangeRequest}. */
+  static RangeRequest all() {
+    return RangeRequest.newBuilder().setKey(POSITION).setRangeEnd(END).build();
+  }
+
+  public static Optional<KeyValue> find(GetResponse keys, ByteString key) {
+    return keys.getKvs().stream()
+        .filter(found -> found.getKey().equals(ByteSequence.from(key)))
+        .findFirst();
   }
 
   /** The revision at which the role was written; 0 for none. */
-  public static long roleRevision(RangeResponse keys) {
+  public static long roleRevision(GetResponse keys) {
     return find(keys, ROLE).map(KeyValue::getModRevision).orElse(0L);
   }
 
-  public static Position position(RangeResponse keys) {
+  public static Position position(GetResponse keys) {
     return find(keys, POSITION)
-        .map(key -> NUMBERS.matcher(key.getValue().toStringUtf8()))
+        .map(key -> NUMBERS.matcher(key.getValue().toString(UTF_8)))
         .filter(Matcher::matches)
         .map(
             text ->
@@ -69,8 +104,10 @@ public final class StandbyKeys {
     return put(BEGUN, text(position));
   }
 
-  static boolean hasBegunNext(RangeResponse keys) {
-    return find(keys, BEGUN).filter(key -> key.getValue().equals(text(position(keys)))).isPresent();
+  static boolean hasBegunNext(GetResponse keys) {
+    return find(keys, BEGUN)
+        .filter(key -> key.getValue().equals(ByteSequence.from(text(position(keys)))))
+        .isPresent();
   }
 
   /** Whether a key is one that each cluster writes for itself. */
@@ -79,7 +116,7 @@ public final class StandbyKeys {
     return bytes.equals(OWN_KEY) || OWN_PREFIXES.stream().anyMatch(bytes::startsWith);
   }
 
-  public static Compare.Builder roleIs(long revision) {
+  static Compare.Builder roleIs(long revision) {
     return equal(ROLE, Compare.CompareTarget.MOD).setModRevision(revision);
   }
 
@@ -94,11 +131,11 @@ public final class StandbyKeys {
         .setResult(Compare.CompareResult.EQUAL);
   }
 
-  public static RequestOp.Builder put(Position position) {
+  static RequestOp.Builder put(Position position) {
     return put(POSITION, text(position));
   }
 
-  public static RequestOp.Builder put(ByteString key, ByteString value) {
+  static RequestOp.Builder put(ByteString key, ByteString value) {
     return RequestOp.newBuilder()
         .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value));
   }

@@ -1,12 +1,9 @@
 package sh.crit.e2d.etcd.internal.changes;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseRevokeRequest;
-import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
-import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
-import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.LeaseOption;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.HashSet;
@@ -70,7 +67,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     this.channels = channels;
   }
 
-  private UnaryCalls calls() throws E2dException {
+  private UnaryCalls calls() {
     return new UnaryCalls("etcd.lease", url, channels, DEADLINE);
   }
 
@@ -82,7 +79,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     UnaryCalls calls = calls();
     Set<Long> now = ofPrimary(calls);
     if (keeper.isEmpty() && !now.isEmpty()) {
-      keeper = Optional.of(new LeaseKeeper(calls.channel()));
+      keeper = Optional.of(calls.keeper());
     }
     if (keeper.isPresent()) {
       kept.stream().filter(lease -> !now.contains(lease)).forEach(keeper.get()::remove);
@@ -93,11 +90,10 @@ public final class StandbyLeases implements EtcdStandby.Leases {
 
   /** All leases but that of the standby's own lock, which must run out if its holder fails. */
   private static Set<Long> ofPrimary(UnaryCalls calls) throws E2dException {
-    Set<Long> leases = new HashSet<>(calls.leases());
+    Set<Long> leases = new HashSet<>(calls.leases().list());
     if (!leases.isEmpty()) {
-      RangeRequest.Builder lock =
-          RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(EtcdLock.KEY));
-      for (KeyValue key : calls.range(lock.setSerializable(true).build()).getKvsList()) {
+      ByteString lock = ByteString.copyFromUtf8(EtcdLock.KEY);
+      for (KeyValue key : calls.get(lock, GetOption.builder().withSerializable(true)).getKvs()) {
         leases.remove(key.getLease());
       }
     }
@@ -116,7 +112,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
 
   private long shortest(UnaryCalls calls) throws E2dException {
     if (System.nanoTime() - measured >= MEASURE_NANOS) {
-      shortest = shortest(calls.leases().size(), new StandbyDatabase(url, channels).size());
+      shortest = shortest(calls.leases().list().size(), new StandbyDatabase(url, channels).size());
       measured = System.nanoTime();
     }
     return shortest;
@@ -129,9 +125,8 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   }
 
   private void grant(UnaryCalls calls, long lease, long seconds) throws E2dException {
-    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds).build();
     try {
-      calls.lease(stub -> stub.leaseGrant(request));
+      calls.leases().grant(lease, seconds);
     } catch (E2dException e) {
       if (!e.getMessage().contains("lease already exists")) {
         throw e;
@@ -175,7 +170,11 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   /** etcd tells all keys or none, and very many of them exceed the size of a message. */
   private static boolean hasKeys(UnaryCalls calls, long lease) throws E2dException {
     try {
-      return describe(calls, lease, true).getKeysCount() > 0;
+      return !calls
+          .leases()
+          .describe(lease, LeaseOption.builder().withAttachedKeys().build())
+          .getKeys()
+          .isEmpty();
     } catch (E2dException e) {
       if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
         throw e;
@@ -188,7 +187,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   public void expire(State read, Duration age) throws E2dException {
     UnaryCalls calls = calls();
     for (long lease : whileStandby(calls, read)) {
-      if (describe(calls, lease, false).getGrantedTTL() <= age.toSeconds()) {
+      if (calls.leases().describe(lease, LeaseOption.DEFAULT).getGrantedTTL() <= age.toSeconds()) {
         revoke(calls, lease);
       }
     }
@@ -197,22 +196,13 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   /** None once the role has changed: by then there may be leases of this cluster's own clients. */
   private static Set<Long> whileStandby(UnaryCalls calls, State read) throws E2dException {
     Set<Long> leases = ofPrimary(calls);
-    return StandbyKeys.roleRevision(calls.range(StandbyKeys.all())) == read.roleRevision()
-        ? leases
-        : Set.of();
-  }
-
-  private static LeaseTimeToLiveResponse describe(UnaryCalls calls, long lease, boolean keys)
-      throws E2dException {
-    LeaseTimeToLiveRequest request =
-        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(keys).build();
-    return calls.lease(stub -> stub.leaseTimeToLive(request));
+    return StandbyKeys.roleRevision(calls.standbyKeys()) == read.roleRevision() ? leases : Set.of();
   }
 
   private void revoke(UnaryCalls calls, long lease) throws E2dException {
     granted.remove(lease);
     try {
-      calls.lease(stub -> stub.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()));
+      calls.leases().revoke(lease);
     } catch (E2dException e) {
       if (e.code() != ErrorCode.NOT_FOUND) {
         throw e;

@@ -1,81 +1,55 @@
 package sh.crit.e2d.etcd.internal.changes;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.LeaseGrpc;
-import io.etcd.jetcd.api.MemberListRequest;
-import io.etcd.jetcd.api.MemberListResponse;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.TxnResponse;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.options.GetOption;
 import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
-import sh.crit.e2d.etcd.internal.client.EtcdErrors;
+import sh.crit.e2d.etcd.internal.client.Deadline;
 import sh.crit.e2d.etcd.internal.client.LeaseCalls;
+import sh.crit.e2d.etcd.internal.client.MemberClient;
 import sh.crit.e2d.etcd.internal.client.StreamedCall;
 
 /** Single calls to one etcd, each with the same deadline. */
-final class UnaryCalls {
-  private final String operation;
-  private final String url;
-  private final ChannelPool channels;
-  private final ManagedChannel channel;
-  private final Duration deadline;
+record UnaryCalls(String operation, String url, ChannelPool channels, Duration deadline) {
 
-  UnaryCalls(String operation, String url, ChannelPool channels, Duration deadline)
-      throws E2dException {
-    this.operation = operation;
-    this.url = url;
-    this.channels = channels;
-    this.channel = channels.get(url);
-    this.deadline = deadline;
+  LeaseCalls leases() {
+    return new LeaseCalls(url, channels, deadline);
   }
 
-  String url() {
-    return url;
+  /** Starts a keeper of leases with a client of its own. */
+  LeaseKeeper keeper() throws E2dException {
+    MemberClient client = channels.open(url, Deadline.after(deadline));
+    return new LeaseKeeper(client.channel(), client::close);
   }
 
-  ManagedChannel channel() {
-    return channel;
+  GetResponse get(ByteString key, GetOption.Builder option) throws E2dException {
+    return call(client -> client.getKVClient().get(ByteSequence.from(key), option.build()));
   }
 
-  <T> T lease(Function<LeaseGrpc.LeaseBlockingStub, T> call) throws E2dException {
-    return call(
-        () ->
-            call.apply(
-                LeaseGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)));
+  GetResponse standbyKeys() throws E2dException {
+    return call(client -> client.getKVClient().get(StandbyKeys.FIRST, StandbyKeys.ALL));
   }
 
-  /** Returns the IDs of all leases. */
-  List<Long> leases() throws E2dException {
-    MemberListResponse leases = call(LeaseCalls.LEASES, MemberListRequest.getDefaultInstance());
-    return leases.getMembersList().stream().map(io.etcd.jetcd.api.Member::getID).toList();
+  <T> T call(Function<Client, CompletableFuture<T>> rpc) throws E2dException {
+    return timed(member -> member.await(rpc));
   }
 
-  TxnResponse transact(TxnRequest request) throws E2dException {
-    return call(KVGrpc.getTxnMethod(), request);
-  }
-
-  RangeResponse range(RangeRequest request) throws E2dException {
-    return call(KVGrpc.getRangeMethod(), request);
-  }
-
-  /** Allows large answers, which large transactions get. */
+  /** For a request that jetcd's client cannot make. */
   <Q, A> A call(MethodDescriptor<Q, A> method, Q request) throws E2dException {
-    return call(() -> ClientCalls.blockingUnaryCall(channel, method, options(), request));
+    return timed(
+        member ->
+            ClientCalls.blockingUnaryCall(member.channel(), method, CallOptions.DEFAULT, request));
   }
 
   /** For an answer that may not fit the heap. */
@@ -83,25 +57,7 @@ final class UnaryCalls {
     return StreamedCall.open(operation, url, channels, method, request, deadline);
   }
 
-  Duration deadline() {
-    return deadline;
-  }
-
-  private CallOptions options() {
-    return CallOptions.DEFAULT
-        .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
-        .withMaxInboundMessageSize(Integer.MAX_VALUE);
-  }
-
-  private <T> T call(Supplier<T> rpc) throws E2dException {
-    try {
-      return channels.call(url, channel, rpc);
-    } catch (StatusRuntimeException e) {
-      E2dException failure = EtcdErrors.of(operation, url, e, ErrorCode.UNREACHABLE);
-      if (failure.code() == ErrorCode.UNREACHABLE) {
-        channels.forget(url, channel);
-      }
-      throw failure;
-    }
+  private <T> T timed(Function<MemberClient, T> rpc) throws E2dException {
+    return channels.call(operation, url, Deadline.after(deadline), ErrorCode.UNREACHABLE, rpc);
   }
 }

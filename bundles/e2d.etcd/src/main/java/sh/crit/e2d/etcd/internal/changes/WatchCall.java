@@ -111,7 +111,7 @@ final class WatchCall implements AutoCloseable {
   }
 
   /** From now on, waits for the next revision without a limit. */
-  void waitForEver() throws E2dException {
+  void waitForEver() {
     patient = true;
     call.waitForEver();
   }

@@ -1,14 +1,18 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import io.etcd.jetcd.api.HashKVResponse;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.TxnRequest;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.maintenance.HashKVResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdContent.Proof;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /** Reads, hashes and marks the content of clusters, over connections that another object owns. */
@@ -50,7 +54,7 @@ final class ContentClient implements EtcdContent {
     return new Proof(
         hashed,
         // etcd reports -1 for a store that was never compacted.
-        Math.max(0, hash.getCompactRevision()),
+        Math.max(0, hash.getCompacted()),
         Integer.toUnsignedLong(hash.getHash()),
         calls.count(hashed));
   }
@@ -77,7 +81,7 @@ final class ContentClient implements EtcdContent {
   public boolean mark(
       List<String> endpoints, String prefix, String marker, String value, Duration deadline)
       throws E2dException {
-    TxnRequest request = MarkRequest.of(prefix, marker, value);
+    UnaryOperator<Txn> request = MarkRequest.of(prefix, marker, value);
     return any.member(
         "etcd.mark",
         endpoints,
@@ -85,14 +89,14 @@ final class ContentClient implements EtcdContent {
         false,
         (url, calls, status) ->
             EtcdStandby.fences(status.getErrorsList()).isEmpty()
-                && !calls.transact(request).getSucceeded());
+                && !calls.transact(request).isSucceeded());
   }
 
   @Override
   public Optional<String> get(List<String> endpoints, String key, Duration deadline)
       throws E2dException {
-    RangeResponse found =
+    GetResponse found =
         any.member("etcd.get", endpoints, deadline, true, (url, calls, status) -> calls.read(key));
-    return found.getKvsList().stream().findFirst().map(kv -> kv.getValue().toStringUtf8());
+    return found.getKvs().stream().findFirst().map(kv -> kv.getValue().toString(UTF_8));
   }
 }

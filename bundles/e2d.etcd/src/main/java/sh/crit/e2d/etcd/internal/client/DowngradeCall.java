@@ -43,7 +43,7 @@ final class DowngradeCall {
    *
    * @param version the minor version to go to; empty to cancel
    */
-  static StatusResponse make(Channel channel, CallOptions options, String version) {
+  static StatusResponse make(Channel channel, String version) {
     UnknownFieldSet fields =
         UnknownFieldSet.newBuilder()
             .addField(1, number(version.isEmpty() ? CANCEL : ENABLE))
@@ -51,7 +51,10 @@ final class DowngradeCall {
             .build();
     try {
       return ClientCalls.blockingUnaryCall(
-          channel, METHOD, options, StatusRequest.newBuilder().setUnknownFields(fields).build());
+          channel,
+          METHOD,
+          CallOptions.DEFAULT,
+          StatusRequest.newBuilder().setUnknownFields(fields).build());
     } catch (StatusRuntimeException e) {
       String answer = String.valueOf(e.getStatus().getDescription());
       if (DONE_ALREADY.stream().anyMatch(answer::contains)) {

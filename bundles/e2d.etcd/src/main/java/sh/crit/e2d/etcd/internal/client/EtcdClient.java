@@ -1,8 +1,7 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import io.etcd.jetcd.api.MemberListResponse;
-import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.StatusResponse;
+import io.etcd.jetcd.kv.GetResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,6 +19,7 @@ import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.files.EtcdQuota;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
@@ -179,7 +179,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
   @Override
   public List<Member> known(String endpoint, Duration deadline) throws E2dException {
     return new MemberCalls("etcd.member-list", endpoint, channels, Deadline.after(deadline))
-        .knownMembers().getMembersList().stream().map(MemberCalls::member).toList();
+        .knownMembers();
   }
 
   @Override
@@ -312,13 +312,13 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
 
   private static ClusterReading reading(String url, MemberCalls calls, StatusResponse status)
       throws E2dException {
-    RangeResponse proof = calls.readThroughQuorum();
-    MemberListResponse list = calls.members();
+    GetResponse proof = calls.readThroughQuorum();
+    List<Member> members = calls.members();
     // The hash is only valid if the leader's term is still the same.
     boolean sameTerm = proof.getHeader().getRaftTerm() == status.getRaftTerm();
     return new ClusterReading(
         proof.getHeader().getClusterId(),
-        list.getMembersList().stream().map(MemberCalls::member).toList(),
+        members,
         sameTerm ? status.getLeader() : 0,
         proof.getHeader().getRaftTerm(),
         proof.getHeader().getRevision(),

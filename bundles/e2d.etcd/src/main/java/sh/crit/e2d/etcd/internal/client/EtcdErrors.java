@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.client;
 
+import io.etcd.jetcd.common.exception.EtcdException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.EOFException;
@@ -8,6 +9,7 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.GrpcStatusText;
@@ -47,9 +49,23 @@ public final class EtcdErrors {
           new Meaning("leader changed", ErrorCode.NO_QUORUM),
           new Meaning("etcdserver: not leader", ErrorCode.NO_QUORUM),
           new Meaning("etcdserver: request timed out", ErrorCode.NO_QUORUM),
-          new Meaning("etcdserver: server stopped", ErrorCode.UNREACHABLE),
-          // gRPC has no better status for a connection that ends during a call.
-          new Meaning("channel closed", ErrorCode.UNREACHABLE));
+          new Meaning("etcdserver: server stopped", ErrorCode.UNREACHABLE));
+
+  static final String ENDED = "the connection ended within the answer";
+
+  /** What gRPC says with various codes when a connection fails, and that in plain words. */
+  private static final List<Map.Entry<String, String>> BROKEN =
+      List.of(
+          Map.entry("channel closed", ENDED),
+          Map.entry("Network closed", ENDED),
+          Map.entry("Connection closed", ENDED),
+          Map.entry("end-of-stream mid-frame", ENDED),
+          Map.entry("Channel shutdown", ENDED),
+          Map.entry("GOAWAY", "the member is shutting down"),
+          Map.entry("RST_STREAM", "the member reset the call"),
+          Map.entry("unexpected EOS", "the member ended without a status"),
+          Map.entry("missing GRPC status", "the member ended without a status"),
+          Map.entry("http2 exception", "the server does not speak HTTP/2 like etcd"));
 
   /** etcd's answers to who may not manage a cluster with authentication, and what helps. */
   private static final Map<String, String> AUTHENTICATION =
@@ -68,7 +84,7 @@ public final class EtcdErrors {
    */
   public static E2dException of(
       String operation, String endpoint, StatusRuntimeException failure, ErrorCode silence) {
-    Status status = failure.getStatus();
+    Status status = plain(failure.getStatus());
     String text = status.getDescription() == null ? "" : status.getDescription();
     return new E2dException(
         code(status.getCode(), text, silence),
@@ -78,8 +94,56 @@ public final class EtcdErrors {
         failure);
   }
 
+  /** Gives each failure of a connection the code UNAVAILABLE, and words that an operator knows. */
+  private static Status plain(Status status) {
+    String text = String.valueOf(status.getDescription());
+    if (text.startsWith("io exception") || text.startsWith("ssl exception")) {
+      return Status.UNAVAILABLE.withCause(status.getCause());
+    }
+    if (text.startsWith("HTTP status")) {
+      return Status.UNAVAILABLE.withDescription(text);
+    }
+    return BROKEN.stream()
+        .filter(known -> text.contains(known.getKey()))
+        .findFirst()
+        .map(known -> Status.UNAVAILABLE.withDescription(known.getValue()))
+        .orElse(status);
+  }
+
+  /** Returns the status behind a failure. For some calls jetcd keeps only its parts. */
+  static Status ofJetcd(Throwable failure) {
+    if (failure instanceof EtcdException known) {
+      return Status.Code.valueOf(known.getErrorCode().name())
+          .toStatus()
+          .withDescription(known.getMessage())
+          .withCause(known.getCause());
+    }
+    return Status.fromThrowable(failure);
+  }
+
+  /** Whether a call has failed by the member's answer, so that its request is not under way. */
+  static boolean isAnswer(Status failure) {
+    return failure.getCause() == null
+        && failure.getCode() != Status.Code.DEADLINE_EXCEEDED
+        && failure.getCode() != Status.Code.CANCELLED;
+  }
+
+  /**
+   * Adds the likely cause to the early end of a connection with TLS. In TLS 1.3 the client is still
+   * writing when the server refuses its certificate, and after a failed write Java reads no alert.
+   */
+  static Status beforeFirstAnswer(Status failure) {
+    String text = GrpcStatusText.of(plain(failure));
+    return Stream.of(ENDED, "Broken pipe", "Connection reset", "SSLEngine closed")
+            .anyMatch(text::contains)
+        ? Status.UNAVAILABLE.withDescription(
+            "the member ended the TLS connection at once, as when it refuses this node's"
+                + " certificate; its log has the reason")
+        : failure;
+  }
+
   /** What gRPC would report for the failure of a connection. */
-  static Status status(IOException failure) {
+  private static Status status(IOException failure) {
     if (Thread.currentThread().isInterrupted()) {
       return Status.CANCELLED;
     }
@@ -87,7 +151,7 @@ public final class EtcdErrors {
       return Status.DEADLINE_EXCEEDED;
     }
     return failure instanceof EOFException || failure instanceof ClosedChannelException
-        ? Status.UNAVAILABLE.withDescription("the connection ended within the answer")
+        ? Status.UNAVAILABLE.withDescription(ENDED)
         : Status.UNAVAILABLE.withCause(failure);
   }
 

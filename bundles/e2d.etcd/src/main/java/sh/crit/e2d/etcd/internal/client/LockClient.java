@@ -1,21 +1,24 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.RangeRequest;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.api.StatusResponse;
-import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.TxnResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.options.GetOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdLock.Hold;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /**
@@ -38,15 +41,11 @@ final class LockClient implements EtcdLock {
 
   @Override
   public Optional<String> claim(String endpoint, Duration deadline) throws E2dException {
-    RangeRequest local =
-        RangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(KEY))
-            .setSerializable(true)
-            .build();
+    GetOption local = GetOption.builder().withSerializable(true).build();
     return new MemberCalls(OPERATION, endpoint, channels, Deadline.after(deadline))
-        .read(local).getKvsList().stream()
+        .read(LockRequest.KEY, local).getKvs().stream()
             .filter(kv -> kv.getLease() != 0)
-            .map(kv -> kv.getValue().toStringUtf8())
+            .map(kv -> kv.getValue().toString(UTF_8))
             .findFirst();
   }
 
@@ -82,7 +81,7 @@ final class LockClient implements EtcdLock {
 
   /** Reads first: a full database refuses writes, but still tells who holds the lock. */
   private Answer take(MemberCalls calls, Claim wish) throws E2dException {
-    Optional<KeyValue> before = calls.read(KEY).getKvsList().stream().findFirst();
+    Optional<KeyValue> before = calls.read(KEY).getKvs().stream().findFirst();
     if (before.filter(kv -> kv.getLease() != 0).isPresent()) {
       return heldBy(before);
     }
@@ -92,26 +91,26 @@ final class LockClient implements EtcdLock {
     long modified = before.map(KeyValue::getModRevision).orElse(0L);
     long lease = calls.grant(wish.life());
     TxnResponse answer = transact(calls, lease, LockRequest.take(modified, wish.claim(), lease));
-    if (answer.getSucceeded()) {
+    if (answer.isSucceeded()) {
       long now = answer.getHeader().getRevision();
       return new Answer.Taken(
           new Key(wish, before.map(KeyValue::getCreateRevision).orElse(now), lease));
     }
-    return heldBy(answer.getResponses(0).getResponseRange().getKvsList().stream().findFirst());
+    return heldBy(answer.getGetResponses().get(0).getKvs().stream().findFirst());
   }
 
   private static Answer heldBy(Optional<KeyValue> found) {
     return new Answer.HeldBy(
-        found.map(kv -> kv.getValue().toStringUtf8()).orElse("a node that has just released it"));
+        found.map(kv -> kv.getValue().toString(UTF_8)).orElse("a node that has just released it"));
   }
 
   /** A lease that was not used is revoked. */
-  private static TxnResponse transact(MemberCalls calls, long lease, TxnRequest request)
+  private static TxnResponse transact(MemberCalls calls, long lease, UnaryOperator<Txn> request)
       throws E2dException {
     boolean used = false;
     try {
       TxnResponse answer = calls.transact(request);
-      used = answer.getSucceeded();
+      used = answer.isSucceeded();
       return answer;
     } finally {
       if (!used) {
@@ -146,7 +145,7 @@ final class LockClient implements EtcdLock {
 
     private long renewed(String url, MemberCalls calls, StatusResponse status) throws E2dException {
       long next = calls.grant(wish.life());
-      if (!transact(calls, next, LockRequest.keep(created, wish.claim(), next)).getSucceeded()) {
+      if (!transact(calls, next, LockRequest.keep(created, wish.claim(), next)).isSucceeded()) {
         throw new E2dException(
             ErrorCode.PRECONDITION_FAILED,
             OPERATION,

@@ -1,17 +1,21 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
+import java.util.function.UnaryOperator;
 import sh.crit.e2d.spi.etcd.EtcdLock;
 
 /** Builds the transactions that take and renew a lock. */
 final class LockRequest {
   /** Below the prefix that is cleared after a restore, like all volatile keys. */
-  private static final ByteString BYTES = ByteString.copyFromUtf8(EtcdLock.KEY);
+  static final ByteSequence KEY = ByteSequence.from(EtcdLock.KEY, UTF_8);
 
   private LockRequest() {}
 
@@ -20,11 +24,11 @@ final class LockRequest {
    *
    * @param modified the revision of an existing key that no node holds; 0 if there is no key
    */
-  static TxnRequest take(long modified, String claim, long lease) {
-    return put(claim, lease)
-        .addCompare(compare(Compare.CompareTarget.MOD).setModRevision(modified))
-        .addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(BYTES)))
-        .build();
+  static UnaryOperator<Txn> take(long modified, String claim, long lease) {
+    return txn ->
+        txn.If(new Cmp(KEY, Cmp.Op.EQUAL, CmpTarget.modRevision(modified)))
+            .Then(put(claim, lease))
+            .Else(Op.get(KEY, GetOption.DEFAULT));
   }
 
   /**
@@ -32,28 +36,14 @@ final class LockRequest {
    *
    * @param created the revision at which it was created
    */
-  static TxnRequest keep(long created, String claim, long lease) {
-    return put(claim, lease)
-        .addCompare(compare(Compare.CompareTarget.CREATE).setCreateRevision(created))
-        .build();
+  static UnaryOperator<Txn> keep(long created, String claim, long lease) {
+    return txn ->
+        txn.If(new Cmp(KEY, Cmp.Op.EQUAL, CmpTarget.createRevision(created)))
+            .Then(put(claim, lease));
   }
 
-  /** A key that does not exist has creation and modification revision 0. */
-  private static Compare.Builder compare(Compare.CompareTarget target) {
-    return Compare.newBuilder()
-        .setTarget(target)
-        .setResult(Compare.CompareResult.EQUAL)
-        .setKey(BYTES);
-  }
-
-  private static TxnRequest.Builder put(String claim, long lease) {
-    return TxnRequest.newBuilder()
-        .addSuccess(
-            RequestOp.newBuilder()
-                .setRequestPut(
-                    PutRequest.newBuilder()
-                        .setKey(BYTES)
-                        .setValue(ByteString.copyFromUtf8(claim))
-                        .setLease(lease)));
+  private static Op put(String claim, long lease) {
+    return Op.put(
+        KEY, ByteSequence.from(claim, UTF_8), PutOption.builder().withLeaseId(lease).build());
   }
 }

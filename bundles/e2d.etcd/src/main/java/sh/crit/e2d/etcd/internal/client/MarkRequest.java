@@ -1,11 +1,17 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.DeleteOption;
+import io.etcd.jetcd.options.PutOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
@@ -17,7 +23,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * marker, because etcd refuses a transaction that both deletes and writes a key.
  */
 final class MarkRequest {
-  private static final ByteString NEXT = ByteString.copyFrom(new byte[1]);
+  private static final ByteSequence NEXT = ByteSequence.from(new byte[1]);
 
   private MarkRequest() {}
 
@@ -28,7 +34,7 @@ final class MarkRequest {
    *     and {@code /a/…}, not for {@code /ab} or {@code /a-b}
    * @throws E2dException BAD_USAGE when the marker is not below the prefix
    */
-  static TxnRequest of(String prefix, String marker, String value) throws E2dException {
+  static UnaryOperator<Txn> of(String prefix, String marker, String value) throws E2dException {
     String below = prefix.endsWith("/") ? prefix : prefix + "/";
     if (prefix.isEmpty() || !marker.startsWith(below) || marker.length() == below.length()) {
       throw new E2dException(
@@ -37,33 +43,23 @@ final class MarkRequest {
           marker,
           "the marker '" + marker + "' is not a key below '" + below + "'");
     }
-    ByteString begin = ByteString.copyFromUtf8(below);
-    ByteString key = ByteString.copyFromUtf8(marker);
-    ByteString wanted = ByteString.copyFromUtf8(value);
+    ByteSequence key = ByteSequence.from(marker, UTF_8);
+    ByteSequence wanted = ByteSequence.from(value, UTF_8);
     // The digit 0 follows the slash, so this is the first key after the prefix.
-    ByteString end = ByteString.copyFromUtf8(below.substring(0, below.length() - 1) + "0");
-    TxnRequest.Builder request =
-        TxnRequest.newBuilder()
-            .addCompare(
-                Compare.newBuilder()
-                    .setTarget(Compare.CompareTarget.VALUE)
-                    .setResult(Compare.CompareResult.EQUAL)
-                    .setKey(key)
-                    .setValue(wanted))
-            .addFailure(delete(begin, key))
-            .addFailure(delete(key.concat(NEXT), end))
-            .addFailure(
-                RequestOp.newBuilder()
-                    .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(wanted)));
+    ByteSequence end = ByteSequence.from(below.substring(0, below.length() - 1) + "0", UTF_8);
+    List<Op> changes = new ArrayList<>();
+    changes.add(delete(ByteSequence.from(below, UTF_8), key));
+    changes.add(delete(key.concat(NEXT), end));
+    changes.add(Op.put(key, wanted, PutOption.DEFAULT));
     if (!prefix.equals(below)) {
-      request.addFailure(delete(ByteString.copyFromUtf8(prefix), ByteString.EMPTY));
+      changes.add(Op.delete(ByteSequence.from(prefix, UTF_8), DeleteOption.DEFAULT));
     }
-    return request.build();
+    return txn ->
+        txn.If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.value(wanted)))
+            .Else(changes.toArray(Op[]::new));
   }
 
-  /** Deletes a range of keys, or a single key if there is no end. */
-  private static RequestOp.Builder delete(ByteString from, ByteString end) {
-    return RequestOp.newBuilder()
-        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(from).setRangeEnd(end));
+  private static Op delete(ByteSequence from, ByteSequence end) {
+    return Op.delete(from, DeleteOption.builder().withRange(end).build());
   }
 }

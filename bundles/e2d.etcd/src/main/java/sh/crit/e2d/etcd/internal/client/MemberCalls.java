@@ -1,42 +1,32 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import com.google.protobuf.ByteString;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.UnknownFieldSet;
-import io.etcd.jetcd.api.AlarmMember;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.api.AlarmRequest;
-import io.etcd.jetcd.api.AlarmType;
 import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.DefragmentRequest;
-import io.etcd.jetcd.api.HashKVRequest;
-import io.etcd.jetcd.api.HashKVResponse;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrpc;
-import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.MemberListRequest;
-import io.etcd.jetcd.api.MemberListResponse;
-import io.etcd.jetcd.api.MemberPromoteRequest;
-import io.etcd.jetcd.api.MemberRemoveRequest;
-import io.etcd.jetcd.api.MemberUpdateRequest;
-import io.etcd.jetcd.api.MemberUpdateResponse;
-import io.etcd.jetcd.api.MoveLeaderRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
-import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.TxnResponse;
-import io.grpc.CallOptions;
+import io.etcd.jetcd.cluster.MemberUpdateResponse;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.maintenance.AlarmMember;
+import io.etcd.jetcd.maintenance.AlarmType;
+import io.etcd.jetcd.maintenance.HashKVResponse;
+import io.etcd.jetcd.options.GetOption;
 import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.AbstractBlockingStub;
-import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -46,18 +36,17 @@ import sh.crit.e2d.api.model.Member;
 /**
  * Calls of one operation on one member, with a common deadline.
  *
- * <p>It uses jetcd's generated stubs without its Client, which would add Vert.x with its event loop
- * and worker threads, a resolver and retries. These few unary calls need none of that. A blocking
- * stub works on the calling thread.
+ * <p>They go through jetcd's client. Each call that uses a generated stub says what the client
+ * lacks.
  */
 final class MemberCalls {
   private static final Logger LOGGER = LoggerFactory.getLogger(MemberCalls.class);
 
   /** Nobody writes this key, beside those of e2d. Reading a missing key is cheap. */
-  private static final ByteString NO_KEY = ByteString.copyFromUtf8("/_e2d/quorum");
+  private static final ByteSequence NO_KEY = ByteSequence.from("/_e2d/quorum", UTF_8);
 
   /** As begin and end of a range, this means all keys to etcd. */
-  private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
+  private static final ByteSequence EVERYTHING = ByteSequence.from(new byte[1]);
 
   /**
    * Field 1 of the request, {@code linearizable}, which jetcd's protocol file is too old to
@@ -87,14 +76,17 @@ final class MemberCalls {
     this.deadline = deadline;
   }
 
-  /** Returns the member's status, which proves that it can be reached. */
+  /**
+   * Returns the member's status, which proves that it can be reached. jetcd's client hides the
+   * fields about quota and downgrade.
+   */
   StatusResponse status() throws E2dException {
     try {
       StatusResponse status =
-          call(
+          byStub(
               ErrorCode.UNREACHABLE,
               channel ->
-                  timed(MaintenanceGrpc.newBlockingStub(channel))
+                  MaintenanceGrpc.newBlockingStub(channel)
                       .status(StatusRequest.getDefaultInstance()));
       channels.statuses().answered(url, status);
       return status;
@@ -108,59 +100,54 @@ final class MemberCalls {
    * Reads through the quorum. The member has answered before, so a timeout means that there is no
    * quorum.
    */
-  RangeResponse readThroughQuorum() throws E2dException {
-    RangeRequest request = RangeRequest.newBuilder().setKey(NO_KEY).setCountOnly(true).build();
-    return call(
-        ErrorCode.NO_QUORUM, channel -> timed(KVGrpc.newBlockingStub(channel)).range(request));
+  GetResponse readThroughQuorum() throws E2dException {
+    return read(NO_KEY, GetOption.builder().withCountOnly(true).build());
   }
 
-  /** Returns the current members, by a linearizable read. */
-  MemberListResponse members() throws E2dException {
-    return call(
-        ErrorCode.NO_QUORUM,
-        channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberList(LINEARIZABLE_LIST));
+  /** Returns the current members, by a linearizable read, which jetcd's client lacks. */
+  List<Member> members() throws E2dException {
+    return byStub(
+            ErrorCode.NO_QUORUM,
+            channel -> ClusterGrpc.newBlockingStub(channel).memberList(LINEARIZABLE_LIST))
+        .getMembersList()
+        .stream()
+        .map(MemberCalls::member)
+        .toList();
   }
 
   /**
    * Returns the members as this one knows them, by a local read. etcd 3.4 gives the same answer
    * either way.
    */
-  MemberListResponse knownMembers() throws E2dException {
-    return call(
-        ErrorCode.UNREACHABLE,
-        channel ->
-            timed(ClusterGrpc.newBlockingStub(channel))
-                .memberList(MemberListRequest.getDefaultInstance()));
+  List<Member> knownMembers() throws E2dException {
+    return call(client -> client.getClusterClient().listMember()).getMembers().stream()
+        .map(MemberCalls::member)
+        .toList();
   }
 
   Member addLearner(String peerUrl) throws E2dException {
-    MemberAddRequest request =
-        MemberAddRequest.newBuilder().addPeerURLs(peerUrl).setIsLearner(true).build();
-    return member(
-        call(
-                ErrorCode.UNREACHABLE,
-                channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberAdd(request))
-            .getMember());
+    List<URI> peer = peer(peerUrl);
+    return member(call(client -> client.getClusterClient().addMember(peer, true)).getMember());
   }
 
-  /** Adds a member and returns the new list. */
+  /** Changes a member's peer URL and returns the new list. */
   MemberUpdateResponse readdress(long memberId, String peerUrl) throws E2dException {
-    MemberUpdateRequest request =
-        MemberUpdateRequest.newBuilder().setID(memberId).addPeerURLs(peerUrl).build();
-    return call(
-        ErrorCode.UNREACHABLE,
-        channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberUpdate(request));
+    List<URI> peer = peer(peerUrl);
+    return call(client -> client.getClusterClient().updateMember(memberId, peer));
+  }
+
+  private List<URI> peer(String peerUrl) throws E2dException {
+    try {
+      return List.of(new URI(peerUrl));
+    } catch (URISyntaxException e) {
+      throw new E2dException(
+          ErrorCode.FAILED, operation, url, "'" + peerUrl + "' is not a peer URL", e);
+    }
   }
 
   Member promote(long memberId) throws E2dException {
-    MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(memberId).build();
-    List<io.etcd.jetcd.api.Member> now =
-        call(
-                ErrorCode.UNREACHABLE,
-                channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberPromote(request))
-            .getMembersList();
-    return now.stream()
-        .filter(member -> member.getID() == memberId)
+    return call(client -> client.getClusterClient().promoteMember(memberId)).getMembers().stream()
+        .filter(member -> member.getId() == memberId)
         .findFirst()
         .map(MemberCalls::member)
         .orElseThrow(
@@ -170,36 +157,20 @@ final class MemberCalls {
   }
 
   void moveLeader(long memberId) throws E2dException {
-    MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(memberId).build();
-    call(
-        ErrorCode.UNREACHABLE,
-        channel -> timed(MaintenanceGrpc.newBlockingStub(channel)).moveLeader(request));
+    call(client -> client.getMaintenanceClient().moveLeader(memberId));
   }
 
   void defragment() throws E2dException {
-    call(
-        ErrorCode.UNREACHABLE,
-        channel ->
-            timed(MaintenanceGrpc.newBlockingStub(channel))
-                .defragment(DefragmentRequest.getDefaultInstance()));
+    call(client -> client.getMaintenanceClient().defragmentMember(MemberClient.TARGET));
   }
 
   /** Enables a downgrade, or ends it if the version is empty; succeeds if that is so already. */
   StatusResponse downgrade(String version) throws E2dException {
-    return call(
-        ErrorCode.NO_QUORUM,
-        channel ->
-            DowngradeCall.make(
-                channel,
-                CallOptions.DEFAULT.withDeadlineAfter(deadline.leftNanos(), TimeUnit.NANOSECONDS),
-                version));
+    return byStub(ErrorCode.NO_QUORUM, channel -> DowngradeCall.make(channel, version));
   }
 
   void remove(long memberId) throws E2dException {
-    MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(memberId).build();
-    call(
-        ErrorCode.UNREACHABLE,
-        channel -> timed(ClusterGrpc.newBlockingStub(channel)).memberRemove(request));
+    call(client -> client.getClusterClient().removeMember(memberId));
     try {
       settle();
     } catch (E2dException e) {
@@ -218,14 +189,20 @@ final class MemberCalls {
 
   /** Returns the active alarms. etcd writes the question to the log, too. */
   private List<AlarmMember> alarms() throws E2dException {
-    return alarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET));
+    return call(ErrorCode.NO_QUORUM, client -> client.getMaintenanceClient().listAlarms())
+        .getAlarms();
   }
 
-  private List<AlarmMember> alarm(AlarmRequest.Builder request) throws E2dException {
-    return call(
-            ErrorCode.NO_QUORUM,
-            channel -> timed(MaintenanceGrpc.newBlockingStub(channel)).alarm(request.build()))
-        .getAlarmsList();
+  /** Raises or lifts an alarm. jetcd's client raises none, and cannot lift every one. */
+  private void alarm(int type, long memberId, boolean raised) throws E2dException {
+    AlarmRequest request =
+        AlarmRequest.newBuilder()
+            .setAction(
+                raised ? AlarmRequest.AlarmAction.ACTIVATE : AlarmRequest.AlarmAction.DEACTIVATE)
+            .setAlarmValue(type)
+            .setMemberID(memberId)
+            .build();
+    byStub(ErrorCode.NO_QUORUM, channel -> MaintenanceGrpc.newBlockingStub(channel).alarm(request));
   }
 
   /**
@@ -234,102 +211,71 @@ final class MemberCalls {
    */
   void acceptWrites() throws E2dException {
     List<AlarmMember> alarms = alarms();
-    if (alarms.stream().anyMatch(alarm -> alarm.getAlarmValue() == CORRUPT)) {
+    if (alarms.stream().anyMatch(alarm -> alarm.getAlarmType() == AlarmType.UNRECOGNIZED)) {
       throw new E2dException(
           ErrorCode.REFUSED_FOR_NOW, operation, url, url + " has the alarm CORRUPT too");
     }
     for (AlarmMember alarm : alarms) {
-      if (alarm.getAlarm() == AlarmType.NOSPACE) {
-        List<AlarmMember> unused =
-            alarm(
-                AlarmRequest.newBuilder()
-                    .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                    .setAlarm(AlarmType.NOSPACE)
-                    .setMemberID(alarm.getMemberID()));
+      if (alarm.getAlarmType() == AlarmType.NOSPACE) {
+        alarm(io.etcd.jetcd.api.AlarmType.NOSPACE_VALUE, alarm.getMemberId(), false);
       }
     }
   }
 
   /** Raises or lifts the alarm CORRUPT in the name of a member, which need not exist. */
   void corruptionAlarm(long memberId, boolean raised) throws E2dException {
-    List<AlarmMember> unused =
-        alarm(
-            AlarmRequest.newBuilder()
-                .setAction(
-                    raised
-                        ? AlarmRequest.AlarmAction.ACTIVATE
-                        : AlarmRequest.AlarmAction.DEACTIVATE)
-                .setAlarmValue(CORRUPT)
-                .setMemberID(memberId));
+    alarm(CORRUPT, memberId, raised);
   }
 
   /** Returns etcd's hash of the keys up to a revision, 0 for the newest; asks this member alone. */
   HashKVResponse hash(long revision) throws E2dException {
-    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-    return call(
-        ErrorCode.UNREACHABLE,
-        channel -> timed(MaintenanceGrpc.newBlockingStub(channel)).hashKV(request));
+    return call(client -> client.getMaintenanceClient().hashKV(MemberClient.TARGET, revision));
   }
 
   /** Returns the number of keys at a revision; asks this member alone. */
   long count(long revision) throws E2dException {
-    RangeRequest request =
-        RangeRequest.newBuilder()
-            .setKey(EVERYTHING)
-            .setRangeEnd(EVERYTHING)
-            .setRevision(revision)
-            .setCountOnly(true)
-            .setSerializable(true)
+    GetOption all =
+        GetOption.builder()
+            .withRange(EVERYTHING)
+            .withRevision(revision)
+            .withCountOnly(true)
+            .withSerializable(true)
             .build();
-    return call(
-            ErrorCode.UNREACHABLE, channel -> timed(KVGrpc.newBlockingStub(channel)).range(request))
-        .getCount();
+    return call(client -> client.getKVClient().get(EVERYTHING, all)).getCount();
   }
 
   /** Makes a call for which every version of etcd wants a user; asks this member alone. */
   void showUser() throws E2dException {
-    RangeRequest request =
-        RangeRequest.newBuilder().setKey(NO_KEY).setCountOnly(true).setSerializable(true).build();
-    RangeResponse unused =
-        call(
-            ErrorCode.UNREACHABLE,
-            channel -> timed(KVGrpc.newBlockingStub(channel)).range(request));
+    GetOption local = GetOption.builder().withCountOnly(true).withSerializable(true).build();
+    call(client -> client.getKVClient().get(NO_KEY, local));
   }
 
   /** Reads one key through the quorum. */
-  RangeResponse read(String key) throws E2dException {
-    return read(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+  GetResponse read(String key) throws E2dException {
+    return read(ByteSequence.from(key, UTF_8), GetOption.DEFAULT);
   }
 
-  RangeResponse read(RangeRequest request) throws E2dException {
-    return call(
-        ErrorCode.NO_QUORUM, channel -> timed(KVGrpc.newBlockingStub(channel)).range(request));
+  GetResponse read(ByteSequence key, GetOption option) throws E2dException {
+    return call(ErrorCode.NO_QUORUM, client -> client.getKVClient().get(key, option));
   }
 
-  TxnResponse transact(TxnRequest request) throws E2dException {
-    return call(
-        ErrorCode.UNREACHABLE, channel -> timed(KVGrpc.newBlockingStub(channel)).txn(request));
+  /** Commits the transaction that a function fills. */
+  TxnResponse transact(UnaryOperator<Txn> request) throws E2dException {
+    return call(client -> request.apply(client.getKVClient().txn()).commit());
   }
 
   /** Grants a lease of this duration. */
   long grant(Duration life) throws E2dException {
-    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(life.toSeconds()).build();
-    return call(
-            ErrorCode.UNREACHABLE,
-            channel -> timed(LeaseGrpc.newBlockingStub(channel)).leaseGrant(request))
-        .getID();
+    return call(client -> client.getLeaseClient().grant(life.toSeconds())).getID();
   }
 
   /** Revokes a lease, which deletes the keys that are bound to it. */
   void revoke(long lease) throws E2dException {
-    LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
-    call(
-        ErrorCode.UNREACHABLE,
-        channel -> timed(LeaseGrpc.newBlockingStub(channel)).leaseRevoke(request));
+    call(client -> client.getLeaseClient().revoke(lease));
   }
 
   /** Converts a member to the type of our API. */
-  static Member member(io.etcd.jetcd.api.Member member) {
+  private static Member member(io.etcd.jetcd.api.Member member) {
     return new Member(
         member.getID(),
         member.getName(),
@@ -338,17 +284,25 @@ final class MemberCalls {
         member.getIsLearner());
   }
 
-  private <S extends AbstractBlockingStub<S>> S timed(S stub) {
-    return stub.withDeadlineAfter(deadline.leftNanos(), TimeUnit.NANOSECONDS);
+  private static Member member(io.etcd.jetcd.cluster.Member member) {
+    return new Member(
+        member.getId(),
+        member.getName(),
+        member.getPeerURIs().stream().map(URI::toString).toList(),
+        member.getClientURIs().stream().map(URI::toString).toList(),
+        member.isLearner());
   }
 
-  private <T> T call(ErrorCode silence, Function<Channel, T> rpc) throws E2dException {
-    try {
-      return channels.call(url, deadline, rpc);
-    } catch (IOException e) {
-      throw EtcdErrors.of(operation, url, e);
-    } catch (StatusRuntimeException e) {
-      throw EtcdErrors.of(operation, url, e, silence);
-    }
+  private <T> T call(Function<Client, CompletableFuture<T>> rpc) throws E2dException {
+    return call(ErrorCode.UNREACHABLE, rpc);
+  }
+
+  private <T> T call(ErrorCode silence, Function<Client, CompletableFuture<T>> rpc)
+      throws E2dException {
+    return channels.call(operation, url, deadline, silence, member -> member.await(rpc));
+  }
+
+  private <T> T byStub(ErrorCode silence, Function<Channel, T> rpc) throws E2dException {
+    return channels.call(operation, url, deadline, silence, member -> rpc.apply(member.channel()));
   }
 }

@@ -1,13 +1,15 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.maintenance.SnapshotResponse;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -16,27 +18,27 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 /** A stream of a member's snapshot. It only reaches its regular end if the snapshot is complete. */
 final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
   private static final String OPERATION = "etcd.snapshot";
-  private static final String METHOD =
-      "/" + MaintenanceGrpc.getSnapshotMethod().getFullMethodName();
 
   /** etcd's hash follows the database and is not included in the number of remaining bytes. */
   private static final int HASH = 32;
 
   private final String url;
   private final ChannelPool channels;
-  private final Socket connection;
-  private final SnapshotMessages messages;
+  private final MemberClient client;
+  private final Duration silence;
+  private final SnapshotFlow messages = new SnapshotFlow();
+  private ByteBuffer current = ByteBuffer.allocate(0);
+  private long remaining;
   private long announced;
   private long received;
   private boolean whole;
   private volatile boolean closed;
 
-  private MemberSnapshot(
-      String url, ChannelPool channels, Socket connection, SnapshotMessages messages) {
+  private MemberSnapshot(String url, ChannelPool channels, MemberClient client, Duration silence) {
     this.url = url;
     this.channels = channels;
-    this.connection = connection;
-    this.messages = messages;
+    this.client = client;
+    this.silence = silence;
   }
 
   /**
@@ -47,29 +49,18 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
    */
   static MemberSnapshot open(String url, ChannelPool channels, Duration silence)
       throws E2dException {
-    String token = channels.logIn(url, silence);
-    Socket connection = null;
+    MemberClient client = channels.openForSnapshot(url, silence);
+    MemberSnapshot snapshot = new MemberSnapshot(url, channels, client, silence);
     try {
-      connection = channels.connect(url, silence);
-      CallStream answer =
-          new CallStream(
-              connection.getInputStream(),
-              connection.getOutputStream(),
-              Endpoint.parse(url),
-              METHOD,
-              token,
-              silence);
-      MemberSnapshot snapshot =
-          new MemberSnapshot(url, channels, connection, new SnapshotMessages(answer));
+      client.snapshot(snapshot.messages);
       snapshot.advance();
-      snapshot.announced = snapshot.messages.available() + snapshot.messages.remaining() + HASH;
-      connection = null;
+      snapshot.announced = snapshot.received + snapshot.remaining + HASH;
       return snapshot;
-    } catch (IOException e) {
-      throw EtcdErrors.of(OPERATION, url, e);
+    } catch (StatusRuntimeException e) {
+      throw EtcdErrors.of(OPERATION, url, e, ErrorCode.UNREACHABLE);
     } finally {
-      if (connection != null) {
-        channels.release(connection);
+      if (snapshot.announced == 0) {
+        snapshot.close();
       }
     }
   }
@@ -97,16 +88,18 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
       return 0;
     }
     requireOpen();
-    while (!whole && messages.available() == 0) {
+    while (!whole && current.remaining() == 0) {
       advanceOrFail();
     }
-    return whole ? -1 : messages.take(target, offset, length);
+    int count = Math.min(length, current.remaining());
+    current.get(target, offset, count);
+    return whole ? -1 : count;
   }
 
   /** Returns how much can be read without waiting. */
   @Override
   public int available() {
-    return messages.available();
+    return current.remaining();
   }
 
   private void requireOpen() throws IOException {
@@ -119,8 +112,7 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
     try {
       advance();
     } catch (E2dException e) {
-      // A partly read message cannot be started again.
-      channels.release(connection);
+      close();
       throw Thread.currentThread().isInterrupted()
           ? (IOException) new InterruptedIOException(e.getMessage()).initCause(e)
           : new IOException(e.getMessage(), e);
@@ -129,11 +121,14 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
 
   /** Reads the next message, or notes the end. */
   private void advance() throws E2dException {
-    if (next()) {
-      received += messages.available();
+    Optional<SnapshotResponse> message = next();
+    if (message.isPresent()) {
+      current = message.get().getBlob().asReadOnlyByteBuffer();
+      remaining = message.get().getRemainingBytes();
+      received += current.remaining();
       return;
     }
-    if (messages.remaining() != 0 || received < announced || received == 0) {
+    if (remaining != 0 || received < announced || received == 0) {
       throw new E2dException(
           ErrorCode.FAILED,
           OPERATION,
@@ -143,13 +138,12 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
     whole = true;
   }
 
-  private boolean next() throws E2dException {
+  private Optional<SnapshotResponse> next() throws E2dException {
     try {
-      return messages.next();
-    } catch (IOException e) {
-      throw EtcdErrors.of(OPERATION, url, e);
+      return messages.next(silence);
     } catch (StatusRuntimeException e) {
-      throw EtcdErrors.of(OPERATION, url, e, ErrorCode.UNREACHABLE);
+      Status failure = received == 0 ? client.explained(e.getStatus()) : e.getStatus();
+      throw EtcdErrors.of(OPERATION, url, failure.asRuntimeException(), ErrorCode.UNREACHABLE);
     }
   }
 
@@ -157,6 +151,6 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
   @Override
   public void close() {
     closed = true;
-    channels.release(connection);
+    channels.endSnapshot(client);
   }
 }

@@ -48,7 +48,7 @@ record OwnListener(HostPort advertised, HostPort listener) {
 
   private static boolean isOfThisMachine(String host) {
     try {
-      InetAddress address = Http2Connector.lookUp(host, Deadline.after(LOOKUP))[0];
+      InetAddress address = MemberSockets.lookUp(host, Deadline.after(LOOKUP))[0];
       return address.isAnyLocalAddress()
           || address.isLoopbackAddress()
           || NetworkInterface.getByInetAddress(address) != null;

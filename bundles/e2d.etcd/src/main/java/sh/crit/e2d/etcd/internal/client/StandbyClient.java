@@ -1,10 +1,10 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.RangeResponse;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.api.StatusResponse;
-import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.kv.GetResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,13 +41,13 @@ final class StandbyClient implements EtcdStandby {
   /** The status is older than the read, so the revision is one from after its fences. */
   private static State state(String url, MemberCalls calls, StatusResponse status)
       throws E2dException {
-    RangeResponse keys = calls.read(StandbyKeys.all());
+    GetResponse keys = calls.read(StandbyKeys.FIRST, StandbyKeys.ALL);
     Optional<KeyValue> role = StandbyKeys.find(keys, StandbyKeys.ROLE);
     return new State(
         keys.getHeader().getClusterId(),
         keys.getHeader().getRevision(),
         status.getLeader() == status.getHeader().getMemberId(),
-        role.map(key -> key.getValue().toStringUtf8()).orElse(""),
+        role.map(key -> key.getValue().toString(UTF_8)).orElse(""),
         StandbyKeys.roleRevision(keys),
         StandbyKeys.position(keys),
         EtcdStandby.fences(status.getErrorsList()));
@@ -56,12 +56,9 @@ final class StandbyClient implements EtcdStandby {
   @Override
   public boolean setRole(String endpoint, State read, String role, Optional<Position> position)
       throws E2dException {
-    TxnRequest.Builder request =
-        TxnRequest.newBuilder()
-            .addCompare(StandbyKeys.roleIs(read.roleRevision()))
-            .addSuccess(StandbyKeys.put(StandbyKeys.ROLE, ByteString.copyFromUtf8(role)));
-    position.ifPresent(at -> request.addSuccess(StandbyKeys.put(at)));
-    return calls("etcd.standby", endpoint).transact(request.build()).getSucceeded();
+    return calls("etcd.standby", endpoint)
+        .transact(StandbyKeys.setRole(read.roleRevision(), role, position))
+        .isSucceeded();
   }
 
   @Override

@@ -6,24 +6,21 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.Socket;
 import java.time.Duration;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * A call whose answers are read field by field, so that they may be larger than the heap. gRPC's
- * own client holds each message as a whole. It has its own connection. One thread at a time.
+ * A call whose answers are read field by field, so that they may be larger than the heap. jetcd and
+ * gRPC hold each message as a whole, and etcd puts a revision of any size into one. It has its own
+ * connection. One thread at a time.
  */
 public final class StreamedCall implements AutoCloseable {
-  /** The timeout of the socket limits the waiting instead. */
-  private static final Duration NEVER = Duration.ofDays(36_500);
 
   private final String operation;
   private final String url;
-  private final ChannelPool channels;
-  private final Socket connection;
-  private CodedInputStream fields;
+  private final AnswerBytes answers;
+  private final CodedInputStream fields;
   private boolean inMessage;
   private int outerLimit;
 
@@ -32,11 +29,11 @@ public final class StreamedCall implements AutoCloseable {
     T from(CodedInputStream fields) throws IOException;
   }
 
-  private StreamedCall(String operation, String url, ChannelPool channels, Socket connection) {
+  private StreamedCall(String operation, String url, AnswerBytes answers) {
     this.operation = operation;
     this.url = url;
-    this.channels = channels;
-    this.connection = connection;
+    this.answers = answers;
+    this.fields = CodedInputStream.newInstance(answers);
   }
 
   /**
@@ -52,38 +49,16 @@ public final class StreamedCall implements AutoCloseable {
       MessageLite request,
       Duration silence)
       throws E2dException {
-    String token = channels.logIn(url, silence);
-    Endpoint endpoint = Endpoint.parse(url);
     try {
-      Socket connection = channels.connectForStream(url, silence);
-      StreamedCall call = new StreamedCall(operation, url, channels, connection);
-      try {
-        CallStream answers =
-            new CallStream(
-                connection.getInputStream(),
-                connection.getOutputStream(),
-                endpoint,
-                32 << 10,
-                NEVER);
-        answers.ask("/" + method.getFullMethodName(), token, request.toByteArray());
-        call.fields = CodedInputStream.newInstance(answers);
-        return call;
-      } catch (IOException e) {
-        call.close();
-        throw e;
-      }
+      return new StreamedCall(operation, url, channels.stream(url, method, request, silence));
     } catch (IOException e) {
       throw EtcdErrors.of(operation, url, e);
     }
   }
 
   /** From now on, waits for data without a limit. */
-  public void waitForEver() throws E2dException {
-    try {
-      connection.setSoTimeout(0);
-    } catch (IOException e) {
-      throw EtcdErrors.of(operation, url, e);
-    }
+  public void waitForEver() {
+    answers.waitForEver();
   }
 
   /** Whether a message has begun and not ended. */
@@ -147,6 +122,6 @@ public final class StreamedCall implements AutoCloseable {
 
   @Override
   public void close() {
-    channels.release(connection);
+    answers.close();
   }
 }

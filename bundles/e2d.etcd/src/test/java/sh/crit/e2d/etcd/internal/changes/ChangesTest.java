@@ -200,7 +200,7 @@ class ChangesTest {
       assertEquals(2, replay.apply(revision(2, List.of(put("key", "v", 7, 2, 1)))));
 
       assertEquals(
-          List.of(7L), new UnaryCalls("test", etcd.clientUrl, channels, DEADLINE).leases());
+          List.of(7L), new UnaryCalls("test", etcd.clientUrl, channels, DEADLINE).leases().list());
       replay.grant(8, 600);
       assertEquals(3, replay.apply(revision(3, List.of(put("key", "w", 8, 2, 2)))));
       assertFalse(replay.hasLostLease());

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.options.GetOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,11 +95,8 @@ class LargeChangesTest {
   }
 
   private long count() throws E2dException {
-    RangeRequest.Builder keys =
-        RangeRequest.newBuilder()
-            .setKey(RevisionEncoder.string(key(0)))
-            .setRangeEnd(RevisionEncoder.ZERO);
-    return calls.range(keys.setCountOnly(true).build()).getCount();
+    GetOption.Builder rest = GetOption.builder().withRange(ByteSequence.from(RevisionEncoder.ZERO));
+    return calls.get(RevisionEncoder.string(key(0)), rest.withCountOnly(true)).getCount();
   }
 
   @Test

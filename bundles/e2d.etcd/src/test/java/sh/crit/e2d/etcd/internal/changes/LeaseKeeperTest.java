@@ -27,7 +27,7 @@ class LeaseKeeperTest {
 
   @Test
   void leasesAreRenewedInTime() {
-    try (LeaseKeeper keeper = new LeaseKeeper(line)) {
+    try (LeaseKeeper keeper = new LeaseKeeper(line, () -> {})) {
       long begin = System.nanoTime();
       keeper.add(LONG);
       keeper.add(SHORT);
@@ -40,7 +40,7 @@ class LeaseKeeperTest {
   @Test
   void eachCallHasOneRenewalUnderWay() {
     line.waits = true;
-    try (LeaseKeeper keeper = new LeaseKeeper(line)) {
+    try (LeaseKeeper keeper = new LeaseKeeper(line, () -> {})) {
       for (long lease = 1; lease <= 100; lease++) {
         keeper.add(LONG + lease);
       }

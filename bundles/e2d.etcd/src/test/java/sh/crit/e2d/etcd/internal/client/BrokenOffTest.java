@@ -117,6 +117,11 @@ class BrokenOffTest {
   }
 
   @Test
+  void anAnswerWithoutAStatusIsIncomplete() {
+    assertAborts("without a status", TIME, answer -> everything(answer).endWithoutStatus());
+  }
+
+  @Test
   void aClosedConnectionIsReported() {
     String words = "the connection ended";
     assertAborts(words, TIME, answer -> answer.head().message(PART, PART).hangUp());

@@ -15,9 +15,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
@@ -133,6 +135,25 @@ class EtcdClientTlsTest {
             assertThrows(E2dException.class, () -> client.content().snapshot(etcd.clientUrl, TIME));
         assertEquals(ErrorCode.UNREACHABLE, refusal.code(), refusal.getMessage());
         assertEquals(1, refusal.getMessage().lines().count());
+      }
+    }
+  }
+
+  @Test
+  void callsAndWatchesCheckTheNameInTheCertificate() throws Exception {
+    String other = "https://gateway.invalid:4001";
+    PemFiles pem =
+        new PemFiles(
+            pki.caCert.toString(), pki.cert("server").toString(), pki.key("server").toString());
+    try (EtcdClient client =
+        new EtcdClient(
+            pem, new EtcdUser("", ""), List.of(), OwnListener.of(other, etcd.clientUrl), 0)) {
+      client.changes().watch(etcd.clientUrl, 1, TIME).close();
+      for (Executable call :
+          List.<Executable>of(
+              () -> client.status(other, TIME), () -> client.changes().watch(other, 1, TIME))) {
+        String message = assertThrows(E2dException.class, call).getMessage();
+        assertTrue(message.contains("matching gateway.invalid"), message);
       }
     }
   }

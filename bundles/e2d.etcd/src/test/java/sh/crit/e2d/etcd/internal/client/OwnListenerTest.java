@@ -3,9 +3,14 @@ package sh.crit.e2d.etcd.internal.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Throwables;
+import java.net.SocketException;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +21,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
+import sh.crit.e2d.testkit.net.FreePorts;
 
 /** The name of the gateway does not resolve, so nothing but the listener can answer. */
 class OwnListenerTest {
@@ -56,6 +62,24 @@ class OwnListenerTest {
       assertThrows(
           E2dException.class,
           () -> new MemberCalls("test", other, channels, Deadline.after(time)).status());
+    }
+  }
+
+  @Test
+  void namesWithUnderscoresAndAddressesOfIpv6AreCalled() {
+    int port = FreePorts.next();
+    String name = "http://etcd_1.invalid:4001";
+    Optional<OwnListener> own = OwnListener.of(name, "http://127.0.0.1:" + port);
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE, new EtcdUser("", ""), own)) {
+      for (String url : List.of(name, "http://[::1]:" + port)) {
+        MemberCalls calls =
+            new MemberCalls("test", url, channels, Deadline.after(Duration.ofSeconds(20)));
+        Throwable root = Throwables.getRootCause(assertThrows(E2dException.class, calls::status));
+        // A machine without IPv6 refuses the address before it connects.
+        assertTrue(
+            root instanceof SocketException || root instanceof UnsupportedAddressTypeException,
+            root.toString());
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.internal.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.SnapshotResponse;
 import io.netty.bootstrap.ServerBootstrap;
@@ -24,6 +26,7 @@ import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2FrameStream;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
@@ -143,6 +146,25 @@ final class ScriptedMember implements AutoCloseable {
       trailers.add("grpc-status", String.valueOf(code));
       send(new DefaultHttp2HeadersFrame(trailers, true).stream(stream));
       return this;
+    }
+
+    void refuse(String words) {
+      Http2Headers trailers =
+          new DefaultHttp2Headers().add("grpc-status", "14").add("grpc-message", words);
+      send(new DefaultHttp2HeadersFrame(trailers, true).stream(stream));
+    }
+
+    void endWithoutStatus() {
+      send(new DefaultHttp2DataFrame(true).stream(stream));
+    }
+
+    void speakHttp1() {
+      ChannelFuture unused =
+          context
+              .pipeline()
+              .firstContext()
+              .writeAndFlush(Unpooled.copiedBuffer("HTTP/1.1 400 Bad Request\r\n\r\n", UTF_8));
+      hangUp();
     }
 
     void reset(Http2Error error) {

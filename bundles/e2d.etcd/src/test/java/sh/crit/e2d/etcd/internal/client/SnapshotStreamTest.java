@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
+import io.grpc.Channel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -55,11 +56,12 @@ class SnapshotStreamTest {
   void fill() throws Exception {
     etcd = new RealEtcd("a", dir, "http");
     etcd.foundAlone().awaitServing();
+    Channel channel = channels.open(etcd.clientUrl, Deadline.after(TIME)).channel();
     Random random = new Random(1);
     byte[] value = new byte[VALUE];
     for (int i = 0; i < VALUES; i++) {
       random.nextBytes(value);
-      KVGrpc.newBlockingStub(channels.get(etcd.clientUrl))
+      KVGrpc.newBlockingStub(channel)
           .put(
               PutRequest.newBuilder()
                   .setKey(ByteString.copyFromUtf8("/key/" + i))
@@ -102,7 +104,7 @@ class SnapshotStreamTest {
   void aReaderThatPausesStopsTheMember() throws Exception {
     try (Snapshot snapshot = client.snapshot(etcd.clientUrl, TIME)) {
       assertEquals(100, snapshot.stream().readNBytes(100).length);
-      long most = CallStream.WINDOW / MESSAGE;
+      long most = NettyTransport.WINDOW / MESSAGE;
       await()
           .atMost(Duration.ofMinutes(2))
           .until(() -> metric("grpc_server_msg_sent_total") >= most);
@@ -204,10 +206,9 @@ class SnapshotStreamTest {
     }
   }
 
-  /** The JVM reports a thread that waits for a connection as runnable. */
   private static boolean isReading(Thread thread) {
     return Arrays.stream(thread.getStackTrace())
-        .anyMatch(frame -> frame.getClassName().equals(CallStream.class.getName()));
+        .anyMatch(frame -> frame.getClassName().equals(StreamQueue.class.getName()));
   }
 
   private static void assertUnreachable(Executable call) {

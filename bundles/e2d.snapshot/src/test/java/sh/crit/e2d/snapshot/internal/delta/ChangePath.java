@@ -15,15 +15,18 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.grpc.Channel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
+import sh.crit.e2d.etcd.internal.client.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
@@ -43,6 +46,7 @@ final class ChangePath implements AutoCloseable {
   final DeltaBench bench;
   final EtcdStandby.Mirror mirror;
   private final ChannelPool channels = new ChannelPool(PemFiles.NONE);
+  private final Map<String, Channel> byUrl = new HashMap<>();
   private final RealEtcd second;
   private final EtcdStandby standby;
   private final Recorder recorder;
@@ -101,8 +105,15 @@ final class ChangePath implements AutoCloseable {
     kv(bench.etcd.url).txn(TxnRequest.newBuilder().addAllSuccess(List.of(operations)).build());
   }
 
+  private Channel channel(String url) throws E2dException {
+    if (!byUrl.containsKey(url)) {
+      byUrl.put(url, channels.open(url, Deadline.after(Duration.ofSeconds(20))).channel());
+    }
+    return byUrl.get(url);
+  }
+
   private KVGrpc.KVBlockingStub kv(String url) throws E2dException {
-    return KVGrpc.newBlockingStub(channels.get(url));
+    return KVGrpc.newBlockingStub(channel(url));
   }
 
   EtcdStandby.Mirror newMirror() {
@@ -193,8 +204,7 @@ final class ChangePath implements AutoCloseable {
   }
 
   private HashKVResponse hash(String url) throws E2dException {
-    return MaintenanceGrpc.newBlockingStub(channels.get(url))
-        .hashKV(HashKVRequest.getDefaultInstance());
+    return MaintenanceGrpc.newBlockingStub(channel(url)).hashKV(HashKVRequest.getDefaultInstance());
   }
 
   @Override

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
+import sh.crit.e2d.etcd.internal.client.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.testkit.net.FreePorts;
 
@@ -108,7 +109,9 @@ final class LiveEtcd implements AutoCloseable {
   static State stateOf(String url) throws E2dException {
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       return state(
-          KVGrpc.newBlockingStub(channels.get(url)).withDeadlineAfter(20, TimeUnit.SECONDS));
+          KVGrpc.newBlockingStub(
+                  channels.open(url, Deadline.after(Duration.ofSeconds(20))).channel())
+              .withDeadlineAfter(20, TimeUnit.SECONDS));
     }
   }
 

@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
+import sh.crit.e2d.etcd.internal.client.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.spi.crypto.SealFormat;
@@ -71,7 +73,9 @@ class ReplayerTest {
   @Test
   void aLeaseThatEndsDuringTheReplayIsNoDamage() throws Exception {
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
-      var leases = LeaseGrpc.newBlockingStub(channels.get(scratch.endpoint()));
+      var leases =
+          LeaseGrpc.newBlockingStub(
+              channels.open(scratch.endpoint(), Deadline.after(Duration.ofSeconds(20))).channel());
       LongConsumer stall =
           revision -> {
             if (revision == begin + 1) {
