@@ -39,7 +39,9 @@ import sh.crit.e2d.spi.recovery.RecoveryFiles.Contents;
 final class BundleRestore {
   private static final String VARIABLE = "E2D_BUNDLE_PASSPHRASE";
   private static final Path SYSTEM_KEYS = Path.of("/etc/e2d/pki");
-  private static final Pattern DATA_DIR = Pattern.compile("(?m)^dataDir: (/.*)$");
+
+  /** The only line that the installer changes. */
+  private static final Pattern DATA_DIR = Pattern.compile("(?m)^dataDir: /.*$");
 
   private final ProcessEnvironment around;
   private final RecoveryFiles bundles;
@@ -140,7 +142,7 @@ final class BundleRestore {
       Matcher line = DATA_DIR.matcher(Files.readString(config, ISO_8859_1));
       String template = DATA_DIR.matcher(Files.readString(shipped, ISO_8859_1)).replaceFirst("");
       if (line.replaceFirst("").equals(template) && line.find(0)) {
-        Path dataDir = Path.of(new String(line.group(1).getBytes(ISO_8859_1), UTF_8));
+        Path dataDir = Relocation.of(Files.readString(config, UTF_8)).dataDir();
         requireUnused(new NodeFiles(dataDir));
         return Optional.of(dataDir);
       }

@@ -153,6 +153,9 @@ class BundleRestoreTest {
 
     Files.writeString(config, "# shipped\ndataDir: " + dir.resolve("former") + "\n");
     assertRefused("has data of a member", "--data-dir", "other");
+
+    Files.writeString(config, "# shipped\ndataDir: " + dir.resolve("former") + " # the disk\n");
+    assertRefused("has data of a member", "--data-dir", "other");
   }
 
   @Test
