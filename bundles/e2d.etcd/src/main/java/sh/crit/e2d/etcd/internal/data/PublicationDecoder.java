@@ -31,14 +31,17 @@ final class PublicationDecoder {
   static Optional<MembershipChange> decode(byte[] request) {
     try {
       MessageFields fields = new MessageFields(request);
-      List<Integer> ids = fields.ids();
-      if (ids.contains(MEMBER_ATTRIBUTES)) {
-        return Optional.of(attributes(fields.bytes(MEMBER_ATTRIBUTES)));
+      byte[] attributes = fields.bytes(MEMBER_ATTRIBUTES);
+      if (attributes.length > 0) {
+        return Optional.of(attributes(attributes));
+      }
+      // A bare request has its method in the same field.
+      byte[] wrapped = fields.bytes(WRAPPED_REQUEST);
+      if (wrapped.length == 0) {
+        return Optional.empty();
       }
       Optional<MembershipChange> bare = secondApi(fields);
-      return bare.isEmpty() && ids.contains(WRAPPED_REQUEST)
-          ? secondApi(new MessageFields(fields.bytes(WRAPPED_REQUEST)))
-          : bare;
+      return bare.isPresent() ? bare : secondApi(new MessageFields(wrapped));
     } catch (MalformedMessageException e) {
       return Optional.empty();
     }

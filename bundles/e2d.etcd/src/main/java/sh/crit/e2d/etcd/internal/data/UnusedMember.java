@@ -39,8 +39,7 @@ final class UnusedMember {
       return entry.index() > 1;
     }
     try {
-      return !V2Requests.isAllowed(entry)
-          && !HOUSEKEEPING.containsAll(new MessageFields(entry.data()).ids());
+      return !V2Requests.isAllowed(entry) && !new MessageFields(entry.data()).hasOnly(HOUSEKEEPING);
     } catch (MalformedMessageException e) {
       return true;
     }

@@ -12,6 +12,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The fields of a message in etcd's files, for which jetcd has no generated classes. A missing
@@ -20,7 +21,16 @@ import java.util.List;
 public final class MessageFields {
   private final List<Field> fields = new ArrayList<>();
 
-  private record Field(int id, int type, long number, ByteString content) {}
+  private record Field(int id, int type, long number, ByteString content) {
+    static final Field MISSING = new Field(0, 0, 0, ByteString.EMPTY);
+
+    Field as(int expected) throws MalformedMessageException {
+      if (type != expected) {
+        throw new MalformedMessageException("field " + id + " is of another type");
+      }
+      return this;
+    }
+  }
 
   /** Parses a message without copying it, because requests can be large. */
   public MessageFields(byte[] message) throws MalformedMessageException {
@@ -45,11 +55,9 @@ public final class MessageFields {
     }
   }
 
-  /** Returns the numbers of the fields that the message has. */
-  public List<Integer> ids() {
-    List<Integer> ids = new ArrayList<>();
-    fields.forEach(field -> ids.add(field.id()));
-    return ids;
+  /** Whether the message has no other fields than these. */
+  public boolean hasOnly(Set<Integer> ids) {
+    return fields.stream().allMatch(field -> ids.contains(field.id()));
   }
 
   public long number(int id) throws MalformedMessageException {
@@ -66,24 +74,21 @@ public final class MessageFields {
 
   /** Returns all values of a repeated field of texts or messages. */
   public List<ByteString> repeated(int id) throws MalformedMessageException {
-    return all(id, WIRETYPE_LENGTH_DELIMITED).stream().map(Field::content).toList();
+    List<ByteString> values = new ArrayList<>();
+    for (Field field : fields) {
+      if (field.id() == id) {
+        values.add(field.as(WIRETYPE_LENGTH_DELIMITED).content());
+      }
+    }
+    return values;
   }
 
   private Field last(int id, int type) throws MalformedMessageException {
-    List<Field> all = all(id, type);
-    return all.isEmpty() ? new Field(id, type, 0, ByteString.EMPTY) : all.get(all.size() - 1);
-  }
-
-  private List<Field> all(int id, int type) throws MalformedMessageException {
-    List<Field> found = new ArrayList<>(1);
-    for (Field field : fields) {
-      if (field.id() == id) {
-        if (field.type() != type) {
-          throw new MalformedMessageException("field " + id + " is of another type");
-        }
-        found.add(field);
+    for (int i = fields.size() - 1; i >= 0; i--) {
+      if (fields.get(i).id() == id) {
+        return fields.get(i).as(type);
       }
     }
-    return found;
+    return Field.MISSING;
   }
 }
