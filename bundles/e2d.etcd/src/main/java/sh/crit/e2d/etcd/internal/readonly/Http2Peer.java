@@ -94,6 +94,7 @@ final class Http2Peer {
       }
       ByteBuf whole = Unpooled.copiedBuffer(encoded.outboundMessages().toArray(new ByteBuf[0]));
       whole.readBytes(out, whole.readableBytes());
+      out.flush();
     } catch (IOException e) {
       throw new Http2Exception(Http2Error.INTERNAL_ERROR, e.getMessage(), e);
     } finally {

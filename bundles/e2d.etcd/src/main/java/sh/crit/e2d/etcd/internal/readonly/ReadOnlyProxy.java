@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.handler.codec.http2.Http2Exception;
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -134,18 +135,17 @@ public final class ReadOnlyProxy implements AutoCloseable {
     Socket link = new Socket(Proxy.NO_PROXY);
     sockets.add(link);
     try {
-      SSLSocket etcd = connect(link, user, http2 ? "h2" : "http/1.1");
       if (!http2) {
-        page(in, client.getOutputStream(), etcd);
+        page(in, client.getOutputStream(), connect(link, user, "http/1.1"));
       } else if (Arrays.equals(in.readNBytes(PREFACE.length), PREFACE)) {
+        Http2Peer caller = new Http2Peer(in, client.getOutputStream());
+        SSLSocket etcd = connect(link, user, "h2");
         client.setSoTimeout(0);
         etcd.setSoTimeout(0);
-        etcd.getOutputStream().write(PREFACE);
-        Http2Relay relay =
-            new Http2Relay(
-                new Http2Peer(in, client.getOutputStream()),
-                new Http2Peer(etcd.getInputStream(), etcd.getOutputStream()),
-                node);
+        // The preface leaves with the first frame, because etcd allows two seconds between them.
+        OutputStream out = new BufferedOutputStream(etcd.getOutputStream(), 1024);
+        out.write(PREFACE);
+        Http2Relay relay = new Http2Relay(caller, new Http2Peer(etcd.getInputStream(), out), node);
         threads.newThread(() -> answer(relay, plain)).start();
         relay.requests();
       }
