@@ -79,8 +79,7 @@ public final class Keys {
           .defaultInWords("[detected](#addresses)")
           .inAlpha()
           .means(
-              "Other nodes and clients reach this node at this address. If a change needs"
-                  + " a restart, as one between IPv4 and IPv6 does, `e2d status` says so.");
+              "Other nodes and clients reach this node at this address. Some changes, such as from IPv4 to IPv6, need a restart. `e2d status` then says so.");
 
   public static final Key<Integer> CLUSTER_SIZE =
       key("cluster.size", "E2D_REQUIRED_CLUSTER_SIZE", Syntax.parsed(NUMBER, ClusterValues::size))
@@ -99,8 +98,7 @@ public final class Keys {
           .hidden()
           .property("clusterToken", Pid.CORE)
           .means(
-              "Only nodes with the same token form a cluster. This keeps clusters apart"
-                  + " whose nodes can reach each other.");
+              "Only nodes with the same token form a cluster. Give each cluster its own token if their nodes can reach each other.");
 
   public static final Key<Duration> BOOTSTRAP_TIMEOUT =
       key("cluster.bootstrapTimeout", "E2D_BOOTSTRAP_TIMEOUT", Syntax.DURATION)
@@ -109,8 +107,7 @@ public final class Keys {
           .formerly("discovery.bootstrapTimeout")
           .property("bootstrapTimeoutMillis", Pid.CORE)
           .means(
-              "If the node has no cluster after this time, its status asks for the"
-                  + " operator's help.");
+              "If the node has no cluster after this time, its status asks for the operator's help. A learner that has not caught up within this time is removed.");
 
   public static final Key<Duration> HEALTH_CHECK_INTERVAL =
       key("cluster.healthCheckInterval", "E2D_HEALTH_CHECK_INTERVAL", Syntax.DURATION)
@@ -353,8 +350,7 @@ public final class Keys {
           .property("backupIntervalMillis", Pid.WEB)
           .means(
               "A full backup is made this often. With `0`, backups are made only on"
-                  + " request. If this is not set and `deltaInterval` is at least as long as the"
-                  + " default, the default is twice `deltaInterval`.");
+                  + " request. If `deltaInterval` is 5 minutes or more, the default is twice `deltaInterval`.");
 
   public static final Key<Duration> SNAPSHOT_DELTA_INTERVAL =
       key("snapshot.deltaInterval", "E2D_SNAPSHOT_DELTA_INTERVAL", Syntax.DURATION_OR_OFF)
@@ -398,7 +394,7 @@ public final class Keys {
           .inAlpha()
           .property("format", Pid.SNAPSHOT)
           .means(
-              "With `e2d`, backups are written so that the [Go program](#v1alpha1) can"
+              "The choices are `sealed` and `e2d`. With `e2d`, backups are written so that the [Go program](#v1alpha1) can"
                   + " restore them. The compression must then be `none` or `gzip`.");
 
   public static final Key<Duration> KEEP_ALL =
@@ -533,7 +529,8 @@ public final class Keys {
       key("alerts.after", "E2D_ALERTS_AFTER", Syntax.DURATION_OR_OFF)
           .byDefault("1m")
           .property("alertAfterMillis", Pid.WEB)
-          .means("An alert is sent when a change has lasted for this long.");
+          .means(
+              "An alert is sent when a problem has lasted for this long, and again when it has been over for this long.");
 
   public static final Key<Optional<Path>> PLUGINS_SIGNERS =
       key("plugins.signers", "E2D_PLUGINS_SIGNERS", Syntax.PEM_FILE)
