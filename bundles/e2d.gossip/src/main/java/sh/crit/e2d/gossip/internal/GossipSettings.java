@@ -24,8 +24,9 @@ record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, 
   }
 
   static GossipSettings of(Config config) throws E2dException {
+    String bindHost = config.bindHost().isBlank() ? "0.0.0.0" : config.bindHost().trim();
     return new GossipSettings(
-        address("listen.gossip", config.bindHost().trim(), config.bindPort()),
+        address("listen.gossip", bindHost, config.bindPort()),
         address("host", config.advertisedHost().trim(), config.advertisedPort()),
         config.caKey().isBlank() ? Optional.empty() : Optional.of(Path.of(config.caKey())),
         config.plaintext());
@@ -48,16 +49,16 @@ record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, 
   @ObjectClassDefinition(name = "e2d gossip")
   public @interface Config {
     @AttributeDefinition(description = "The host to listen on; 0.0.0.0 and :: mean all interfaces")
-    String bindHost();
+    String bindHost() default "0.0.0.0";
 
     @AttributeDefinition(description = "The TCP port to listen on")
-    int bindPort();
+    int bindPort() default 7980;
 
     @AttributeDefinition(description = "The host that peers connect to")
     String advertisedHost() default "";
 
     @AttributeDefinition(description = "The port that peers connect to")
-    int advertisedPort();
+    int advertisedPort() default 7980;
 
     @AttributeDefinition(description = "PEM file of the CA key; empty: gossip is not secured")
     String caKey() default "";

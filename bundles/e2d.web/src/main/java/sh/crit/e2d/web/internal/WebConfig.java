@@ -13,10 +13,10 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 public @interface WebConfig {
   @AttributeDefinition(
       description = "The address of health and metrics; 0.0.0.0 for every interface")
-  String host();
+  String host() default "127.0.0.1";
 
   @AttributeDefinition(description = "Their port")
-  int port();
+  int port() default 7981;
 
   @AttributeDefinition(description = "Host and port of the status page on loopback")
   String loopbackAddress() default "";
@@ -43,7 +43,7 @@ public @interface WebConfig {
   String key() default "";
 
   @AttributeDefinition(description = "Between backups; 0 for none by schedule")
-  long backupIntervalMillis();
+  long backupIntervalMillis() default 0;
 
   @AttributeDefinition(
       description = "The URL that alerts are posted to",
@@ -51,7 +51,7 @@ public @interface WebConfig {
   String alertWebhook() default "";
 
   @AttributeDefinition(description = "json, slack or alertmanager")
-  String alertFormat();
+  String alertFormat() default "json";
 
   @AttributeDefinition(
       description = "The line of the shell that is run for each alert",
@@ -59,5 +59,5 @@ public @interface WebConfig {
   String alertCommand() default "";
 
   @AttributeDefinition(description = "How long a change has to last")
-  long alertAfterMillis();
+  long alertAfterMillis() default 60_000;
 }

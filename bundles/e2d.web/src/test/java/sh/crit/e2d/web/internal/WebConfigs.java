@@ -12,23 +12,10 @@ import sh.crit.e2d.web.internal.monitor.Sources;
 
 /** Starts the service as Config Admin would. */
 final class WebConfigs {
-  private static final Map<String, Object> USUAL =
-      Map.of(
-          "host",
-          "127.0.0.1",
-          "port",
-          0,
-          "backupIntervalMillis",
-          0L,
-          "alertFormat",
-          "json",
-          "alertAfterMillis",
-          60_000L);
-
   private WebConfigs() {}
 
   /**
-   * @param properties those that differ from the usual ones
+   * @param properties those that differ from the defaults
    */
   static WebService start(
       Map<String, Object> properties, Path dataDir, Sources sources, Optional<ClusterKeys> keys)
@@ -38,8 +25,7 @@ final class WebConfigs {
             WebConfig.class.getClassLoader(),
             new Class<?>[] {WebConfig.class},
             (proxy, method, arguments) ->
-                properties.getOrDefault(
-                    method.getName(), USUAL.getOrDefault(method.getName(), "")));
+                properties.getOrDefault(method.getName(), method.getDefaultValue()));
     NodeFiles files = new NodeFiles(dataDir);
     Files.createDirectories(files.home());
     return new WebService((WebConfig) config, files, "1.2.3", sources, () -> keys);

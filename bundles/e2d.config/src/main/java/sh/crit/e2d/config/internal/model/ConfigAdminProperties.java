@@ -18,8 +18,9 @@ import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.schema.Pid;
 
 /**
- * Converts the configuration to properties for Config Admin. Every property is always present,
- * because the components have no defaults of their own; "" means not set.
+ * Converts the configuration to properties for Config Admin. Every property is always present, and
+ * "" means not set. The defaults in the annotations of components only serve other writers, which
+ * have always been allowed to leave properties out. A new property needs none.
  */
 public final class ConfigAdminProperties {
   /** PIDs that exist only if a key is set. */

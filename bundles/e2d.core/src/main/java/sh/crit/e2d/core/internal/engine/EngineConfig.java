@@ -82,9 +82,9 @@ public record EngineConfig(
     return Stream.of(config.peerUrl(), config.clientUrl()).anyMatch(u -> u.startsWith("https:"));
   }
 
-  /** The advertised gossip address. The property always includes the port. */
+  /** The advertised gossip address. */
   public static HostPort gossip(CoreConfig config) {
-    return HostPort.parse(config.gossipAddress(), 1);
+    return HostPort.parse(config.gossipAddress(), 7980);
   }
 
   /** The configuration of core from Config Admin. Durations are in milliseconds. */
@@ -98,23 +98,23 @@ public record EngineConfig(
     String dataDir();
 
     @AttributeDefinition(description = "1, 3, 5 or 7")
-    int requiredClusterSize();
+    int requiredClusterSize() default 1;
 
     @AttributeDefinition(description = "separates clusters whose nodes can reach each other")
-    String clusterToken();
+    String clusterToken() default "e2d";
 
     @AttributeDefinition(
         description = "time without a cluster until the node asks for the operator")
-    long bootstrapTimeoutMillis();
+    long bootstrapTimeoutMillis() default 1_800_000;
 
     @AttributeDefinition(description = "interval between checks of a healthy cluster")
-    long healthCheckIntervalMillis();
+    long healthCheckIntervalMillis() default 60_000;
 
     @AttributeDefinition(description = "time after which an unreachable member is removed")
-    long healthCheckTimeoutMillis();
+    long healthCheckTimeoutMillis() default 300_000;
 
     @AttributeDefinition(description = "recovery from a lost majority: automatic or manual")
-    String recovery();
+    String recovery() default "automatic";
 
     @AttributeDefinition(description = "advertised etcd peer URL")
     String peerUrl();
@@ -126,7 +126,7 @@ public record EngineConfig(
     String gossipAddress();
 
     @AttributeDefinition(description = "the discovery provider's type")
-    String discoveryType();
+    String discoveryType() default "static";
 
     @AttributeDefinition(description = "selects nodes in discovery, key=value")
     String[] discoveryMatches() default {};
@@ -138,6 +138,6 @@ public record EngineConfig(
     String follow() default "";
 
     @AttributeDefinition(description = "whether the node defragments etcd's database by itself")
-    boolean defragmenting();
+    boolean defragmenting() default true;
   }
 }

@@ -131,16 +131,16 @@ public record BackupSettings(
     String url();
 
     @AttributeDefinition(description = "time between backups; 0 for manual backups only")
-    long intervalMillis();
+    long intervalMillis() default 300_000;
 
     @AttributeDefinition(description = "none, gzip or zstd")
-    String compression();
+    String compression() default "gzip";
 
     @AttributeDefinition(description = "whether backups are encrypted; needs caKey")
     boolean encryption();
 
     @AttributeDefinition(description = "sealed, or e2d for backups that the Go program can restore")
-    String format();
+    String format() default "sealed";
 
     @AttributeDefinition(description = "PEM file of the CA's key; empty for none")
     String caKey() default "";
@@ -155,16 +155,16 @@ public record BackupSettings(
     long drillIntervalMillis();
 
     @AttributeDefinition(description = "how long every backup is kept")
-    long keepAllMillis();
+    long keepAllMillis() default 3_600_000;
 
     @AttributeDefinition(description = "how long one backup an hour is kept")
-    long keepHourlyMillis();
+    long keepHourlyMillis() default 86_400_000;
 
     @AttributeDefinition(description = "how long one backup a day is kept")
-    long keepDailyMillis();
+    long keepDailyMillis() default 2_592_000_000L;
 
     @AttributeDefinition(description = "how many verified backups are kept regardless of age")
-    int keepAtLeast();
+    int keepAtLeast() default 3;
 
     @AttributeDefinition(
         description = "how soon changes are stored between backups, for example 2000; 0 for never")
