@@ -96,7 +96,7 @@ final class PeerBackups {
       return database.fetched();
     } finally {
       if (!whole) {
-        RestoreDirectory.delete(to);
+        RestoreWorkspace.delete(to);
       }
     }
   }
@@ -207,7 +207,7 @@ final class PeerBackups {
         }
       }
     } catch (IOException e) {
-      throw RestoreDirectory.unusable(to, e);
+      throw RestoreWorkspace.unusable(to, e);
     }
     if (written != bytes || !Sha256.hex(digest.digest()).equals(holder.database().sha256())) {
       String why = "what " + holder.node().name() + " sent does not match its checksum";

@@ -32,7 +32,7 @@ import sh.crit.e2d.spi.standby.Standbys;
 public final class StoreRestorer implements Restorer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRestorer.class);
 
-  private final RestoreDirectory directory;
+  private final RestoreWorkspace directory;
   private final Supplier<Optional<Backups>> backups;
   private final Supplier<Optional<Snapshots>> snapshots;
   private final EtcdRestore restore;
@@ -76,7 +76,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
       EtcdContent content,
       Peers others,
       Listener listener) {
-    this.directory = new RestoreDirectory(files.restore());
+    this.directory = new RestoreWorkspace(files.restore());
     this.backups = backups;
     this.snapshots = snapshots;
     this.restore = restore;
@@ -144,7 +144,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     if (unreadable.isPresent()) {
       Path database = directory.prepared(ballot).resolveSibling("received.db");
       make(ballot, name, database, peers.fetch(ballot.backup(), database, unreadable.get()));
-      RestoreDirectory.delete(database);
+      RestoreWorkspace.delete(database);
     }
   }
 
@@ -266,8 +266,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     }
   }
 
-  private RestoreMarker marker(Ballot ballot) {
-    return new RestoreMarker(ballot, clusterOf(ballot.backup()));
+  private OriginMarker marker(Ballot ballot) {
+    return new OriginMarker(ballot, clusterOf(ballot.backup()));
   }
 
   /** Empty if it is unknown, as for another program's backup; a restore does not depend on it. */

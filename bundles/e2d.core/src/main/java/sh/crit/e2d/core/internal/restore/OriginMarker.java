@@ -19,14 +19,14 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 /**
  * Tells where a restored cluster comes from, so that its backups replace those of the former one.
  */
-final class RestoreMarker {
+final class OriginMarker {
   private static final String VOLATILE = "/_e2d";
   private static final String MARKER = VOLATILE + "/snapshot";
 
   private final String json;
 
   /** The cluster that made the backup may be unknown. */
-  RestoreMarker(Ballot ballot, Optional<String> origin) {
+  OriginMarker(Ballot ballot, Optional<String> origin) {
     Map<String, String> marker = new TreeMap<>();
     marker.put("backup", ballot.backup());
     if (ballot.instead() != 0) {
@@ -45,7 +45,7 @@ final class RestoreMarker {
     try {
       DurableFile.replace(file, json);
     } catch (IOException e) {
-      throw RestoreDirectory.unusable(file, e);
+      throw RestoreWorkspace.unusable(file, e);
     }
   }
 

@@ -18,12 +18,12 @@ import sh.crit.e2d.files.Sha256;
  * Holds the files of a restore until they are complete. Leftovers of an earlier attempt can be made
  * again at any time, so they may be deleted.
  */
-final class RestoreDirectory {
-  private static final Logger LOG = LoggerFactory.getLogger(RestoreDirectory.class);
+final class RestoreWorkspace {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreWorkspace.class);
 
   private final Path root;
 
-  RestoreDirectory(Path root) {
+  RestoreWorkspace(Path root) {
     this.root = root;
   }
 
