@@ -64,18 +64,18 @@ public enum Command {
   SNAPSHOT_VERIFY(
       Group.BACKUP,
       "snapshot verify",
-      "reads a backup back and verifies it; without ID the newest",
-      "[ID]"),
+      "reads a backup back and verifies it; without BACKUP the newest",
+      "[BACKUP]"),
   SNAPSHOT_DRILL(
       Group.BACKUP,
       "snapshot drill",
-      "restore test: restores a backup into a temporary etcd and compares; without ID the newest",
-      "[ID]"),
+      "restore test: restores a backup into a temporary etcd and compares; without BACKUP the newest",
+      "[BACKUP]"),
   SNAPSHOT_COPY(
       Group.BACKUP,
       "snapshot copy",
-      "copies a backup and the later changes to another store; without ID the newest",
-      "[ID]",
+      "copies a backup and the later changes to another store; without BACKUP the newest",
+      "[BACKUP]",
       Flag.URL),
   SNAPSHOT_PRUNE(
       Group.BACKUP,
@@ -92,9 +92,9 @@ public enum Command {
   RESTORE(
       Group.BACKUP,
       "restore",
-      "restores the whole cluster from a backup; with --to, only unpacks one, without ID the"
+      "restores the whole cluster from a backup; with --to, only unpacks one, without BACKUP the"
           + " newest",
-      "[ID]",
+      "[BACKUP]",
       Flag.TO,
       Flag.AT,
       Flag.CONFIRM,

@@ -14,7 +14,7 @@ public enum Flag {
   ALL("", "--all", "", "applies to every member of the cluster"),
   FORCE("", "--force", "", "does not wait for the other cluster or its store"),
   WITHOUT_BACKUP("", "--without-backup", "", "skips the backup that is made first"),
-  CONFIRM("", "--confirm", "ID", "carries out the plan with this ID; without it, shows the plan"),
+  CONFIRM("", "--confirm", "PLAN", "carries out the plan with this ID; without it, shows the plan"),
   REPLACE_NEWER("", "--replace-newer", "", "may replace a newer backup, or one of another cluster"),
   DRY_RUN("", "--dry-run", "", "only shows what would be done"),
   URL("", "--url", "URL", "URL of the other store, like snapshot.file"),

@@ -260,7 +260,7 @@ class OrdersTest {
   void showsUsageAndHelp() throws IOException {
     assertEquals(
         """
-        usage: e2d recover [-o text|json] --from NODE [--confirm ID] [--without-backup]
+        usage: e2d recover [-o text|json] --from NODE [--confirm PLAN] [--without-backup]
         the cluster continues with the data of this node alone
         """,
         command("recover", "--help").out());

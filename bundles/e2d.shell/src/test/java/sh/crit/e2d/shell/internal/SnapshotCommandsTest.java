@@ -288,7 +288,7 @@ class SnapshotCommandsTest {
     assertEquals(
         "e2d: restore: needs the ID of a backup (see e2d snapshot list) or --at TIME to restore"
             + " the running cluster; with --to DIR it unpacks one into a new data directory;"
-            + " usage: restore [ID] [-o text|json] [--to DIR] [--at TIME] [--confirm ID]"
+            + " usage: restore [BACKUP] [-o text|json] [--to DIR] [--at TIME] [--confirm PLAN]"
             + " [--without-backup]\n",
         command("restore").err());
     assertTrue(
@@ -312,7 +312,7 @@ class SnapshotCommandsTest {
   void showsUsageAndHelp() throws IOException {
     String all = command("snapshot", "--help").out();
     assertTrue(all.startsWith("usage: e2d snapshot [-o text|json] [--replace-newer]\n"), all);
-    assertTrue(all.contains("\nusage: e2d snapshot copy [ID] [-o text|json] --url URL\n"), all);
+    assertTrue(all.contains("\nusage: e2d snapshot copy [BACKUP] [-o text|json] --url URL\n"), all);
     assertEquals(
         """
         usage: e2d:snapshot prune [-o text|json] [--dry-run]

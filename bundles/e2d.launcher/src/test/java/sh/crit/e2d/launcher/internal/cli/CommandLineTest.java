@@ -78,7 +78,7 @@ class CommandLineTest {
         "remove~e2d remove needs NAME; usage: e2d remove [FLAGS] NAME",
         "remove n1 n2~e2d remove takes one NAME, but got n2 as well",
         "remove n1 --force~unknown flag --force of e2d remove; see e2d help",
-        "remove n1 --confirm~--confirm needs a value: --confirm ID",
+        "remove n1 --confirm~--confirm needs a value: --confirm PLAN",
         "remove n1 --confirm=~--confirm must be ID, not ''",
         "remove n1 --confirm -o json~--confirm must be ID, not '-o'",
         "move-leader n1 n2~e2d move-leader takes one NAME, but got n2 as well",
@@ -100,11 +100,11 @@ class CommandLineTest {
         "snapshot --replace-newer prune~e2d snapshot prune has no flag --replace-newer; see e2d"
             + " help",
         "snapshot copy~e2d snapshot copy needs --url; usage: e2d snapshot copy --url URL [FLAGS]"
-            + " [ID]",
+            + " [BACKUP]",
         "snapshot copy --url --to~--url must be URL, not '--to'",
         "restore~e2d restore needs the ID of a backup (see e2d snapshot list) or --at TIME"
             + " to restore the running cluster; with --to DIR it unpacks one into a new data"
-            + " directory; usage: e2d restore [FLAGS] [ID]",
+            + " directory; usage: e2d restore [FLAGS] [BACKUP]",
         "restore --to x a b~e2d restore takes one ID, but got b as well",
         "restore --to --at~--to must be DIR, not '--at'",
         "restore -t x~--timeout must be SECONDS, not 'x'",
@@ -153,7 +153,7 @@ class CommandLineTest {
     Invocation call = parse("recover", "--help");
     String help = Help.text(call.arguments());
     assertTrue(help.startsWith("usage: e2d recover --from NODE [FLAGS]\n"), help);
-    assertTrue(help.contains("\n  --confirm ID               carries out the plan"), help);
+    assertTrue(help.contains("\n  --confirm PLAN             carries out the plan"), help);
     assertTrue(help.contains("\n  -c, --config FILE          the node's"), help);
     assertTrue(
         Help.text(List.of()).contains("\n  move-leader     moves leadership to the named member"));

@@ -45,32 +45,32 @@ class CallTest {
         "shutdown~ --yes=1       ~ shutdown: --yes takes no value; usage: shutdown [-o text|json]"
             + " [--yes]",
         "remove  ~ -o json       ~ remove: needs NAME; usage: remove NAME [-o text|json] [--confirm"
-            + " ID] [--without-backup]",
+            + " PLAN] [--without-backup]",
         "remove  ~ a b           ~ remove: does not accept \"b\"; usage: remove NAME [-o text|json]"
-            + " [--confirm ID] [--without-backup]",
+            + " [--confirm PLAN] [--without-backup]",
         "remove  ~ a --force     ~ remove: does not accept \"--force\"; usage: remove NAME [-o"
-            + " text|json] [--confirm ID] [--without-backup]",
+            + " text|json] [--confirm PLAN] [--without-backup]",
         "remove  ~ a --confirm   ~ remove: --confirm needs a value; usage: remove NAME [-o"
-            + " text|json] [--confirm ID] [--without-backup]",
+            + " text|json] [--confirm PLAN] [--without-backup]",
         "remove  ~ a --confirm=  ~ remove: --confirm needs a value, not \"\"; usage: remove NAME"
-            + " [-o text|json] [--confirm ID] [--without-backup]",
+            + " [-o text|json] [--confirm PLAN] [--without-backup]",
         "remove  ~ a --confirm -o json ~ remove: --confirm needs a value, not \"-o\"; usage: remove"
-            + " NAME [-o text|json] [--confirm ID] [--without-backup]",
+            + " NAME [-o text|json] [--confirm PLAN] [--without-backup]",
         "move-leader ~ ''        ~ move-leader: NAME is empty; usage: move-leader [NAME] [-o"
             + " text|json]",
         "pause   ~ n1            ~ pause: does not accept \"n1\"; usage: pause [-o text|json]",
         "pause   ~ --confirm 1   ~ pause: does not accept \"--confirm\"; usage: pause [-o"
             + " text|json]",
         "leave   ~ n1            ~ leave: does not accept \"n1\"; usage: leave [-o text|json]"
-            + " [--confirm ID] [--without-backup]",
+            + " [--confirm PLAN] [--without-backup]",
         "defrag  ~ all           ~ defrag: does not accept \"all\"; usage: defrag [-o text|json]"
             + " [--all] [--without-backup]",
         "bootstrap ~ -o json     ~ bootstrap: needs --new; usage: bootstrap [-o text|json] --new"
-            + " [--confirm ID]",
+            + " [--confirm PLAN]",
         "recover ~ --confirm 1   ~ recover: needs --from NODE; usage: recover [-o text|json] --from"
-            + " NODE [--confirm ID] [--without-backup]",
+            + " NODE [--confirm PLAN] [--without-backup]",
         "recover ~ n1            ~ recover: does not accept \"n1\"; usage: recover [-o text|json]"
-            + " --from NODE [--confirm ID] [--without-backup]",
+            + " --from NODE [--confirm PLAN] [--without-backup]",
       })
   void mistakesAreOneLineAndExitCodeTwo(String verb, String arguments, String message) {
     CommandFailure failure =
