@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.model.IndexModel;
 import sh.crit.e2d.db.internal.txn.Attempt;
 import sh.crit.e2d.db.internal.txn.OpenTable;
@@ -15,7 +15,7 @@ import sh.crit.e2d.db.internal.txn.Scope;
 
 /** Deletes a row by its key, also one that cannot be read. */
 final class Deletion {
-  private static final ByteString SEPARATOR = Keys.terminated(List.of(ByteString.EMPTY));
+  private static final ByteString SEPARATOR = KeyBytes.terminated(List.of(ByteString.EMPTY));
 
   private Deletion() {}
 

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.query.BoundFilter;
 import sh.crit.e2d.db.internal.schema.TableState;
 import sh.crit.e2d.db.internal.txn.OpenTable;
@@ -29,7 +29,7 @@ final class Mirror implements Reader {
   private final OpenTable table;
   private final TableState state;
   private final BoundFilter condition;
-  private final NavigableMap<ByteString, KeyValue> keys = new TreeMap<>(Keys.ORDER);
+  private final NavigableMap<ByteString, KeyValue> keys = new TreeMap<>(KeyBytes.ORDER);
 
   /** Rows that were asked for, unless somebody could change them. */
   private final Map<ByteString, Object> objects = new ConcurrentHashMap<>();

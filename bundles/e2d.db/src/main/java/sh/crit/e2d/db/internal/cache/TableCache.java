@@ -18,7 +18,7 @@ import sh.crit.e2d.db.Query;
 import sh.crit.e2d.db.cache.Cache;
 import sh.crit.e2d.db.cache.View;
 import sh.crit.e2d.db.internal.ArgumentChecks;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.query.Binder;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
@@ -87,7 +87,7 @@ public final class TableCache<T> implements Cache<T>, CacheUpdater.Rows {
       all.addAll(page.getKvsList());
       more = page.getMore();
       if (more) {
-        left = new KeyRange(Keys.after(all.get(all.size() - 1).getKey()), left.to());
+        left = new KeyRange(KeyBytes.after(all.get(all.size() - 1).getKey()), left.to());
       }
     }
     return new All(new CacheUpdater.Present(reader.revision(), reader.cluster()), all);

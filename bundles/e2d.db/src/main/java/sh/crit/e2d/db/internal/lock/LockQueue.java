@@ -14,7 +14,7 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.etcd.Etcd;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.watch.Feed;
 
@@ -102,7 +102,7 @@ final class LockQueue {
     return etcd.range(
         RangeRequest.newBuilder()
             .setKey(prefix)
-            .setRangeEnd(Keys.endOf(prefix))
+            .setRangeEnd(KeyBytes.endOf(prefix))
             .setMaxCreateRevision(newest)
             .setSortTarget(SortTarget.CREATE)
             .setSortOrder(order)
@@ -117,6 +117,6 @@ final class LockQueue {
 
   /** Watches the queue after a revision. */
   Feed feed(long after) {
-    return new Feed(etcd, new KeyRange(prefix, Keys.endOf(prefix)), after);
+    return new Feed(etcd, new KeyRange(prefix, KeyBytes.endOf(prefix)), after);
   }
 }

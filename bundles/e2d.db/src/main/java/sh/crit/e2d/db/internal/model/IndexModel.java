@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import sh.crit.e2d.db.Index;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.key.Parts;
 
 /** An index or a unique constraint. */
@@ -42,7 +42,7 @@ public record IndexModel(String name, boolean unique, List<FieldPath> fields, In
   public List<ByteString> values(Map<String, Object> document, FieldHasher hiding) {
     if (many()) {
       return fields.get(0).parts(document).stream()
-          .map(part -> Keys.terminated(List.of(hiding.hide(fields.get(0), part))))
+          .map(part -> KeyBytes.terminated(List.of(hiding.hide(fields.get(0), part))))
           .toList();
     }
     List<ByteString> parts = new ArrayList<>(fields.size());
@@ -53,6 +53,6 @@ public record IndexModel(String name, boolean unique, List<FieldPath> fields, In
       }
       parts.add(hiding.hide(field, part));
     }
-    return List.of(Keys.terminated(parts));
+    return List.of(KeyBytes.terminated(parts));
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.ArgumentChecks;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 
 /**
  * The model of a table.
@@ -45,7 +45,7 @@ public record TableModel(
     for (FieldPath field : key) {
       parts.add(part(field, field.in(document)));
     }
-    return Keys.join(parts);
+    return KeyBytes.join(parts);
   }
 
   /** Returns the values of a row's key for messages. */
@@ -81,7 +81,7 @@ public record TableModel(
     for (int i = 0; i < values.length; i++) {
       parts.add(Operands.part(this, key.get(i), values[i]));
     }
-    return Keys.join(parts);
+    return KeyBytes.join(parts);
   }
 
   private E2dbException badKey(Object... values) {

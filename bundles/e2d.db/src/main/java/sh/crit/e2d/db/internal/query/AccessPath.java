@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.model.FieldPath;
 import sh.crit.e2d.db.internal.model.IndexModel;
 import sh.crit.e2d.db.internal.txn.KeyRange;
@@ -51,7 +51,7 @@ record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps g
                     range.and(
                         reverse
                             ? new KeyRange(ByteString.EMPTY, place)
-                            : new KeyRange(Keys.after(place), range.to())))
+                            : new KeyRange(KeyBytes.after(place), range.to())))
             .filter(range -> !range.isEmpty())
             .toList();
     return new AccessPath(index, left, gaps);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import sh.crit.e2d.db.Filter.Comparison;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.key.Parts;
 import sh.crit.e2d.db.internal.model.FieldPath;
 
@@ -45,7 +45,7 @@ public sealed interface BoundFilter {
           + " "
           + parts.size()
           + " "
-          + Keys.join(parts).toStringUtf8();
+          + KeyBytes.join(parts).toStringUtf8();
     }
 
     private boolean startsWith(ByteString part) {
@@ -56,7 +56,7 @@ public sealed interface BoundFilter {
       if (part.equals(Parts.NULL) || parts.get(0).equals(Parts.NULL)) {
         return false;
       }
-      int order = Keys.ORDER.compare(part, parts.get(0));
+      int order = KeyBytes.ORDER.compare(part, parts.get(0));
       return switch (comparison) {
         case LT -> order < 0;
         case LE -> order <= 0;

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.db.Filter.Comparison;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.key.Parts;
 import sh.crit.e2d.db.internal.model.FieldPath;
 import sh.crit.e2d.db.internal.model.IndexModel;
@@ -68,7 +68,7 @@ final class Candidate {
   }
 
   private KeyRange nullsAfterPrefix() {
-    return OpenTable.below(prefix().concat(Keys.terminated(List.of(ByteString.EMPTY))));
+    return OpenTable.below(prefix().concat(KeyBytes.terminated(List.of(ByteString.EMPTY))));
   }
 
   private boolean takeEqual(FieldPath field, List<BoundFilter> terms) {
@@ -100,7 +100,7 @@ final class Candidate {
   private ByteString prefix() {
     ByteString base = AccessPath.prefix(table, secret, index);
     boolean whole = index.isEmpty() && equal.size() == fields.size();
-    return base.concat(whole ? Keys.join(equal) : Keys.terminated(equal));
+    return base.concat(whole ? KeyBytes.join(equal) : KeyBytes.terminated(equal));
   }
 
   private KeyRange all() {
@@ -118,7 +118,7 @@ final class Candidate {
       return in.get().parts().stream()
           .map(part -> exactly(field, hidden(field, part)))
           .distinct()
-          .sorted(Comparator.comparing(KeyRange::from, Keys.ORDER))
+          .sorted(Comparator.comparing(KeyRange::from, KeyBytes.ORDER))
           .toList();
     }
     if (field.encrypted() || field.collection()) {
@@ -144,7 +144,7 @@ final class Candidate {
     if (ends(field)) {
       return KeyRange.of(key);
     }
-    ByteString terminated = key.concat(Keys.terminated(List.of(ByteString.EMPTY)));
+    ByteString terminated = key.concat(KeyBytes.terminated(List.of(ByteString.EMPTY)));
     boolean single = index.isPresent() && index.get().unique() && equal.size() + 1 == fields.size();
     return single ? KeyRange.of(terminated) : OpenTable.below(terminated);
   }
@@ -152,8 +152,8 @@ final class Candidate {
   private Optional<KeyRange> range(FieldPath field, BoundFilter.Compare term) {
     ByteString prefix = prefix();
     ByteString part = prefix.concat(term.parts().get(0));
-    ByteString first = Keys.valuesOf(prefix);
-    ByteString end = Keys.endOf(prefix);
+    ByteString first = KeyBytes.valuesOf(prefix);
+    ByteString end = KeyBytes.endOf(prefix);
     // Nothing is less or greater than null.
     boolean none = term.parts().get(0).equals(Parts.NULL);
     KeyRange nothing = new KeyRange(end, end);
@@ -166,7 +166,7 @@ final class Candidate {
           Optional.of(none ? nothing : new KeyRange(exactly(field, term.parts().get(0)).to(), end));
       case GE -> Optional.of(none ? nothing : new KeyRange(part, end));
       case STARTS_WITH ->
-          Optional.of(none ? new KeyRange(first, end) : new KeyRange(part, Keys.endOf(part)));
+          Optional.of(none ? new KeyRange(first, end) : new KeyRange(part, KeyBytes.endOf(part)));
       default -> Optional.empty();
     };
   }

@@ -15,7 +15,7 @@ import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import sh.crit.e2d.db.Explanation;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.model.FieldPath;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
@@ -138,7 +138,7 @@ public final class Execution {
         stream(scan)
             .filter(row -> pending.isEmpty() || !pending.containsKey(row.key()))
             .filter(row -> plan.left().matches(row.document()));
-    Comparator<Row> ascending = Comparator.comparing(Row::place, Keys.ORDER);
+    Comparator<Row> ascending = Comparator.comparing(Row::place, KeyBytes.ORDER);
     Comparator<Row> order = spec.reverse() ? ascending.reversed() : ascending;
     Stream<Row> written =
         pending.entrySet().stream().flatMap(one -> fresh(List.of(access), one)).sorted(order);
@@ -160,7 +160,7 @@ public final class Execution {
     if (scans.stream().anyMatch(Scan::hasGaps)) {
       return withoutIndexes(after, wanted);
     }
-    Comparator<Placed> comparator = Comparator.comparing(Placed::place, Keys.ORDER);
+    Comparator<Placed> comparator = Comparator.comparing(Placed::place, KeyBytes.ORDER);
     if (spec.reverse()) {
       comparator = comparator.reversed();
     }
@@ -214,7 +214,7 @@ public final class Execution {
 
   private ByteString place(Row row) {
     List<ByteString> parts = order.stream().map(field -> field.part(row.document())).toList();
-    return Keys.terminated(parts).concat(row.key());
+    return KeyBytes.terminated(parts).concat(row.key());
   }
 
   long count() {

@@ -13,7 +13,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
@@ -223,7 +223,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     KeyRange rest =
         reverse
             ? new KeyRange(read.range().from(), last)
-            : new KeyRange(Keys.after(last), read.range().to());
+            : new KeyRange(KeyBytes.after(last), read.range().to());
     long all = read.answer().getCount();
     return List.of(read, SubRange.of(rest, all > found ? all - found : UNKNOWN));
   }

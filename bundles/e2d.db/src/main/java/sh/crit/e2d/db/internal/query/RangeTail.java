@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
@@ -56,13 +56,13 @@ final class RangeTail {
   private Stream<ByteString> cutsAlongFirstKey() {
     ByteString first = counted.getKvs(0).getKey();
     return IntStream.rangeClosed(1, first.size())
-        .mapToObj(length -> Keys.endOf(first.substring(0, length)));
+        .mapToObj(length -> KeyBytes.endOf(first.substring(0, length)));
   }
 
   /** Parts the keys of such a piece by the byte in which they began to differ. */
   private Stream<ByteString> cutsByLastByte() {
     ByteString same = piece.from().substring(0, piece.from().size() - 1);
-    return IntStream.rangeClosed(Keys.SEPARATOR, LAST_ASCII)
+    return IntStream.rangeClosed(KeyBytes.SEPARATOR, LAST_ASCII)
         .mapToObj(next -> same.concat(ByteString.copyFrom(new byte[] {(byte) next})));
   }
 
@@ -71,7 +71,7 @@ final class RangeTail {
     cuts.filter(cut -> piece.holds(cut) && !cut.equals(piece.from()))
         .distinct()
         .limit(MOST_CUTS)
-        .sorted(Keys.ORDER)
+        .sorted(KeyBytes.ORDER)
         .forEach(bounds::add);
     bounds.add(piece.to());
     List<RangeResponse> answers =

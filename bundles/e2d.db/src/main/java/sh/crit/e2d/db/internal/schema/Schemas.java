@@ -19,7 +19,7 @@ import sh.crit.e2d.db.internal.codec.RowCodec;
 import sh.crit.e2d.db.internal.codec.Sealer;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.etcd.Requests;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.key.Layout;
 import sh.crit.e2d.db.internal.model.TableModel;
 
@@ -100,7 +100,7 @@ public final class Schemas {
   public List<TableInfo> tables() {
     ByteString prefix = layout.tables();
     List<TableInfo> tables = new ArrayList<>();
-    etcd.range(RangeRequest.newBuilder().setKey(prefix).setRangeEnd(Keys.endOf(prefix)).build())
+    etcd.range(RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyBytes.endOf(prefix)).build())
         .getKvsList()
         .forEach(
             kv -> {

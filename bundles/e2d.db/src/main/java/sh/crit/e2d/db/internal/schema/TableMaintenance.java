@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.etcd.Requests;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.model.IndexModel;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
@@ -183,7 +183,7 @@ public final class TableMaintenance {
     ByteString start = prefix.concat(ByteString.copyFromUtf8(from));
     return Pages.walk(
         etcd,
-        new KeyRange(start, Keys.endOf(prefix)),
+        new KeyRange(start, KeyBytes.endOf(prefix)),
         true,
         page -> {
           long wrong = repair.rows(table, page.stream().map(KeyValue::getKey).toList());
@@ -212,7 +212,7 @@ public final class TableMaintenance {
           DeleteRangeRequest some =
               DeleteRangeRequest.newBuilder()
                   .setKey(page.get(0).getKey())
-                  .setRangeEnd(Keys.after(page.get(page.size() - 1).getKey()))
+                  .setRangeEnd(KeyBytes.after(page.get(page.size() - 1).getKey()))
                   .build();
           delete(some, table, still);
           return page.size();

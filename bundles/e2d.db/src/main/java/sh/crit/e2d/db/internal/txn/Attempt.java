@@ -17,7 +17,7 @@ import java.util.Set;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.etcd.Etcd;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.schema.TableState;
 import sh.crit.e2d.db.internal.txn.WriteSet.Change;
 
@@ -152,7 +152,7 @@ public final class Attempt implements Reader {
     ByteString last = response.getKvs(response.getKvsCount() - 1).getKey();
     return request.getSortOrder() == RangeRequest.SortOrder.DESCEND
         ? new KeyRange(last, range.to())
-        : new KeyRange(range.from(), Keys.after(last));
+        : new KeyRange(range.from(), KeyBytes.after(last));
   }
 
   @Override

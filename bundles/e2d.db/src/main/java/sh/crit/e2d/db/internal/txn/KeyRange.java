@@ -9,28 +9,28 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 
 /** The keys from the first up to, but not including, the second. */
 public record KeyRange(ByteString from, ByteString to) {
   /** Returns the range of one key. */
   public static KeyRange of(ByteString key) {
-    return new KeyRange(key, Keys.after(key));
+    return new KeyRange(key, KeyBytes.after(key));
   }
 
   /** Whether it contains exactly one key. */
   public boolean isSingle() {
-    return to.size() == from.size() + 1 && to.equals(Keys.after(from));
+    return to.size() == from.size() + 1 && to.equals(KeyBytes.after(from));
   }
 
   /** Whether no key is in it. */
   public boolean isEmpty() {
-    return Keys.ORDER.compare(from, to) >= 0;
+    return KeyBytes.ORDER.compare(from, to) >= 0;
   }
 
   /** Whether a key is in it. */
   public boolean holds(ByteString key) {
-    return Keys.ORDER.compare(from, key) <= 0 && Keys.ORDER.compare(key, to) < 0;
+    return KeyBytes.ORDER.compare(from, key) <= 0 && KeyBytes.ORDER.compare(key, to) < 0;
   }
 
   /** Builds the request for the number of its keys. */
@@ -41,8 +41,8 @@ public record KeyRange(ByteString from, ByteString to) {
   /** Returns the intersection of two ranges. */
   public KeyRange and(KeyRange other) {
     return new KeyRange(
-        Keys.ORDER.compare(from, other.from) >= 0 ? from : other.from,
-        Keys.ORDER.compare(to, other.to) <= 0 ? to : other.to);
+        KeyBytes.ORDER.compare(from, other.from) >= 0 ? from : other.from,
+        KeyBytes.ORDER.compare(to, other.to) <= 0 ? to : other.to);
   }
 
   /**
@@ -51,9 +51,10 @@ public record KeyRange(ByteString from, ByteString to) {
    */
   static List<KeyRange> joined(List<KeyRange> ranges, int most) {
     List<KeyRange> apart = new ArrayList<>();
-    for (KeyRange next : ranges.stream().sorted(comparing(KeyRange::from, Keys.ORDER)).toList()) {
+    for (KeyRange next :
+        ranges.stream().sorted(comparing(KeyRange::from, KeyBytes.ORDER)).toList()) {
       KeyRange last = apart.isEmpty() ? null : apart.get(apart.size() - 1);
-      if (last != null && Keys.ORDER.compare(next.from, last.to) <= 0) {
+      if (last != null && KeyBytes.ORDER.compare(next.from, last.to) <= 0) {
         apart.set(apart.size() - 1, last.upTo(next));
       } else {
         apart.add(next);
@@ -77,7 +78,7 @@ public record KeyRange(ByteString from, ByteString to) {
   }
 
   private KeyRange upTo(KeyRange next) {
-    return new KeyRange(from, Keys.ORDER.compare(to, next.to) >= 0 ? to : next.to);
+    return new KeyRange(from, KeyBytes.ORDER.compare(to, next.to) >= 0 ? to : next.to);
   }
 
   private static int common(ByteString one, ByteString other) {

@@ -17,7 +17,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Index;
 import sh.crit.e2d.db.internal.codec.RowCodec;
 import sh.crit.e2d.db.internal.etcd.Etcd;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.key.Layout;
 import sh.crit.e2d.db.internal.model.IndexModel;
 import sh.crit.e2d.db.internal.model.TableModel;
@@ -252,7 +252,7 @@ public final class OpenTable {
     try {
       return model.keyOf(codec.decode(value));
     } catch (E2dbException e) {
-      if (e.reason() == Reason.BAD_DATA && Keys.isKey(value)) {
+      if (e.reason() == Reason.BAD_DATA && KeyBytes.isKey(value)) {
         return value;
       }
       throw e;
@@ -282,6 +282,6 @@ public final class OpenTable {
 
   /** Returns the range of everything below a prefix. */
   public static KeyRange below(ByteString prefix) {
-    return new KeyRange(prefix, Keys.endOf(prefix));
+    return new KeyRange(prefix, KeyBytes.endOf(prefix));
   }
 }

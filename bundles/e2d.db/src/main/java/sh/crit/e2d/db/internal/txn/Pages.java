@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import sh.crit.e2d.db.internal.etcd.Etcd;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 
 /** Reads ranges of any length page by page, in requests that are each at the newest revision. */
 public final class Pages {
@@ -45,7 +45,7 @@ public final class Pages {
         return sum;
       }
       request
-          .setKey(Keys.after(read.getKvs(count - 1).getKey()))
+          .setKey(KeyBytes.after(read.getKvs(count - 1).getKey()))
           .setLimit(
               Math.max(1, Math.min(MOST_READ, READ_BYTES * count / read.getSerializedSize())));
     }

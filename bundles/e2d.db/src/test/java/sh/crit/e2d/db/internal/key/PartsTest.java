@@ -42,15 +42,15 @@ class PartsTest {
         assertEquals(
             expected,
             sign(
-                Keys.join(List.of(part.apply(a), behind)),
-                Keys.join(List.of(part.apply(b), other))),
+                KeyBytes.join(List.of(part.apply(a), behind)),
+                KeyBytes.join(List.of(part.apply(b), other))),
             () -> a + " and " + b + " with parts behind");
       }
     }
   }
 
   private static int sign(ByteString a, ByteString b) {
-    return Integer.signum(Keys.ORDER.compare(a, b));
+    return Integer.signum(KeyBytes.ORDER.compare(a, b));
   }
 
   private static int byCodePoint(String a, String b) {
@@ -160,9 +160,10 @@ class PartsTest {
 
   @Test
   void keysAreSplitIntoParts() {
-    ByteString key = Keys.join(List.of(Parts.text("a+b"), Parts.NULL, Parts.number(7)));
+    ByteString key = KeyBytes.join(List.of(Parts.text("a+b"), Parts.NULL, Parts.number(7)));
     assertEquals("a,2Bb++a7", key.toStringUtf8());
-    assertEquals("a7", Keys.afterParts(key, 2).toStringUtf8());
-    assertEquals("", Keys.afterParts(Keys.terminated(List.of(Parts.text("x"))), 1).toStringUtf8());
+    assertEquals("a7", KeyBytes.afterParts(key, 2).toStringUtf8());
+    assertEquals(
+        "", KeyBytes.afterParts(KeyBytes.terminated(List.of(Parts.text("x"))), 1).toStringUtf8());
   }
 }

@@ -22,7 +22,7 @@ import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.codec.DocumentCodec;
 import sh.crit.e2d.db.internal.codec.RowCodec;
 import sh.crit.e2d.db.internal.codec.Sealer;
-import sh.crit.e2d.db.internal.key.Keys;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.key.Layout;
 import sh.crit.e2d.db.internal.model.ModelReader;
 import sh.crit.e2d.db.internal.model.TableModel;
@@ -35,7 +35,7 @@ import sh.crit.e2d.db.internal.txn.Reader;
 class RangeReaderTest {
   record Event(@Id int id) {}
 
-  private final NavigableSet<ByteString> stored = new TreeSet<>(Keys.ORDER);
+  private final NavigableSet<ByteString> stored = new TreeSet<>(KeyBytes.ORDER);
   private final OpenTable table = table();
   private final AccessPath all =
       new AccessPath(Optional.empty(), List.of(OpenTable.below(table.rows())), IndexGaps.NONE);

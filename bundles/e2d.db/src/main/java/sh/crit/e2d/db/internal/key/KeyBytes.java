@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Joins parts to keys, and computes the ends of ranges. */
-public final class Keys {
+public final class KeyBytes {
   /** Separates the parts of a key; lower than every byte in a part. */
   public static final char SEPARATOR = '+';
 
@@ -18,7 +18,7 @@ public final class Keys {
   /** The first byte of every part that is not null. */
   private static final ByteString LOWEST_VALUE = ByteString.copyFromUtf8(",");
 
-  private Keys() {}
+  private KeyBytes() {}
 
   /** Joins the parts with separators. */
   public static ByteString join(List<ByteString> parts) {
