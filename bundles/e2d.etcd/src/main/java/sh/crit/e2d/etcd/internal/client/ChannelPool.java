@@ -5,7 +5,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -224,10 +223,10 @@ public final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /** Opens a connection for one short request, which the caller closes. */
-  Socket connectForHttp1(String url, Duration silence) throws IOException, E2dException {
+  /** Returns the files for TLS with the member at a URL, unless this pool is closed. */
+  PemFiles pemAt(String url) throws E2dException {
     requireOpen(url);
-    return MemberSockets.forHttp1(endpoint(url), route(url).pem(), silence);
+    return route(url).pem();
   }
 
   LastStatuses statuses() {

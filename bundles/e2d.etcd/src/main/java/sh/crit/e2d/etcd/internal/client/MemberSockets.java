@@ -3,20 +3,13 @@ package sh.crit.e2d.etcd.internal.client;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
-import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.files.DaemonThreads;
 
 /** Finds the addresses of members, and opens sockets for what gRPC does not carry. */
@@ -66,40 +59,5 @@ final class MemberSockets {
       }
     }
     throw refusal;
-  }
-
-  /**
-   * Opens a connection for what etcd serves by HTTP/1.
-   *
-   * @param silence the timeout of a read
-   * @throws E2dException if the PEM files cannot be used
-   */
-  static Socket forHttp1(Endpoint endpoint, PemFiles pem, Duration silence)
-      throws IOException, E2dException {
-    Socket socket = connect(endpoint.target(), Deadline.after(silence)).socket();
-    try {
-      socket.setSoTimeout((int) Math.max(1, Math.min(silence.toMillis(), Integer.MAX_VALUE)));
-      return endpoint.tls() ? secured(socket, endpoint.name(), pem) : socket;
-    } catch (IOException | E2dException | RuntimeException e) {
-      socket.close();
-      throw e;
-    }
-  }
-
-  private static Socket secured(Socket socket, HostPort name, PemFiles pem)
-      throws IOException, E2dException {
-    try {
-      SSLSocket secured =
-          (SSLSocket)
-              pem.context().getSocketFactory().createSocket(socket, name.host(), name.port(), true);
-      SSLParameters parameters = secured.getSSLParameters();
-      parameters.setApplicationProtocols(new String[] {"http/1.1"});
-      parameters.setEndpointIdentificationAlgorithm("HTTPS");
-      secured.setSSLParameters(parameters);
-      secured.startHandshake();
-      return secured;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("TLS cannot use these files: " + e.getMessage(), e);
-    }
   }
 }

@@ -1,12 +1,9 @@
 package sh.crit.e2d.etcd.internal.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.etcd.jetcd.api.StatusResponse;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.client.http.EtcdPage;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 
@@ -36,15 +35,22 @@ final class StatisticsClient implements EtcdStatistics {
     return channels.statuses().of(endpoint).map(converter);
   }
 
-  /** By HTTP/1.0, whose answers come in one piece and end with their connection. */
   @Override
   public List<String> metrics(String endpoint, List<String> prefixes, Duration silence)
       throws E2dException {
-    try (Socket socket = channels.connectForHttp1(endpoint, silence)) {
-      socket.getOutputStream().write("GET /metrics HTTP/1.0\r\n\r\n".getBytes(UTF_8));
-      return select(
-          new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)), prefixes);
-    } catch (IOException e) {
+    PemFiles pem = channels.pemAt(endpoint);
+    Endpoint member = channels.endpoint(endpoint);
+    String url = (member.tls() ? "https://" : "http://") + member.target() + "/metrics";
+    try (EtcdPage page = new EtcdPage(url, silence)) {
+      if (member.tls()) {
+        page.useTls(pem.context().getSocketFactory());
+        if (!member.target().equals(member.name())) {
+          // This is the node's own listener, and its certificate names the advertised host.
+          page.acceptAnyHostName();
+        }
+      }
+      return select(page.body(), prefixes);
+    } catch (IOException | GeneralSecurityException e) {
       throw new E2dException(
           ErrorCode.UNREACHABLE,
           "etcd.metrics",
@@ -57,9 +63,6 @@ final class StatisticsClient implements EtcdStatistics {
   private static List<String> select(BufferedReader answer, List<String> prefixes)
       throws IOException {
     String line = answer.readLine();
-    if (line == null || !line.matches("HTTP/1\\.[01] 200.*")) {
-      throw new IOException("its answer is not 200");
-    }
     List<String> wanted = new ArrayList<>();
     for (int count = 0; line != null && count < MOST_LINES; count++) {
       for (String prefix : prefixes) {

@@ -66,7 +66,7 @@ public final class AllowedCalls {
    * etcdctl and other tools from a mistake; it stops nobody who pretends to be a node.
    */
   static boolean mayBeNode(String userAgent) {
-    // A node names no user agent in single calls, and that of gRPC on its channels.
+    // A node names the user agent of gRPC. Earlier versions named none in single calls.
     return userAgent.isEmpty() || userAgent.contains("grpc-java-netty/");
   }
 
