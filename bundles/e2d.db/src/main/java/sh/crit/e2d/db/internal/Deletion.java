@@ -40,7 +40,7 @@ final class Deletion {
   /** Searches all indexes for entries of the row. */
   private static void unreadable(Attempt attempt, OpenTable table, Scope scope, ByteString key) {
     ByteString place = table.row(key);
-    Optional<KeyValue> row = attempt.look(table, List.of(place)).get(0);
+    Optional<KeyValue> row = attempt.peek(table, List.of(place)).get(0);
     attempt.rely(table, place, row);
     attempt.raw(table, place, null);
     ByteString bytes = row.map(KeyValue::getValue).orElse(ByteString.EMPTY);

@@ -146,7 +146,7 @@ class ConcurrencyTest {
           case 0, 1 -> claim(client, name, "name" + random.nextInt(NAMES));
           case 2 -> history.add(note(client, name, doing));
           case 3, 4 -> history.add(count(client, name, doing));
-          case 5, 6 -> history.add(look(client, name));
+          case 5, 6 -> history.add(readOnly(client, name));
           default -> history.add(transfer(client, name, random.nextLong(), doing));
         }
       } catch (E2dbException e) {
@@ -203,7 +203,7 @@ class ConcurrencyTest {
    * Reads all accounts and counts rows: the total of all accounts never changes, and every row is
    * counted.
    */
-  private static Done look(Client client, String name) {
+  private static Done readOnly(Client client, String name) {
     return client
         .db()
         .transact(

@@ -2,7 +2,6 @@ package sh.crit.e2d.db.internal.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.etcd.jetcd.api.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,6 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.codec.DocumentCodec;
 import sh.crit.e2d.db.internal.codec.Sealer.Place;
 import sh.crit.e2d.db.internal.key.Parts;
-import sh.crit.e2d.db.internal.model.DirectReader;
 import sh.crit.e2d.db.internal.model.FieldModel;
 import sh.crit.e2d.db.internal.model.FieldPath;
 import sh.crit.e2d.db.internal.model.TableModel;
@@ -35,7 +33,6 @@ public final class RowCodec {
   private final Sealer sealer;
   private final Migrations migrations;
   private final boolean sealedFields;
-  private final Optional<DirectReader> direct;
 
   /**
    * Creates a codec.
@@ -52,11 +49,6 @@ public final class RowCodec {
     this.sealer = sealer;
     this.migrations = new Migrations(model, Map.copyOf(migrations));
     this.sealedFields = model.struct().fields().stream().anyMatch(FieldModel::encrypted);
-    String head = model.version() > 1 ? "\"" + VERSION + "\":" + model.version() + "," : "";
-    this.direct =
-        codec instanceof JsonCodec && !sealedFields && !model.encrypted()
-            ? Optional.of(new DirectReader(model.struct(), head))
-            : Optional.empty();
   }
 
   /** Returns the name of the codec, which is stored in the table's description. */
@@ -82,11 +74,6 @@ public final class RowCodec {
   /** Converts a document to an object. */
   public Object object(Map<String, Object> document) {
     return model.struct().fromDocument(document);
-  }
-
-  /** Converts rows to objects in less time, up to the first one that needs {@link #decode}. */
-  public List<Object> directly(List<KeyValue> rows) {
-    return direct.map(reader -> reader.read(rows)).orElse(List.of());
   }
 
   /** Whether nobody can change an object that was read. */

@@ -54,7 +54,7 @@ final class LearnedMembers {
   private void run() {
     try {
       while (true) {
-        look();
+        refresh();
         etcd.pause(INTERVAL_MILLIS);
       }
     } catch (E2dbException e) {
@@ -63,7 +63,7 @@ final class LearnedMembers {
   }
 
   /** Compares once. */
-  void look() {
+  void refresh() {
     ManagedChannel from = etcd.channel();
     try {
       MemberListResponse cluster = members(from);

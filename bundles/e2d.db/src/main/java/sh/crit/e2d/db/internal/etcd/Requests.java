@@ -90,7 +90,7 @@ public final class Requests {
   }
 
   /** Reads a key without its value. */
-  public static RequestOp look(ByteString key) {
+  public static RequestOp getKeyOnly(ByteString key) {
     return range(RangeRequest.newBuilder().setKey(key).setKeysOnly(true).build());
   }
 

@@ -33,7 +33,7 @@ final class LockQueue {
   /** Waits until the ticket is the first; empty if that takes longer than the timeout. */
   Optional<LockTicket> first(ByteString value, Duration timeout) {
     long end = ArgumentChecks.end(timeout, "E2db.locks");
-    if (timeout.isZero() && !look(0, SortOrder.ASCEND).getKvsList().isEmpty()) {
+    if (timeout.isZero() && !readTicket(0, SortOrder.ASCEND).getKvsList().isEmpty()) {
       return Optional.empty();
     }
     do {
@@ -56,7 +56,7 @@ final class LockQueue {
 
   private boolean awaitTurn(LockTicket ticket, long end) {
     while (ticket.isKept()) {
-      RangeResponse before = look(ticket.token() - 1, SortOrder.DESCEND);
+      RangeResponse before = readTicket(ticket.token() - 1, SortOrder.DESCEND);
       if (before.getKvsCount() == 0) {
         return ticket.isKept();
       }
@@ -98,7 +98,7 @@ final class LockQueue {
    *
    * @param newest considers only tickets created up to this revision; 0 for all
    */
-  private RangeResponse look(long newest, SortOrder order) {
+  private RangeResponse readTicket(long newest, SortOrder order) {
     return etcd.range(
         RangeRequest.newBuilder()
             .setKey(prefix)
@@ -112,7 +112,7 @@ final class LockQueue {
 
   /** Returns the first ticket, and the revision at which it was read. */
   RangeResponse leader() {
-    return look(0, SortOrder.ASCEND);
+    return readTicket(0, SortOrder.ASCEND);
   }
 
   /** Watches the queue after a revision. */

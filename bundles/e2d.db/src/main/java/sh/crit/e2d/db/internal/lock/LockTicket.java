@@ -81,7 +81,7 @@ final class LockTicket implements AutoCloseable {
             TxnRequest.newBuilder()
                 .addCompare(Requests.changedAt(key, 0))
                 .addSuccess(Requests.put(key, value, lease))
-                .addFailure(Requests.look(key))
+                .addFailure(Requests.getKeyOnly(key))
                 .build());
     return answer.getSucceeded()
         ? answer.getHeader().getRevision()

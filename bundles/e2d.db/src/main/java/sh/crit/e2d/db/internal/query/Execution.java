@@ -31,7 +31,6 @@ public final class Execution {
   private final BoundFilter condition;
   private final Planner planner;
   private Planner.Plan plan;
-  private boolean onlyObjects;
 
   public Execution(OpenTable table, QuerySpec spec, Reader reader) {
     this.table = table;
@@ -41,12 +40,6 @@ public final class Execution {
     this.condition = new Binder(table.model()).bind(spec.filter());
     this.planner = new Planner(table, reader.state(table), order);
     this.plan = planner.plan(condition);
-  }
-
-  /** Says that the rows are only asked for their objects, which saves their documents. */
-  Execution forObjects() {
-    onlyObjects = true;
-    return this;
   }
 
   /** A row and its position in the requested order. */
@@ -87,22 +80,6 @@ public final class Execution {
   }
 
   /**
-   * Returns the objects of {@link #rows}; mostly without streams, which take as long as parsing.
-   */
-  List<Object> objects() {
-    onlyObjects = true;
-    if (!plan.sort() && plan.exact() && spec.skip() == 0 && reader.pending(table).isEmpty()) {
-      Scan scan =
-          new Scan(table, reader, plan.accesses().get(0), spec.reverse(), spec.wanted(), true);
-      if (!scan.hasGaps()) {
-        return scan.objects(spec.wanted());
-      }
-      plan = planner.withoutIndexes(condition);
-    }
-    return rows().map(row -> row.object(table.codec())).toList();
-  }
-
-  /**
    * Returns the rows after a position, without skip and limit.
    *
    * @param after null for all
@@ -126,13 +103,9 @@ public final class Execution {
     // Each row that was written may replace one in etcd.
     long most = Math.min(wanted, Long.MAX_VALUE - pending.size()) + pending.size();
     long needed = plan.exact() ? most : Long.MAX_VALUE;
-    boolean asRead = plan.exact() && pending.isEmpty();
-    Scan scan = new Scan(table, reader, access, spec.reverse(), needed, asRead && onlyObjects);
+    Scan scan = new Scan(table, reader, access, spec.reverse(), needed);
     if (scan.hasGaps()) {
       return withoutIndexes(after, wanted);
-    }
-    if (asRead) {
-      return stream(scan).map(row -> new Placed(row.place(), row));
     }
     Stream<Row> stored =
         stream(scan)
@@ -155,7 +128,7 @@ public final class Execution {
       Map<ByteString, Map<String, Object>> pending, ByteString after, long wanted) {
     List<Scan> scans =
         plan.accesses().stream()
-            .map(access -> new Scan(table, reader, access, false, Long.MAX_VALUE, false))
+            .map(access -> new Scan(table, reader, access, false, Long.MAX_VALUE))
             .toList();
     if (scans.stream().anyMatch(Scan::hasGaps)) {
       return withoutIndexes(after, wanted);

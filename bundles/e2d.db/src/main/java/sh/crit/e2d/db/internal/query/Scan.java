@@ -5,7 +5,6 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -25,22 +24,13 @@ final class Scan implements Iterator<Row> {
   private final AccessPath access;
   private final RangeReader ahead;
   private final Deque<Row> page = new ArrayDeque<>();
-  private final boolean onlyObjects;
 
   /**
    * Creates it.
    *
    * @param wanted how many rows will be read, as far as known
-   * @param onlyObjects whether nobody asks the rows for their keys and documents
    */
-  Scan(
-      OpenTable table,
-      Reader reader,
-      AccessPath access,
-      boolean reverse,
-      long wanted,
-      boolean onlyObjects) {
-    this.onlyObjects = onlyObjects;
+  Scan(OpenTable table, Reader reader, AccessPath access, boolean reverse, long wanted) {
     this.table = table;
     this.reader = reader;
     this.access = access;
@@ -68,43 +58,17 @@ final class Scan implements Iterator<Row> {
     return page.pop();
   }
 
-  /** Returns the objects of the next rows. */
-  List<Object> objects(long most) {
-    List<Object> objects = new ArrayList<>();
-    while (objects.size() < most && hasNext()) {
-      objects.add(page.pop().object(table.codec()));
-    }
-    return Collections.unmodifiableList(objects);
-  }
-
   private void take(List<KeyValue> found) {
     if (access.index().filter(index -> index.holds() == Index.Holds.KEY).isPresent()) {
       fetch(found);
       return;
     }
-    long bytes = 0;
-    for (KeyValue entry : found) {
-      bytes += entry.getValue().size();
-    }
-    table.sawRows(bytes, found.size());
-    rows(found, found);
+    List<ByteString> values = found.stream().map(KeyValue::getValue).toList();
+    table.sawRows(values.stream().mapToLong(ByteString::size).sum(), found.size());
+    rows(found.stream().map(KeyValue::getKey).toList(), values);
   }
 
-  /** Adds rows, with the keys of some entries as their places, and the values of others. */
-  private void rows(List<KeyValue> places, List<KeyValue> values) {
-    List<Object> objects = onlyObjects ? table.codec().directly(values) : List.of();
-    int done = objects.size();
-    for (int i = 0; i < done; i++) {
-      page.add(Row.made(places.get(i).getKey(), objects.get(i)));
-    }
-    if (done < values.size()) {
-      documents(
-          places.stream().skip(done).map(KeyValue::getKey).toList(),
-          values.stream().skip(done).map(KeyValue::getValue).toList());
-    }
-  }
-
-  private void documents(List<ByteString> places, List<ByteString> values) {
+  private void rows(List<ByteString> places, List<ByteString> values) {
     List<Map<String, Object>> documents = table.codec().decodeAll(places, values);
     for (int i = 0; i < documents.size(); i++) {
       page.add(row(places.get(i), documents.get(i)));
@@ -138,12 +102,12 @@ final class Scan implements Iterator<Row> {
   private void fetch(List<KeyValue> entries) {
     List<RangeResponse> rows =
         reader.keys(table, entries.stream().map(kv -> table.row(kv.getValue())).toList());
-    List<KeyValue> places = new ArrayList<>();
-    List<KeyValue> values = new ArrayList<>();
+    List<ByteString> places = new ArrayList<>();
+    List<ByteString> values = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       if (rows.get(i).getKvsCount() > 0) {
-        places.add(entries.get(i));
-        values.add(rows.get(i).getKvs(0));
+        places.add(entries.get(i).getKey());
+        values.add(rows.get(i).getKvs(0).getValue());
       }
     }
     rows(places, values);

@@ -102,22 +102,19 @@ public final class TableQuery<T> implements Query<T> {
 
   @SuppressWarnings("unchecked")
   private T object(Row row) {
-    return (T) row.object(table.codec());
+    return (T) table.codec().object(row.document());
   }
 
   @Override
-  @SuppressWarnings("unchecked")
   public List<T> list() {
-    return (List<T>) scope.read(table, reader -> on(reader).objects());
+    return scope.read(table, reader -> on(reader).rows().map(this::object).toList());
   }
 
   @Override
   public Optional<T> first() {
     QuerySpec one = spec.limit() == 0 ? spec : spec.limit(1);
     return scope.read(
-        table,
-        reader ->
-            new Execution(table, one, reader).forObjects().rows().map(this::object).findFirst());
+        table, reader -> new Execution(table, one, reader).rows().map(this::object).findFirst());
   }
 
   @Override
@@ -129,7 +126,7 @@ public final class TableQuery<T> implements Query<T> {
         scope.read(
             table,
             reader -> {
-              Iterator<T> all = on(reader).forObjects().rows().map(this::object).iterator();
+              Iterator<T> all = on(reader).rows().map(this::object).iterator();
               // The first request also checks whether the known state of the table is current;
               // later ones read the same revision.
               return all.hasNext() ? all : Collections.emptyIterator();
@@ -180,12 +177,7 @@ public final class TableQuery<T> implements Query<T> {
   private Page<T> read(Reader reader, int size, ByteString after) {
     long skip = after == null ? spec.skip() : 0;
     List<Execution.Placed> found =
-        on(reader)
-            .forObjects()
-            .placed(after, size + 1L + skip)
-            .skip(skip)
-            .limit(size + 1L)
-            .toList();
+        on(reader).placed(after, size + 1L + skip).skip(skip).limit(size + 1L).toList();
     List<T> rows = found.stream().limit(size).map(one -> object(one.row())).toList();
     return new Page<>(
         rows,
@@ -246,7 +238,7 @@ public final class TableQuery<T> implements Query<T> {
   }
 
   private QueryWatch.Snapshot<T> snapshot(Reader reader) {
-    List<T> rows = on(reader).forObjects().rows().map(this::object).toList();
+    List<T> rows = on(reader).rows().map(this::object).toList();
     if (reader.revision() == 0) {
       // A query that no row can match needs no read.
       reader.keys(table, List.of(table.removals()));

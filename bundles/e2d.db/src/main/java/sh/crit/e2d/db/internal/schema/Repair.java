@@ -78,12 +78,12 @@ final class Repair {
 
   private static long rows(Attempt attempt, OpenTable table, List<ByteString> keys) {
     List<TargetRow> rows =
-        attempt.look(table, keys).stream()
+        attempt.peek(table, keys).stream()
             .flatMap(Optional::stream)
             .map(found -> wanted(attempt, table, found))
             .toList();
     List<ByteString> places = rows.stream().flatMap(r -> r.entries().keySet().stream()).toList();
-    List<Optional<KeyValue>> found = attempt.look(table, places);
+    List<Optional<KeyValue>> found = attempt.peek(table, places);
     Map<ByteString, ByteString> claimed = new HashMap<>();
     long wrong = 0;
     int at = 0;
@@ -193,10 +193,10 @@ final class Repair {
 
   private static long leftOver(Attempt attempt, OpenTable table, List<KeyValue> entries) {
     List<Optional<KeyValue>> now =
-        attempt.look(table, entries.stream().map(KeyValue::getKey).toList());
+        attempt.peek(table, entries.stream().map(KeyValue::getKey).toList());
     List<KeyValue> there = now.stream().flatMap(Optional::stream).toList();
     List<ByteString> owners = there.stream().map(entry -> table.owner(entry.getValue())).toList();
-    List<Optional<KeyValue>> rows = attempt.look(table, owners.stream().map(table::row).toList());
+    List<Optional<KeyValue>> rows = attempt.peek(table, owners.stream().map(table::row).toList());
     long gone = 0;
     for (int i = 0; i < there.size(); i++) {
       ByteString entry = there.get(i).getKey();

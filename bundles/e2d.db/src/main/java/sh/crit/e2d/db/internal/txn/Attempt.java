@@ -317,7 +317,7 @@ public final class Attempt implements Reader {
    * Reads any keys of the table, one answer for each. The commit does not depend on them without a
    * call of {@link #rely}.
    */
-  public List<Optional<KeyValue>> look(OpenTable table, List<ByteString> keys) {
+  public List<Optional<KeyValue>> peek(OpenTable table, List<ByteString> keys) {
     use(table);
     return snapshot.keys(table, keys).stream()
         .map(one -> one.getKvsList().stream().findFirst())
@@ -336,7 +336,7 @@ public final class Attempt implements Reader {
   public Optional<ByteString> holder(OpenTable table, KeyValue entry) {
     ByteString owner = table.owner(entry.getValue());
     ByteString key = table.row(owner);
-    Optional<KeyValue> row = look(table, List.of(key)).get(0);
+    Optional<KeyValue> row = peek(table, List.of(key)).get(0);
     rely(table, key, row);
     return row.filter(one -> table.hasEntry(state(table), one, entry.getKey())).map(one -> owner);
   }

@@ -57,7 +57,7 @@ final class Commit {
 
   private void guard(Attempt.Guard guard) {
     compares.add(Requests.madeAt(guard.key(), guard.born()));
-    failure.add(Requests.look(guard.key()));
+    failure.add(Requests.getKeyOnly(guard.key()));
     verdicts.add(
         found -> {
           if (found.getKvsCount() == 0 || found.getKvs(0).getCreateRevision() != guard.born()) {
@@ -75,7 +75,7 @@ final class Commit {
     WriteSet.Effects effects = writes.effects(writes.claims(attempt));
     for (ByteString key : effects.absent()) {
       compares.add(Requests.changedAt(key, 0));
-      failure.add(Requests.look(key));
+      failure.add(Requests.getKeyOnly(key));
       verdicts.add(found -> requireAbsent(table, writes, key, found));
     }
     success.addAll(writes.operations(effects));
@@ -140,7 +140,7 @@ final class Commit {
             .addAllCompare(compares)
             .addSuccess(Requests.put(mark.key(), transaction, mark.lease()))
             .addAllSuccess(success)
-            .addFailure(Requests.look(mark.key()))
+            .addFailure(Requests.getKeyOnly(mark.key()))
             .addAllFailure(failure)
             .build();
     if (request.getCompareCount() > limits.operations()

@@ -180,7 +180,7 @@ final class IdempotencyTokens implements AutoCloseable {
             TxnRequest.newBuilder()
                 .addCompare(Requests.changedAt(key, 0))
                 .addSuccess(Requests.put(key, FENCE, on.id()))
-                .addFailure(Requests.look(key))
+                .addFailure(Requests.getKeyOnly(key))
                 .build());
     long born =
         response.getSucceeded()
@@ -211,7 +211,7 @@ final class IdempotencyTokens implements AutoCloseable {
     try {
       // A transaction with an answer has ended, and there may be no space to write a fence.
       return doubt.refusal().isPresent()
-          ? look(mark, transaction, doubt)
+          ? readOutcome(mark, transaction, doubt)
           : fence(mark, transaction, doubt);
     } catch (E2dbException e) {
       e.addSuppressed(doubt);
@@ -219,7 +219,7 @@ final class IdempotencyTokens implements AutoCloseable {
     }
   }
 
-  private long look(Mark mark, ByteString transaction, OutcomeUnknown doubt) {
+  private long readOutcome(Mark mark, ByteString transaction, OutcomeUnknown doubt) {
     List<KeyValue> found =
         etcd.range(RangeRequest.newBuilder().setKey(mark.key()).build()).getKvsList();
     if (found.isEmpty() || found.get(0).getCreateRevision() != mark.born) {
@@ -245,7 +245,7 @@ final class IdempotencyTokens implements AutoCloseable {
         etcd.repeatable(
             TxnRequest.newBuilder()
                 .addCompare(Requests.is(mark.key(), transaction))
-                .addSuccess(Requests.look(mark.key()))
+                .addSuccess(Requests.getKeyOnly(mark.key()))
                 .addFailure(Requests.nested(fence))
                 .build());
     if (response.getSucceeded()) {

@@ -2,7 +2,6 @@ package sh.crit.e2d.db.internal.txn;
 
 import com.google.protobuf.ByteString;
 import java.util.Map;
-import sh.crit.e2d.db.internal.codec.RowCodec;
 import sh.crit.e2d.db.internal.model.TableModel;
 
 /** A row as it was read. For one thread. */
@@ -10,16 +9,9 @@ public final class Row {
   private final TableModel model;
   private final ByteString place;
   private final Map<String, Object> document;
-  private final Object object;
   private ByteString key;
 
-  private Row(
-      TableModel model,
-      ByteString key,
-      ByteString place,
-      Map<String, Object> document,
-      Object object) {
-    this.object = object;
+  private Row(TableModel model, ByteString key, ByteString place, Map<String, Object> document) {
     this.model = model;
     this.key = key;
     this.place = place;
@@ -32,22 +24,12 @@ public final class Row {
    * @param place see {@link #place}
    */
   public static Row of(ByteString key, ByteString place, Map<String, Object> document) {
-    return new Row(null, key, place, document, null);
+    return new Row(null, key, place, document);
   }
 
   /** Creates a row whose key is computed from the document when it is needed, which is rare. */
   public static Row of(TableModel model, ByteString place, Map<String, Object> document) {
-    return new Row(model, null, place, document, null);
-  }
-
-  /** Creates a row of which only {@link #place} and {@link #object} are asked. */
-  public static Row made(ByteString place, Object object) {
-    return new Row(null, null, place, null, object);
-  }
-
-  /** Returns it as an object. */
-  public Object object(RowCodec codec) {
-    return object == null ? codec.object(document) : object;
+    return new Row(model, null, place, document);
   }
 
   /** Returns its key without the prefix of rows. */

@@ -45,11 +45,11 @@ final class UniqueClaims {
     this.state = attempt.state(table);
     this.changes = changes;
     if (table.hasNewUnique(state)) {
-      look();
+      checkOwners();
     }
   }
 
-  private void look() {
+  private void checkOwners() {
     // For each value, whether the transaction gives it to a row that did not have it.
     Map<ByteString, Boolean> places = new LinkedHashMap<>();
     changes.forEach(
@@ -62,7 +62,7 @@ final class UniqueClaims {
         });
     List<ByteString> all = new ArrayList<>(places.keySet());
     known.addAll(all);
-    List<Optional<KeyValue>> found = attempt.look(table, all);
+    List<Optional<KeyValue>> found = attempt.peek(table, all);
     for (int i = 0; i < all.size(); i++) {
       ByteString place = all.get(i);
       found.get(i).ifPresent(entry -> holders.put(place, holder(entry)));

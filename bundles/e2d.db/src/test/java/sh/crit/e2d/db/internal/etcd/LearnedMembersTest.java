@@ -46,7 +46,7 @@ class LearnedMembersTest {
     try (RealCluster cluster = new RealCluster(dir);
         Etcd etcd =
             new Etcd(E2dbConfig.of(cluster.leader().clientUrl).withUser("program", "secret"))) {
-      new LearnedMembers(etcd, etcd.channels(), true).look();
+      new LearnedMembers(etcd, etcd.channels(), true).refresh();
 
       assertEquals(1, etcd.channels().count());
     }
@@ -103,7 +103,7 @@ class LearnedMembersTest {
           .start("new", own.founder())
           .awaitServing();
       try (Etcd etcd = connect(own)) {
-        new LearnedMembers(etcd, etcd.channels(), true).look();
+        new LearnedMembers(etcd, etcd.channels(), true).refresh();
 
         assertEquals(1, etcd.channels().count());
       }
@@ -117,7 +117,7 @@ class LearnedMembersTest {
         .until(
             clients::get,
             etcd -> {
-              new LearnedMembers(etcd, etcd.channels(), true).look();
+              new LearnedMembers(etcd, etcd.channels(), true).refresh();
               boolean all = etcd.channels().count() == members;
               if (!all) {
                 etcd.close();

@@ -4,22 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.KeyValue;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.Table;
 import sh.crit.e2d.db.codec.DocumentCodec;
 import sh.crit.e2d.db.internal.model.ModelReader;
 
-/** The short way from bytes to objects gives what the way through documents gives, or nothing. */
-class DirectReadingTest {
+/** Rows that are parsed together give what each of them gives alone, or are refused. */
+class JointReadingTest {
   record Inner(String name, int count) {}
 
   @Table(value = "rows", version = 2)
@@ -80,25 +79,27 @@ class DirectReadingTest {
     return codec.encode("", ByteString.EMPTY, codec.document(row));
   }
 
-  /** Reads it after another row, whose bytes may still be there. */
-  private Optional<Object> directly(ByteString row) {
-    List<KeyValue> rows =
-        Stream.of(bytes(row()), row)
-            .map(one -> KeyValue.newBuilder().setValue(one).build())
-            .toList();
-    return codec.directly(rows).stream().skip(1).findFirst();
+  /** Reads it after another row; empty if it is refused. */
+  private Optional<Object> jointly(ByteString row) {
+    try {
+      List<ByteString> places = List.of(ByteString.EMPTY, ByteString.EMPTY);
+      return Optional.of(codec.object(codec.decodeAll(places, List.of(bytes(row()), row)).get(1)));
+    } catch (E2dbException e) {
+      assertEquals(E2dbException.Reason.BAD_DATA, e.reason());
+      return Optional.empty();
+    }
   }
 
   @Test
   void readsWhatItsModelWrites() {
     for (int i = 0; i < 2000; i++) {
       Row row = row();
-      assertEquals(Optional.of(row), directly(bytes(row)));
+      assertEquals(Optional.of(row), jointly(bytes(row)));
     }
   }
 
   @Test
-  void acceptsNothingThatDocumentsReadOtherwise() {
+  void acceptsNothingThatIsReadOtherwiseAlone() {
     int accepted = 0;
     for (int i = 0; i < 10_000; i++) {
       ByteString whole = bytes(row());
@@ -111,10 +112,10 @@ class DirectReadingTest {
               .concat(ByteString.copyFrom(new byte[] {(byte) other}, 0, random.nextInt(2)))
               .concat(whole.substring(at + random.nextInt(2)));
 
-      Optional<Object> direct = directly(damaged);
+      Optional<Object> joint = jointly(damaged);
 
-      if (direct.isPresent() && !damaged.equals(whole)) {
-        assertEquals(codec.object(codec.decode(damaged)), direct.get(), damaged::toStringUtf8);
+      if (joint.isPresent() && !damaged.equals(whole)) {
+        assertEquals(codec.object(codec.decode(damaged)), joint.get(), damaged::toStringUtf8);
         accepted++;
       }
     }
@@ -126,20 +127,16 @@ class DirectReadingTest {
     for (int i = 0; i < 20; i++) {
       ByteString whole = bytes(row());
       for (int size = 0; size < whole.size(); size++) {
-        assertEquals(Optional.empty(), directly(whole.substring(0, size)));
+        assertEquals(Optional.empty(), jointly(whole.substring(0, size)));
       }
     }
   }
 
   @Test
-  void leavesRowsOfOtherModelsToDocuments() {
+  void readsUnknownAndReorderedFields() {
     for (String row :
-        List.of(
-            "{\"id\":1}",
-            "{\"_v\":21,\"id\":1}",
-            "{\"_v\":2,\"id\":1,\"newer\":2}",
-            "{\"_v\":2,\"text\":\"\",\"id\":1}")) {
-      assertEquals(Optional.empty(), directly(ByteString.copyFromUtf8(row)), row);
+        List.of("{\"_v\":2,\"id\":1,\"newer\":2}", "{\"_v\":2,\"text\":\"\",\"id\":1}")) {
+      assertEquals(1, ((Row) jointly(ByteString.copyFromUtf8(row)).orElseThrow()).id(), row);
     }
   }
 }
