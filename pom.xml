@@ -76,8 +76,6 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <zstd.version>1.5.7-6</zstd.version>
-    <jna.version>5.17.0</jna.version>
-    <gkl.version>0.8.11</gkl.version>
     <aws.version>2.41.28</aws.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <prometheus.version>1.3.6</prometheus.version>
@@ -169,14 +167,6 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>${dnsjava.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
-      <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${jna.version}</version></dependency>
-      <dependency>
-        <groupId>com.intel.gkl</groupId>
-        <artifactId>gkl</artifactId>
-        <version>${gkl.version}</version>
-        <!-- Wanted for its native library alone. -->
-        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-      </dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>

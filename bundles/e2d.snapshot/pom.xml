@@ -26,8 +26,6 @@
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype.annotations</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
-    <dependency><groupId>com.intel.gkl</groupId><artifactId>gkl</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.crypto</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.storage.file</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.storage.s3</artifactId><scope>test</scope></dependency>

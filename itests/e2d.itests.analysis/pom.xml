@@ -43,8 +43,6 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpg-jdk18on</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.intel.gkl</groupId><artifactId>gkl</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>imds</artifactId><scope>test</scope></dependency>

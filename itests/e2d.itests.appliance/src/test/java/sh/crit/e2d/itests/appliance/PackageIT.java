@@ -23,16 +23,11 @@ class PackageIT {
 
   @Test
   void includesTheLicensesOfNativeCode() throws IOException {
-    for (String name : List.of("zstd", "zstd-jni", "isa-l")) {
+    for (String name : List.of("zstd", "zstd-jni")) {
       String text = license(name);
       assertTrue(text.contains("Redistribution and use in source and binary forms"), name);
       assertTrue(text.contains("Copyright (c)"), name);
     }
-    for (String name : List.of("gkl", "libffi")) {
-      assertTrue(license(name).contains("Permission is hereby granted"), name);
-    }
-    assertTrue(license("zlib").contains("Permission is granted to anyone"));
-    assertTrue(license("jna").contains("Apache License"));
   }
 
   private static String license(String name) throws IOException {

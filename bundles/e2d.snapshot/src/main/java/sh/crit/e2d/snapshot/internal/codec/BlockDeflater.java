@@ -1,12 +1,25 @@
 package sh.crit.e2d.snapshot.internal.codec;
 
-import java.io.IOException;
+import java.util.Arrays;
+import java.util.zip.Deflater;
 
 /**
  * Compresses pieces of a stream. Their results together are one deflate stream without its end. One
  * thread at a time. {@link #close()} frees memory outside of the heap.
  */
-interface BlockDeflater extends AutoCloseable {
+final class BlockDeflater implements AutoCloseable {
+  private final Deflater deflater;
+  private final boolean matches;
+  private byte[] output = new byte[DeflateBlock.BYTES + DeflateBlock.SLACK];
+
+  /**
+   * @param level 0 to 9
+   */
+  BlockDeflater(int level) {
+    this.deflater = new Deflater(level, true);
+    this.matches = level > 0;
+  }
+
   /**
    * Compresses a piece, independently of earlier ones. The result ends on a byte boundary.
    *
@@ -15,13 +28,31 @@ interface BlockDeflater extends AutoCloseable {
    * @param input holds the piece from its first byte on
    * @param length of the piece, 0 to {@link DeflateBlock#BYTES}
    * @return the size of the result in {@link #output()}
-   * @throws IOException when the library fails
    */
-  int deflate(byte[] window, int windowed, byte[] input, int length) throws IOException;
+  int deflate(byte[] window, int windowed, byte[] input, int length) {
+    deflater.reset();
+    if (windowed > 0 && matches) {
+      deflater.setDictionary(window, 0, windowed);
+    }
+    deflater.setInput(input, 0, length);
+    int produced = 0;
+    do {
+      if (produced == output.length) {
+        output = Arrays.copyOf(output, output.length + DeflateBlock.BYTES / 4);
+      }
+      produced += deflater.deflate(output, produced, output.length - produced, Deflater.SYNC_FLUSH);
+      // Unused room in the output means that zlib holds nothing back.
+    } while (produced == output.length);
+    return produced;
+  }
 
   /** Returns the last result, which is valid until the next call. */
-  byte[] output();
+  byte[] output() {
+    return output;
+  }
 
   @Override
-  void close();
+  public void close() {
+    deflater.end();
+  }
 }

@@ -4,10 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.zip.Inflater;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
@@ -15,9 +11,6 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /** Opens the streams that compress and decompress. */
 public final class Codecs {
-  /** From this level on zlib compresses better than ISA-L. */
-  private static final int HIGHEST_FAST_LEVEL = 3;
-
   private Codecs() {}
 
   /**
@@ -31,7 +24,7 @@ public final class Codecs {
       CompressionSettings packing, String object, OutputStream to, int cores) throws IOException {
     return switch (packing.compression()) {
       case NONE -> plain(to);
-      case GZIP -> new GzipSink(to, deflaters(packing.level()), cores);
+      case GZIP -> new GzipSink(to, packing.level(), cores);
       case ZSTD -> withLibrary(object, () -> new ZstdSink(to, packing.level()));
     };
   }
@@ -42,12 +35,9 @@ public final class Codecs {
    *
    * @param object name for messages
    * @param from the object from its first byte; read to its end, and perhaps closed
-   * @param quick whether ISA-L may read gzip. A check of a backup does without: what ISA-L wrote
-   *     must be proven to open with zlib, as it does on other machines
    */
-  public static InputStream unpack(String object, InputStream from, boolean quick)
-      throws IOException {
-    return UnpackedBackup.of(object, from, quick, UnpackedBackup.MOST);
+  public static InputStream unpack(String object, InputStream from) throws IOException {
+    return UnpackedBackup.of(object, from, UnpackedBackup.MOST);
   }
 
   /**
@@ -84,42 +74,13 @@ public final class Codecs {
     };
   }
 
-  /**
-   * Returns the compressors for a level. The first call that may use ISA-L loads and tests the
-   * library.
-   *
-   * @param level 0 to 9
-   */
-  static Supplier<BlockDeflater> deflaters(int level) {
-    if (level == 0 || level > HIGHEST_FAST_LEVEL) {
-      return () -> new ZlibDeflater(level);
-    }
-    return Fast.ISAL
-        .<Supplier<BlockDeflater>>map(isal -> () -> new IsalDeflater(isal))
-        .orElse(() -> new ZlibDeflater(level));
-  }
-
-  static Inflater inflater(boolean quick) {
-    return quick && Fast.ISAL.isPresent() ? new IsalInflater(Fast.ISAL.get()) : new Inflater(true);
-  }
-
-  /** Initialized at the first use, because it would slow down every start. */
-  private static final class Fast {
-    static final Optional<Isal> ISAL =
-        IsalSearch.find(
-            NativeLibraries::loadJna,
-            List.of(NativeLibraries::loadIsal, () -> IsalSearch.OPERATING_SYSTEMS));
-
-    private Fast() {}
-  }
-
   interface Opening<T> {
     T open() throws IOException;
   }
 
   static <T> T withLibrary(String object, Opening<T> opening) throws IOException {
     try {
-      NativeLibraries.loadZstd();
+      ZstdLibrary.load();
       return opening.open();
     } catch (LinkageError e) {
       throw new UnusableObjectException(

@@ -29,8 +29,8 @@ final class DeflateBlock implements Callable<DeflateBlock> {
   private int windowed;
   private int produced;
 
-  DeflateBlock(BlockDeflater deflater) {
-    this.deflater = deflater;
+  DeflateBlock(int level) {
+    this.deflater = new BlockDeflater(level);
   }
 
   /** Starts again after the previous block, to whose end the result may refer; null for none. */
@@ -70,7 +70,7 @@ final class DeflateBlock implements Callable<DeflateBlock> {
   }
 
   @Override
-  public DeflateBlock call() throws IOException {
+  public DeflateBlock call() {
     produced = deflater.deflate(window, windowed, input, filled);
     return this;
   }

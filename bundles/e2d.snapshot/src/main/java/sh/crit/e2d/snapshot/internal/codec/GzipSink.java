@@ -15,7 +15,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import sh.crit.e2d.files.DaemonThreads;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
@@ -37,7 +36,7 @@ final class GzipSink extends FinishingOutputStream {
   private static final byte[] LAST_BLOCK = {3, 0};
 
   private final OutputStream to;
-  private final Supplier<BlockDeflater> deflaters;
+  private final int level;
   private final int maxBlocks;
   private final ExecutorService workers;
   private final List<DeflateBlock> blocks = new ArrayList<>();
@@ -49,12 +48,12 @@ final class GzipSink extends FinishingOutputStream {
   private boolean finished;
 
   /**
-   * @param deflaters creates one for each block; this stream closes them
+   * @param level 0 to 9
    * @param cores how many threads may compress, up to {@link #MAX_THREADS}
    */
-  GzipSink(OutputStream to, Supplier<BlockDeflater> deflaters, int cores) throws IOException {
+  GzipSink(OutputStream to, int level, int cores) throws IOException {
     this.to = to;
-    this.deflaters = deflaters;
+    this.level = level;
     int threads = Math.max(1, Math.min(cores, MAX_THREADS));
     this.maxBlocks = BLOCKS_PER_THREAD * threads + 1;
     to.write(HEADER);
@@ -136,7 +135,7 @@ final class GzipSink extends FinishingOutputStream {
       return idle.remove();
     }
     if (blocks.size() < maxBlocks) {
-      DeflateBlock block = new DeflateBlock(deflaters.get());
+      DeflateBlock block = new DeflateBlock(level);
       blocks.add(block);
       return block;
     }

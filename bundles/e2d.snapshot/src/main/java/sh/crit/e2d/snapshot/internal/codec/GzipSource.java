@@ -20,14 +20,13 @@ final class GzipSource extends UnpackedInputStream {
   private static final int FLAGS_UNKNOWN = 0xe0;
 
   private final PackedInput input;
-  private final Inflater inflater;
+  private final Inflater inflater = new Inflater(true);
   private final CRC32 checksum = new CRC32();
   private boolean within;
   private int size;
 
-  GzipSource(InputStream from, String object, Inflater inflater) {
+  GzipSource(InputStream from, String object) {
     this.input = new PackedInput(from, object, "gzip");
-    this.inflater = inflater;
   }
 
   @Override

@@ -23,11 +23,10 @@ final class UnpackedBackup extends FilterInputStream {
   }
 
   /** See {@link Codecs#unpack}. */
-  static InputStream of(String object, InputStream from, boolean quick, int most)
-      throws IOException {
+  static InputStream of(String object, InputStream from, int most) throws IOException {
     UnpackedBackup unwrapped = new UnpackedBackup(from);
     try {
-      byte[] head = unwrapped.look();
+      byte[] head = unwrapped.peek();
       for (int left = most; isWrapped(head); left--) {
         if (left == 0) {
           throw new UnusableObjectException(
@@ -35,9 +34,9 @@ final class UnpackedBackup extends FilterInputStream {
               object,
               "is packed more than " + MOST + " times: unpack it, and store the snapshot itself");
         }
-        unwrapped.in = open(object, unwrapped.in, head, quick, left - 1);
+        unwrapped.in = open(object, unwrapped.in, head, left - 1);
         unwrapped.opened.push(unwrapped.in);
-        head = unwrapped.look();
+        head = unwrapped.peek();
       }
       return unwrapped;
     } catch (IOException e) {
@@ -57,20 +56,20 @@ final class UnpackedBackup extends FilterInputStream {
   }
 
   /** Opens the outermost compression or archive of a file that {@link #isWrapped}. */
-  private static InputStream open(
-      String object, InputStream in, byte[] head, boolean quick, int most) throws IOException {
+  private static InputStream open(String object, InputStream in, byte[] head, int most)
+      throws IOException {
     if (isZip(head)) {
       return new ZipArchive(in, object, file -> isBackup(file, most));
     }
     return switch (Compression.of(head)) {
-      case GZIP -> new GzipSource(in, object, Codecs.inflater(quick));
+      case GZIP -> new GzipSource(in, object);
       case ZSTD -> Codecs.withLibrary(object, () -> new ZstdSource(in, object));
       case NONE -> new TarArchive(in, object, file -> isBackup(file, most));
     };
   }
 
   private static boolean isBackup(byte[] head, int most) {
-    try (InputStream in = of("", new ByteArrayInputStream(head), false, most)) {
+    try (InputStream in = of("", new ByteArrayInputStream(head), most)) {
       byte[] first = UnpackedInputStream.beginning(in, FirstPage.BYTES);
       return FirstPage.begins(first) || SealFormat.of(first).isPresent();
     } catch (IOException e) {
@@ -78,7 +77,7 @@ final class UnpackedBackup extends FilterInputStream {
     }
   }
 
-  private byte[] look() throws IOException {
+  private byte[] peek() throws IOException {
     byte[] head = UnpackedInputStream.beginning(in, TarArchive.BLOCK);
     in = new SequenceInputStream(new ByteArrayInputStream(head), in);
     return head;

@@ -191,6 +191,6 @@ public record ChunkStore(
     if (Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES)) != Compression.GZIP) {
       throw UnusableObjectException.damaged(url, "is not a chunk of changes");
     }
-    return Codecs.unpack(url, packed, false);
+    return Codecs.unpack(url, packed);
   }
 }

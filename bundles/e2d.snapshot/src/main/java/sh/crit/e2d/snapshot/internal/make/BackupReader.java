@@ -161,7 +161,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   private static Optional<SealFormat> seal(String url, InputStream packed) throws IOException {
-    try (InputStream unpacked = Codecs.unpack(url, packed, false)) {
+    try (InputStream unpacked = Codecs.unpack(url, packed)) {
       return SealFormat.of(unpacked.readNBytes(SealFormat.HEAD_BYTES));
     } catch (UnusableObjectException e) {
       if (!Failures.isDamage(e.error())) {

@@ -42,8 +42,8 @@ public record Restore(SnapshotCipher cipher) {
    * @param caKey PEM file of the key; needed only for encrypted backups
    * @param databaseBytes the expected size of the database without the hash, if known
    * @param stored the expected size and hash of the object, if known
-   * @param quick for a restore: ISA-L reads gzip, and an expected hash of the object is reported
-   *     without a check. So the caller must compare the hash of the database instead
+   * @param quick for a restore: an expected hash of the object is reported without a check. So the
+   *     caller must compare the hash of the database instead
    */
   public record Order(
       String object,
@@ -100,7 +100,7 @@ public record Restore(SnapshotCipher cipher) {
     Optional<String> known =
         order.stored().filter(any -> order.quick() && !bare).map(Stored::sha256);
     in.copyTo(bare || known.isPresent() ? OutputStream.nullOutputStream() : hash);
-    try (InputStream unpacked = Codecs.unpack(name, packed, order.quick())) {
+    try (InputStream unpacked = Codecs.unpack(name, packed)) {
       BufferedInputStream sealed = new BufferedInputStream(unpacked);
       byte[] head = Codecs.peek(sealed, HEAD_BYTES);
       Optional<SealFormat> seal = SealFormat.of(head);

@@ -124,10 +124,9 @@ class CodecsTest {
           }
         };
 
-    assertEquals(2000, Codecs.unpack("x", slow, true).readAllBytes().length);
+    assertEquals(2000, Codecs.unpack("x", slow).readAllBytes().length);
   }
 
-  /** ISA-L reads up to eight bytes beyond the compressed data. */
   @Test
   void aMemberEndsAnywhereInTheBuffer() throws Exception {
     byte[] plain = text(1000);
@@ -149,17 +148,13 @@ class CodecsTest {
   }
 
   @Test
-  void onlyQuickReadingUsesIsal() throws Exception {
-    assumeTrue(IsalSearchTest.CARRIED, "the bundle has none for this machine");
+  void aBlockOfTheReservedTypeIsDamage() throws Exception {
     byte[] packed = pack(new CompressionSettings(Compression.GZIP, 1), text(1000));
-    // A block of the reserved type.
     packed[10] |= 6;
 
-    for (boolean quick : new boolean[] {false, true}) {
-      IOException thrown = assertThrows(IOException.class, () -> unpack(packed, quick));
-      assertEquals(
-          quick, String.valueOf(thrown.getMessage()).contains("ISA-L"), thrown::getMessage);
-    }
+    UnusableObjectException thrown =
+        assertThrows(UnusableObjectException.class, () -> unpack(packed));
+    assertEquals(ErrorCode.SNAPSHOT_DAMAGED, thrown.error().code());
   }
 
   @Test
@@ -168,9 +163,7 @@ class CodecsTest {
         new CompressionSettings[] {new CompressionSettings(Compression.GZIP, 6), zstd()}) {
       byte[] packed = pack(packing, text(1000));
       UnusableObjectException thrown =
-          assertThrows(
-              UnusableObjectException.class, () -> unpack(join(packed, new byte[3]), false));
-      assertThrows(UnusableObjectException.class, () -> unpack(join(packed, new byte[3]), true));
+          assertThrows(UnusableObjectException.class, () -> unpack(join(packed, new byte[3])));
       assertEquals(ErrorCode.SNAPSHOT_DAMAGED, thrown.error().code());
     }
   }
@@ -183,8 +176,7 @@ class CodecsTest {
       try (FinishingOutputStream stream = Codecs.pack(packing, "x", to, 2)) {
         stream.write(text(20 * BLOCK));
       }
-      assertThrows(UnusableObjectException.class, () -> unpack(to.toByteArray(), false));
-      assertThrows(UnusableObjectException.class, () -> unpack(to.toByteArray(), true));
+      assertThrows(UnusableObjectException.class, () -> unpack(to.toByteArray()));
     }
   }
 
@@ -206,15 +198,8 @@ class CodecsTest {
     return to.toByteArray();
   }
 
-  /** Unpacks in both ways, which must agree. */
   private static byte[] unpack(byte[] packed) throws IOException {
-    byte[] quickly = unpack(packed, true);
-    assertArrayEquals(unpack(packed, false), quickly);
-    return quickly;
-  }
-
-  private static byte[] unpack(byte[] packed, boolean quick) throws IOException {
-    try (InputStream in = Codecs.unpack("x", new ByteArrayInputStream(packed), quick)) {
+    try (InputStream in = Codecs.unpack("x", new ByteArrayInputStream(packed))) {
       return in.readAllBytes();
     }
   }

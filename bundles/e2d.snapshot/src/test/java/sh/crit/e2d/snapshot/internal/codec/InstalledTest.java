@@ -27,13 +27,12 @@ class InstalledTest {
 
   @Test
   void aLibraryIsFoundForThisMachineAlone() throws Exception {
-    assertEquals(Optional.empty(), NativeLibraries.library("zstd"));
+    assertEquals(Optional.empty(), ZstdLibrary.library("zstd"));
     write("other");
-    assertEquals(Optional.empty(), NativeLibraries.library("zstd"));
-    assertEquals(
-        Optional.of(write(System.getProperty("os.arch"))), NativeLibraries.library("zstd"));
+    assertEquals(Optional.empty(), ZstdLibrary.library("zstd"));
+    assertEquals(Optional.of(write(System.getProperty("os.arch"))), ZstdLibrary.library("zstd"));
     System.clearProperty(HOME);
-    assertEquals(Optional.empty(), NativeLibraries.library("zstd"));
+    assertEquals(Optional.empty(), ZstdLibrary.library("zstd"));
   }
 
   private Path write(String processor) throws Exception {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
@@ -15,20 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.snapshot.internal.testing.CtlEtcd;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 
-/** The contract of every {@link BlockDeflater}; the JDK and gunzip read the results. */
-abstract class BlockDeflaterContractTest {
+/** The JDK and gunzip read what was compressed in pieces. */
+class BlockDeflaterTest {
   private static final int BLOCK = DeflateBlock.BYTES;
   private static final byte[] NOTHING = new byte[DeflateBlock.WINDOW];
   private static final byte[] LAST_BLOCK = {3, 0};
 
   @TempDir Path dir;
 
-  /** Returns a deflater with a fast level. */
-  protected abstract BlockDeflater open();
-
   @Test
   void anEmptyPieceEndsOnAByteBoundary() throws Exception {
-    try (BlockDeflater deflater = open()) {
+    try (BlockDeflater deflater = new BlockDeflater(1)) {
       byte[] packed = pack(deflater, NOTHING, 0, new byte[0]);
       assertEquals(0, inflate(packed, 0).length);
     }
@@ -81,7 +77,7 @@ abstract class BlockDeflaterContractTest {
   @Test
   void refersToTheWindow() throws Exception {
     byte[] window = noise(20_000, 4);
-    try (BlockDeflater deflater = open()) {
+    try (BlockDeflater deflater = new BlockDeflater(1)) {
       byte[] packed = pack(deflater, window, window.length, window);
 
       assertTrue(packed.length < window.length / 10, () -> "became " + packed.length);
@@ -97,7 +93,7 @@ abstract class BlockDeflaterContractTest {
   @Test
   void eachPieceIsIndependentOfEarlierOnes() throws Exception {
     byte[] piece = Arrays.copyOf(noise(9000, 5), 30_000);
-    try (BlockDeflater deflater = open()) {
+    try (BlockDeflater deflater = new BlockDeflater(1)) {
       byte[] before = pack(deflater, NOTHING, 0, piece);
       pack(deflater, noise(DeflateBlock.WINDOW, 6), DeflateBlock.WINDOW, noise(BLOCK, 7));
       pack(deflater, NOTHING, 0, new byte[BLOCK]);
@@ -115,7 +111,7 @@ abstract class BlockDeflaterContractTest {
     ByteArrayOutputStream plain = new ByteArrayOutputStream();
     byte[] window = new byte[DeflateBlock.WINDOW];
     int windowed = 0;
-    try (BlockDeflater deflater = open()) {
+    try (BlockDeflater deflater = new BlockDeflater(1)) {
       for (int i = 0; i < 60; i++) {
         byte[] piece = noise(random.nextInt(i % 3 == 0 ? 50 : BLOCK + 1), i);
         for (int at = 1 + random.nextInt(40_000); at < piece.length; at += 3) {
@@ -132,7 +128,7 @@ abstract class BlockDeflaterContractTest {
 
   private int assertReadByAnybody(byte[] plain) throws Exception {
     ByteArrayOutputStream to = new ByteArrayOutputStream();
-    try (GzipSink sink = new GzipSink(to, this::open, 2)) {
+    try (GzipSink sink = new GzipSink(to, 1, 2)) {
       sink.write(plain);
       sink.finish();
     }
@@ -144,8 +140,7 @@ abstract class BlockDeflaterContractTest {
     return packed.length;
   }
 
-  private static byte[] pack(BlockDeflater deflater, byte[] window, int windowed, byte[] piece)
-      throws IOException {
+  private static byte[] pack(BlockDeflater deflater, byte[] window, int windowed, byte[] piece) {
     int length = deflater.deflate(window, windowed, piece, piece.length);
     return Arrays.copyOf(deflater.output(), length);
   }

@@ -1,0 +1,72 @@
+package sh.crit.e2d.snapshot.internal.codec;
+
+import com.github.luben.zstd.util.Native;
+import com.github.luben.zstd.util.ZstdVersion;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Loads the native code of zstd. It comes from the appliance's files, or from where a framework
+ * unpacks that of the bundle.
+ */
+final class ZstdLibrary {
+  private static final String ZSTD = "zstd-jni-" + ZstdVersion.VERSION;
+
+  private ZstdLibrary() {}
+
+  /**
+   * The path of a library among the appliance's own files. From there it can always be loaded; data
+   * and temporary directories may be mounted {@code noexec}.
+   *
+   * @param name without the system's prefix and suffix
+   * @return empty outside of the appliance, and on machines without one
+   */
+  static Optional<Path> library(String name) {
+    return Optional.ofNullable(System.getProperty("e2d.home"))
+        .map(home -> Path.of(home, "lib", "native", System.getProperty("os.arch")))
+        .map(directory -> directory.resolve(System.mapLibraryName(name)).toAbsolutePath())
+        .filter(Files::exists);
+  }
+
+  /** Loads the library from the appliance's files; returns whether that was possible. */
+  private static boolean loadInstalled() {
+    Optional<Path> library = library(ZSTD);
+    if (library.isEmpty()) {
+      return false;
+    }
+    try {
+      System.load(library.get().toString());
+      return true;
+    } catch (UnsatisfiedLinkError e) {
+      // This bundle had loaded it before an update, and now needs a copy.
+      return false;
+    }
+  }
+
+  /**
+   * Loads zstd, once. Its own loader would unpack it to the directory for temporary files, which
+   * may be mounted {@code noexec}.
+   *
+   * @throws LinkageError without one for this machine
+   */
+  static void load() {
+    if (!Native.isLoaded() && !loadByName()) {
+      Native.load();
+    }
+  }
+
+  private static boolean loadByName() {
+    try {
+      if (!loadInstalled()) {
+        System.loadLibrary(ZSTD);
+      }
+      Native.assumeLoaded();
+      return true;
+    } catch (UnsatisfiedLinkError e) {
+      // Outside of a framework, as in tests, the library is not on a path, and is loaded from its
+      // jar.
+      return false;
+    }
+  }
+}
