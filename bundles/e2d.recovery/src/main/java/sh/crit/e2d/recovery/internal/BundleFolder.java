@@ -64,9 +64,7 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
       return new BundleFolder(
           stores.open(url + (url.endsWith("/") ? "" : "/") + NAME), clusterId, settings.keep());
     } catch (E2dException e) {
-      // Stores name the key that they are usually opened for.
-      throw BundleErrors.of(
-          e.code(), url, e.getMessage().replace("snapshot.file", "bundle.url"), e);
+      throw BundleErrors.of(e.code(), url, "bundle.url: " + e.getMessage(), e);
     }
   }
 

@@ -114,12 +114,11 @@ record ServiceSources(BundleContext context) implements BundleSources {
         }
       }
     } catch (InvalidSyntaxException e) {
-      throw BundleErrors.of(
-          ErrorCode.BAD_CONFIGURATION, url, "bundle.url: '" + url + "' is not a URL", e);
+      throw BundleErrors.of(ErrorCode.BAD_CONFIGURATION, url, "'" + url + "' is not a URL", e);
     }
     throw BundleErrors.of(
         ErrorCode.STORAGE_UNUSABLE,
         url,
-        "bundle.url: no storage serves '" + url + "'; waiting for a plugin in plugins/");
+        "no storage serves '" + url + "'; waiting for a plugin in plugins/");
   }
 }

@@ -107,7 +107,6 @@ public record ObjectUrl(String base, String bucket, String folder, String newest
   }
 
   private static E2dException refused(String subject, String why) {
-    return new E2dException(
-        ErrorCode.BAD_CONFIGURATION, "storage.url", subject, "snapshot.file: " + why);
+    return new E2dException(ErrorCode.BAD_CONFIGURATION, "storage.url", subject, why);
   }
 }

@@ -26,7 +26,8 @@ public interface StorageProvider {
    * Opens the store of a URL.
    *
    * @param url the configuration's {@code snapshot.file}: the URL of the object, not of its folder
-   * @throws E2dException BAD_CONFIGURATION
+   * @throws E2dException BAD_CONFIGURATION; the message names no key, because the caller adds the
+   *     key or flag that the URL came from
    */
   Store open(String url) throws E2dException;
 }

@@ -87,9 +87,6 @@ public final class AzureStorage implements StorageProvider {
 
   private static E2dException wrong(String why) {
     return new E2dException(
-        ErrorCode.BAD_CONFIGURATION,
-        BlobContainer.OPERATION,
-        "snapshot.file",
-        "snapshot.file: " + why);
+        ErrorCode.BAD_CONFIGURATION, BlobContainer.OPERATION, "snapshot.file", why);
   }
 }

@@ -43,7 +43,7 @@ final class LazyStorage implements StorageProvider {
           ErrorCode.STORAGE_UNUSABLE,
           "snapshot.store",
           url,
-          "snapshot.file: the storage bundle for '" + url + "' was just removed");
+          "the storage bundle for '" + url + "' was just removed");
     }
     return made.get().open(url);
   }

@@ -9,7 +9,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
@@ -42,9 +41,6 @@ record Copier(
     LatestWrites latest,
     InstantSource clock) {
   private static final String OPERATION = "snapshot.copy";
-
-  /** The key that storage plugins name in the error for a wrong URL. */
-  private static final String CONFIGURED = "snapshot.file: ";
 
   /**
    * Copies a backup, reads the copy back, and copies the changes after it. The copy becomes the
@@ -163,10 +159,10 @@ record Copier(
               + "'; write file:///path, s3://bucket/path or the URL of a Space, or add a plugin");
     }
     try {
-      return stores.open(to);
+      return stores.openUrl(to);
     } catch (E2dException e) {
       Failures.rethrowUnless(e, ErrorCode.BAD_CONFIGURATION);
-      String message = "--url: " + e.getMessage().replaceFirst("^" + Pattern.quote(CONFIGURED), "");
+      String message = "--url: " + e.getMessage();
       throw new E2dException(ErrorCode.BAD_USAGE, OPERATION, to, message, e);
     }
   }

@@ -24,12 +24,22 @@ public final class Stores {
   }
 
   /**
-   * Opens the store of a URL; the caller closes it.
+   * Opens the store of a {@code snapshot.file}; the caller closes it.
    *
    * @throws E2dException STORAGE_UNUSABLE without a plugin for it, else as {@link
    *     StorageProvider#open}
    */
   public Store open(String url) throws E2dException {
+    try {
+      return openUrl(url);
+    } catch (E2dException e) {
+      throw new E2dException(
+          e.code(), "snapshot.store", e.subject(), "snapshot.file: " + e.getMessage(), e);
+    }
+  }
+
+  /** As {@link #open}, for a caller that says itself where the URL came from. */
+  Store openUrl(String url) throws E2dException {
     for (StorageProvider provider : providers) {
       if (provider.accepts(url)) {
         return provider.open(url);
@@ -39,6 +49,6 @@ public final class Stores {
         ErrorCode.STORAGE_UNUSABLE,
         "snapshot.store",
         url,
-        "snapshot.file: no storage bundle serves '" + url + "'; waiting for a plugin in plugins/");
+        "no storage bundle serves '" + url + "'; waiting for a plugin in plugins/");
   }
 }

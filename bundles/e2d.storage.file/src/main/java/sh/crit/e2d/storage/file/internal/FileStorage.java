@@ -56,6 +56,6 @@ public final class FileStorage implements StorageProvider {
 
   private static E2dException refused(String url, String why) {
     return new E2dException(
-        ErrorCode.BAD_CONFIGURATION, "storage.file", url, "snapshot.file: '" + url + "' " + why);
+        ErrorCode.BAD_CONFIGURATION, "storage.file", url, "'" + url + "' " + why);
   }
 }

@@ -43,7 +43,7 @@ record Location(String base, String bucket, String folder, String newest, Option
           ErrorCode.BAD_CONFIGURATION,
           "storage.s3",
           "snapshot.file",
-          "snapshot.file: the URL holds an @ and with it perhaps a password; credentials belong in"
+          "the URL holds an @ and with it perhaps a password; credentials belong in"
               + " the environment, see E2D_AWS_ACCESS_KEY and E2D_DO_SPACES_KEY");
     }
     URI uri = plain(url);
@@ -115,7 +115,6 @@ record Location(String base, String bucket, String folder, String newest, Option
   }
 
   private static E2dException refused(String url, String why) {
-    return new E2dException(
-        ErrorCode.BAD_CONFIGURATION, "storage.s3", url, "snapshot.file: '" + url + "' " + why);
+    return new E2dException(ErrorCode.BAD_CONFIGURATION, "storage.s3", url, "'" + url + "' " + why);
   }
 }
