@@ -75,6 +75,7 @@
     <gson.version>2.13.1</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.6.3</dnsjava.version>
+    <commons.compress.version>1.28.0</commons.compress.version>
     <zstd.version>1.5.7-6</zstd.version>
     <aws.version>2.41.28</aws.version>
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -166,6 +167,7 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpg-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>${dnsjava.version}</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons.compress.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>

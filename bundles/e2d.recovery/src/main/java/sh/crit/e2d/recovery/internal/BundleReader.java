@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,6 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarConstants;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.files.Permissions;
@@ -63,27 +64,25 @@ public final class BundleReader implements RecoveryFiles {
     return PgpEnvelope.open(in, source, passphrase, tar -> entries(tar, source, Optional.empty()));
   }
 
-  private static Contents entries(InputStream in, String source, Optional<Path> directory)
+  private static Contents entries(InputStream tar, String source, Optional<Path> directory)
       throws IOException, E2dException {
+    BundleTar.Entries in = new BundleTar.Entries(tar);
     Description description = description(in, source);
     Map<String, byte[]> files = new TreeMap<>();
     String configuration = "";
     long bytes = 0;
-    for (var next = Ustar.next(in, source); next.isPresent(); next = Ustar.next(in, source)) {
-      Ustar.Header entry = checked(next.get(), source);
-      String name = entry.name();
+    for (var next = in.next(source); next.isPresent(); next = in.next(source)) {
+      TarArchiveEntry entry = checked(next.get(), source);
+      String name = entry.getName();
       if (name.equals(BundleWriter.CONFIGURATION)) {
         configuration = new String(small(in, entry, source), UTF_8);
       } else if (name.startsWith(BundleWriter.KEYS) && files.size() < MOST_SMALL) {
         files.put(name.substring(BundleWriter.KEYS.length()), small(in, entry, source));
       } else if (name.startsWith(BundleWriter.BACKUP)) {
-        bytes += entry.size();
-        large(
-            in,
-            entry,
-            directory.map(at -> at.resolve(name.substring(BundleWriter.BACKUP.length()))));
-      } else {
-        large(in, entry, Optional.empty());
+        bytes += entry.getSize();
+        if (directory.isPresent()) {
+          extract(in, directory.get().resolve(name.substring(BundleWriter.BACKUP.length())));
+        }
       }
     }
     if (configuration.isEmpty() || bytes == 0) {
@@ -92,21 +91,24 @@ public final class BundleReader implements RecoveryFiles {
     return new Contents(description, configuration, files, bytes);
   }
 
-  private static Ustar.Header checked(Ustar.Header entry, String source) throws E2dException {
-    if (!entry.regular()
-        || !Stream.of(entry.name().split("/", -1)).allMatch(WORD.asMatchPredicate())) {
+  private static TarArchiveEntry checked(TarArchiveEntry entry, String source) throws E2dException {
+    if (entry.getLinkFlag() != TarConstants.LF_NORMAL
+        || entry.isSparse()
+        || !Stream.of(entry.getName().split("/", -1)).allMatch(WORD.asMatchPredicate())) {
       throw BundleErrors.notABundle(
           source,
-          "its entry '" + entry.name().replaceAll("[^ -~]", "?") + "' is no plain file within it");
+          "its entry '"
+              + entry.getName().replaceAll("[^ -~]", "?")
+              + "' is no plain file within it");
     }
     return entry;
   }
 
-  private static Description description(InputStream in, String source)
+  private static Description description(BundleTar.Entries in, String source)
       throws IOException, E2dException {
-    Ustar.Header first =
-        Ustar.next(in, source)
-            .filter(entry -> entry.name().equals(BundleWriter.DESCRIPTION))
+    TarArchiveEntry first =
+        in.next(source)
+            .filter(entry -> entry.getName().equals(BundleWriter.DESCRIPTION))
             .orElseThrow(
                 () ->
                     BundleErrors.notABundle(
@@ -132,33 +134,23 @@ public final class BundleReader implements RecoveryFiles {
     }
   }
 
-  private static byte[] small(InputStream in, Ustar.Header entry, String source)
+  private static byte[] small(InputStream in, TarArchiveEntry entry, String source)
       throws IOException, E2dException {
-    if (entry.size() > LARGEST_SMALL) {
-      throw BundleErrors.notABundle(source, "its " + entry.name() + " is too large");
+    if (entry.getSize() > LARGEST_SMALL) {
+      throw BundleErrors.notABundle(source, "its " + entry.getName() + " is too large");
     }
-    byte[] content = in.readNBytes((int) entry.size());
-    in.readNBytes(Ustar.padding(entry.size()));
-    return content;
+    return in.readAllBytes();
   }
 
-  /** Writes an entry to a file, or skips it. */
-  private static void large(InputStream in, Ustar.Header entry, Optional<Path> file)
-      throws IOException, E2dException {
+  /** Writes the current entry to a file. */
+  private static void extract(InputStream in, Path file) throws IOException, E2dException {
     byte[] buffer = new byte[BUFFER];
-    try (FileChannel out = file.isPresent() ? create(file.get()) : null) {
-      for (long left = entry.size(); left > 0; ) {
-        int read = in.readNBytes(buffer, 0, (int) Math.min(left, BUFFER));
-        if (read == 0) {
-          throw new EOFException(entry.name());
-        }
-        left -= read;
-        if (out != null) {
-          write(out, ByteBuffer.wrap(buffer, 0, read), file.get());
-        }
+    try (FileChannel out = create(file)) {
+      int read;
+      while ((read = in.readNBytes(buffer, 0, BUFFER)) > 0) {
+        write(out, ByteBuffer.wrap(buffer, 0, read), file);
       }
     }
-    in.readNBytes(Ustar.padding(entry.size()));
   }
 
   private static FileChannel create(Path file) throws E2dException {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
@@ -78,7 +79,8 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
     PgpEnvelope.seal(out, passphrase, this::archive);
   }
 
-  private void archive(OutputStream out) throws IOException {
+  private void archive(OutputStream plaintext) throws IOException {
+    TarArchiveOutputStream out = BundleTar.writer(plaintext);
     Instant time = Instant.parse(description.time());
     String json = new GsonBuilder().setPrettyPrinting().create().toJson(description) + "\n";
     entry(out, DESCRIPTION, json.getBytes(UTF_8), time);
@@ -86,21 +88,18 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
       entry(out, each.getKey(), each.getValue(), time);
     }
     for (Path file : objects()) {
-      long size = Files.size(file);
-      Ustar.begin(out, BACKUP + store.relativize(file), size, time);
-      try (InputStream in = Files.newInputStream(file)) {
-        in.transferTo(out);
-      }
-      Ustar.pad(out, size);
+      out.putArchiveEntry(BundleTar.file(BACKUP + store.relativize(file), Files.size(file), time));
+      Files.copy(file, out);
+      out.closeArchiveEntry();
     }
-    Ustar.end(out);
+    out.finish();
   }
 
-  private static void entry(OutputStream out, String name, byte[] content, Instant time)
+  private static void entry(TarArchiveOutputStream out, String name, byte[] content, Instant time)
       throws IOException {
-    Ustar.begin(out, name, content.length, time);
+    out.putArchiveEntry(BundleTar.file(name, content.length, time));
     out.write(content);
-    Ustar.pad(out, content.length);
+    out.closeArchiveEntry();
   }
 
   /**

@@ -19,11 +19,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -89,6 +91,18 @@ class BundleFileTest {
     assertArrayEquals(node.backup, Files.readAllBytes(to.resolve("backup/" + TestSources.BACKUP)));
     assertEquals(512, Files.size(to.resolve("backup/" + TestSources.CHANGES)));
     assertTrue(Files.readString(to.resolve("README.txt")).contains("own.jar 4.5"));
+  }
+
+  @Test
+  void aWrongUrlIsQuotedAsItIsUnderItsOwnKey() {
+    BundleSettings settings =
+        new BundleSettings(
+            Optional.of("file:snapshot.files"), Optional.empty(), Duration.ofHours(1), 1);
+
+    assertRefused(
+        ErrorCode.BAD_CONFIGURATION,
+        "bundle.url: 'file:snapshot.files/",
+        () -> BundleFolder.open(node::open, settings, "c1").close());
   }
 
   @Test
@@ -173,19 +187,50 @@ class BundleFileTest {
   }
 
   private static void entry(OutputStream out, String name, String text) throws IOException {
-    Ustar.begin(out, name, text.length(), Instant.EPOCH);
-    out.write(text.getBytes(UTF_8));
-    Ustar.pad(out, text.length());
+    TarArchiveOutputStream tar = BundleTar.writer(out);
+    tar.putArchiveEntry(BundleTar.file(name, text.length(), Instant.EPOCH));
+    tar.write(text.getBytes(UTF_8));
+    tar.closeArchiveEntry();
+  }
+
+  /** Earlier versions write and read only this form. */
+  @Test
+  void aLongNameIsSplitWithinOneHeader() throws Exception {
+    String folder = "backup/" + "d".repeat(100);
+    ByteArrayOutputStream header = new ByteArrayOutputStream();
+    entry(header, folder + "/file", "");
+
+    assertEquals(512, header.size());
+    assertTrue(header.toString(UTF_8).startsWith("file\0"));
+    assertTrue(header.toString(UTF_8).startsWith(folder + "\0", 345));
+  }
+
+  @Test
+  void anArchiveWithoutItsEndOrWithAWrongChecksum() throws Exception {
+    ByteArrayOutputStream header = new ByteArrayOutputStream();
+    entry(header, "file", "");
+    byte[] altered = header.toByteArray();
+    altered[0] ^= 1;
+
+    for (byte[] tar : List.of(new byte[0], Arrays.copyOf(altered, 300), altered)) {
+      assertRefused(
+          ErrorCode.SNAPSHOT_UNSUPPORTED,
+          "no complete tar",
+          () -> new BundleTar.Entries(new ByteArrayInputStream(tar)).next(""));
+    }
   }
 
   @Test
   void sizesBeyondTheOctalDigits() throws Exception {
     ByteArrayOutputStream header = new ByteArrayOutputStream();
-    Ustar.begin(header, "large", 9L << 30, Instant.EPOCH);
+    BundleTar.writer(header).putArchiveEntry(BundleTar.file("large", 9L << 30, Instant.EPOCH));
 
     assertEquals(
         9L << 30,
-        Ustar.next(new ByteArrayInputStream(header.toByteArray()), "").orElseThrow().size());
+        new BundleTar.Entries(new ByteArrayInputStream(header.toByteArray()))
+            .next("")
+            .orElseThrow()
+            .getSize());
   }
 
   @Test

@@ -89,6 +89,8 @@ final class LayerTable {
               Set.of("gossip"),
               "io.prometheus.",
               Set.of("web"),
+              "org.apache.commons.",
+              Set.of("snapshot", "recovery"),
               "com.github.luben.",
               Set.of("snapshot")));
 

@@ -2,155 +2,127 @@ package sh.crit.e2d.snapshot.internal.codec;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.tar.TarUtils;
+import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /** Reads a tar archive: old, POSIX or GNU. Tar only has checksums of headers. */
 final class TarArchive extends Archive {
-  static final int BLOCK = 512;
+  static final int BLOCK = TarConstants.DEFAULT_RCDSIZE;
 
-  private static final int NAME_BYTES = 100;
-  private static final int SIZE_AT = 124;
-  private static final int SIZE_BYTES = 12;
-  private static final int SUM_AT = 148;
-  private static final int SUM_BYTES = 8;
-  private static final int TYPE_AT = 156;
+  /** The library holds long names and attributes in memory, and reads them recursively. */
   private static final int LONGEST_HEADER = 1 << 20;
 
-  private final InputStream from;
-  private long left;
-  private long padding;
+  private static final int MOST_HEADERS = 16;
 
-  TarArchive(InputStream from, String object, Predicate<byte[]> isBackup) {
+  private final InputStream from;
+  private final CheckedHeaders tar;
+  private int headers;
+
+  TarArchive(InputStream source, String object, Predicate<byte[]> isBackup) {
     super(object, "tar", isBackup);
-    this.from = from;
+    this.from =
+        new UnpackedInputStream() {
+          @Override
+          protected int next(byte[] bytes, int offset, int length) throws IOException {
+            return source.read(bytes, offset, length);
+          }
+        };
+    this.tar = new CheckedHeaders();
   }
 
   /** Whether the first block of a file is a tar header with the right checksum. */
   static boolean begins(byte[] block) {
-    if (block.length < BLOCK || block[0] == 0) {
+    try {
+      return block.length >= BLOCK
+          && block[0] != 0
+          && TarUtils.verifyCheckSum(Arrays.copyOf(block, BLOCK));
+    } catch (IllegalArgumentException e) {
+      // There is no number where the checksum belongs.
       return false;
     }
-    int sum = SUM_BYTES * ' ';
-    for (int at = 0; at < BLOCK; at++) {
-      sum += at >= SUM_AT && at < SUM_AT + SUM_BYTES ? 0 : block[at] & 0xff;
-    }
-    return number(block, SUM_AT, SUM_BYTES) == sum;
   }
 
   @Override
   Optional<String> nextFile() throws IOException {
-    String longName = null;
-    long longSize = -1;
-    for (byte[] header = header(); !isEmpty(header); header = header()) {
-      left = longSize < 0 ? number(header, SIZE_AT, SIZE_BYTES) : longSize;
-      padding = Math.floorMod(-left, (long) BLOCK);
-      char type = (char) header[TYPE_AT];
-      switch (type) {
-        case 'L' -> longName = text().split("\0", 2)[0];
-        case 'x' -> {
-          String attributes = text();
-          longName = attribute(attributes, "path").orElse(longName);
-          longSize = size(attributes);
-          if (attributes.contains(" GNU.sparse.")) {
-            throw sparse();
-          }
-        }
-        case 'g', 'K' -> text();
-        case 'S' -> throw sparse();
-        default -> {
-          boolean file = type == '0' || type == 0 || type == '7';
-          left = file ? left : 0;
-          padding = file ? padding : 0;
-          return Optional.of(longName == null ? name(header) : longName);
-        }
+    headers = 0;
+    try {
+      TarArchiveEntry entry = tar.getNextEntry();
+      // The library misplaces the parts of a sparse file if its source gives fewer bytes than
+      // asked.
+      if (entry != null && entry.isSparse()) {
+        throw sparse();
       }
+      return Optional.ofNullable(entry).map(TarArchiveEntry::getName);
+    } catch (IOException | IllegalArgumentException e) {
+      throw explained(e);
     }
-    requireNothingMore();
-    return Optional.empty();
   }
 
   @Override
   int readFile(byte[] bytes, int offset, int length) throws IOException {
-    if (left == 0) {
-      return -1;
+    try {
+      return tar.read(bytes, offset, length);
+    } catch (IOException e) {
+      throw explained(e);
     }
-    int done = from.read(bytes, offset, (int) Math.min(length, left));
-    if (done < 0) {
-      throw truncated();
-    }
-    left -= done;
-    return done;
   }
 
-  /** Reads the next header; empty, or filled with zeros, at the end. */
-  private byte[] header() throws IOException {
-    if (from.readNBytes((int) padding).length < padding) {
-      throw truncated();
+  /** Tells damage from a failure of the store, which the source throws again when it is read. */
+  private UnusableObjectException explained(Exception e) throws IOException {
+    if (e instanceof UnusableObjectException known) {
+      return known;
     }
-    padding = 0;
-    byte[] header = from.readNBytes(BLOCK);
-    if (header.length % BLOCK != 0) {
-      throw truncated();
-    }
-    if (!isEmpty(header) && !begins(header)) {
-      throw damaged("damaged: the data after it is not tar");
-    }
-    return header;
+    return from.read() < 0 ? truncated() : damaged("damaged: it has an invalid tar header");
   }
 
-  /** Returns the content of a header that describes the next one. */
-  private String text() throws IOException {
-    if (left > LONGEST_HEADER) {
-      throw damaged("damaged: it has a tar header of " + left + " bytes");
+  /** By itself the library ignores checksums, and takes half a header for the end. */
+  private final class CheckedHeaders extends TarArchiveInputStream {
+    CheckedHeaders() {
+      super(from, BLOCK, BLOCK, StandardCharsets.UTF_8.name(), /* lenient= */ true);
     }
-    byte[] text = from.readNBytes((int) left);
-    left = 0;
-    return new String(text, StandardCharsets.UTF_8);
-  }
 
-  /** Parses lines of the form {@code LENGTH KEY=VALUE}. */
-  private static Optional<String> attribute(String lines, String key) {
-    return lines
-        .lines()
-        .map(line -> line.substring(line.indexOf(' ') + 1))
-        .filter(line -> line.startsWith(key + "="))
-        .map(line -> line.substring(key.length() + 1))
-        .findFirst();
-  }
-
-  /** Returns the size of a file that does not fit into the header; -1 if not given. */
-  private static long size(String attributes) {
-    return attribute(attributes, "size")
-        .filter(value -> value.matches("[0-9]{1,18}"))
-        .map(Long::parseLong)
-        .orElse(-1L);
-  }
-
-  private static String name(byte[] header) {
-    return new String(header, 0, NAME_BYTES, StandardCharsets.UTF_8).split("\0", 2)[0];
-  }
-
-  /** Parses octal digits, or from 8 GiB on a binary number with the top bit set. */
-  private static long number(byte[] header, int at, int length) {
-    if ((header[at] & 0x80) != 0) {
-      return ByteBuffer.wrap(header).getLong(at + length - Long.BYTES) & Long.MAX_VALUE;
-    }
-    long value = 0;
-    for (int i = at; i < at + length; i++) {
-      int digit = header[i] - '0';
-      if (digit >= 0 && digit < 8) {
-        value = value * 8 + digit;
-      } else if (header[i] != ' ') {
-        break;
+    @Override
+    protected byte[] readRecord() throws IOException {
+      byte[] header = from.readNBytes(BLOCK);
+      if (header.length % BLOCK != 0) {
+        throw truncated();
       }
+      if (isEmpty(header)) {
+        requireNothingMore();
+        return null;
+      }
+      if (!begins(header) || ++headers > MOST_HEADERS) {
+        throw damaged("damaged: the data after it is not tar");
+      }
+      TarArchiveEntry entry =
+          new TarArchiveEntry(
+              header,
+              ZipEncodingHelper.getZipEncoding(StandardCharsets.UTF_8),
+              /* lenient= */ true);
+      if (entry.isSparse()) {
+        throw sparse();
+      }
+      if (describesNext(entry) && entry.getSize() > LONGEST_HEADER) {
+        throw damaged("damaged: it has a tar header of " + entry.getSize() + " bytes");
+      }
+      return header;
     }
-    return value;
+  }
+
+  private static boolean describesNext(TarArchiveEntry entry) {
+    return entry.isPaxHeader()
+        || entry.isGlobalPaxHeader()
+        || entry.isGNULongNameEntry()
+        || entry.isGNULongLinkEntry();
   }
 
   private static boolean isEmpty(byte[] block) {

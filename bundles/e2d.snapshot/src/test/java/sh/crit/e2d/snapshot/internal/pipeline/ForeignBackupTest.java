@@ -132,6 +132,7 @@ class ForeignBackupTest {
         "cp snapshot.db b.db; tar c snapshot.db b.db | with several etcd databases, snapshot.db and"
             + " b",
         "truncate -s 9M a.db; tar cS a.db | is a sparse tar archive: create it again",
+        "truncate -s 9M a.db; tar cS --format=posix a.db | is a sparse tar archive",
         "mkdir metadata resources; touch metadata/version; tar cz metadata resources | by Velero",
         "gzip -c snapshot.db | gzip | gzip | gzip | gzip | is packed more than 4 times",
         "gzip </dev/null | is not a backup: its content is empty",
