@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.db.E2dbException;
+import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.Table;
 import sh.crit.e2d.db.codec.DocumentCodec;
@@ -85,7 +86,8 @@ class JointReadingTest {
       List<ByteString> places = List.of(ByteString.EMPTY, ByteString.EMPTY);
       return Optional.of(codec.object(codec.decodeAll(places, List.of(bytes(row()), row)).get(1)));
     } catch (E2dbException e) {
-      assertEquals(E2dbException.Reason.BAD_DATA, e.reason());
+      // Damage to the version makes it a row of another model.
+      assertTrue(e.reason() == Reason.BAD_DATA || e.reason() == Reason.SCHEMA_DIFFERS, e::toString);
       return Optional.empty();
     }
   }

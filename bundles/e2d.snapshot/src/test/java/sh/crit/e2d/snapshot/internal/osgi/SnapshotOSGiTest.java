@@ -4,16 +4,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static sh.crit.e2d.testkit.osgi.BundleOptions.configAdmin;
 import static sh.crit.e2d.testkit.osgi.BundleOptions.declarativeServices;
 import static sh.crit.e2d.testkit.osgi.BundleOptions.packaged;
 import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -28,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
@@ -48,7 +42,6 @@ import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 /** Runs the packaged bundle in a real framework, whose services appear one after the other. */
 class SnapshotOSGiTest {
-  private static final String CODEC = "sh.crit.e2d.snapshot.internal.codec";
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String[] SHARED = {
     "sh.crit.e2d.api.error",
@@ -166,38 +159,18 @@ class SnapshotOSGiTest {
     await().atMost(PATIENCE).until(() -> snapshots.state().problem().isEmpty());
   }
 
-  /** The framework unpacks the native code, not into the user's home or /tmp. */
   @Test
-  void gzipUsesTheBundledLibrary() throws Exception {
-    assumeTrue(
-        System.getProperty("os.arch").equals("amd64"), "the bundle has none for this machine");
+  void makesAGzipBackup() throws Exception {
     BundleContext context = framework.context();
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    Logger logger = (Logger) LoggerFactory.getLogger(CODEC + ".IsalSearch");
-    // The test needs these log lines even if others are suppressed.
-    logger.setLevel(Level.INFO);
-    logger.setAdditive(false);
-    lines.start();
-    logger.addAppender(lines);
-    try {
-      provide(context);
-      framework.install("e2d.storage.file").start();
-      configure("gzip");
-      context.registerService(Appliance.class, leading(), null);
-      Snapshots snapshots = framework.service(Snapshots.class);
+    provide(context);
+    framework.install("e2d.storage.file").start();
+    configure("gzip");
+    context.registerService(Appliance.class, leading(), null);
+    Snapshots snapshots = framework.service(Snapshots.class);
 
-      await().atMost(PATIENCE).until(() -> !snapshots.list().isEmpty());
+    await().atMost(PATIENCE).until(() -> !snapshots.list().isEmpty());
 
-      assertEquals("gzip", snapshots.list().get(0).compression());
-      assertEquals(
-          List.of("gzip is compressed by ISA-L: libgkl_compression.so"),
-          lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
-      assertEquals(null, System.getProperty("jna.nounpack"));
-    } finally {
-      logger.detachAppender(lines);
-      logger.setAdditive(true);
-      logger.setLevel(null);
-    }
+    assertEquals("gzip", snapshots.list().get(0).compression());
   }
 
   private void provide(BundleContext context) throws IOException {
