@@ -106,6 +106,10 @@ public final class ChannelPool implements AutoCloseable {
         // After a stall, the lock that allowed a change may have expired.
         throw Status.DEADLINE_EXCEEDED.asRuntimeException();
       }
+      if (Thread.currentThread().isInterrupted()) {
+        // gRPC would send the request first, and notice the interrupt only while it waits.
+        throw Status.CANCELLED.asRuntimeException();
+      }
       return callAt(route(url), deadline, rpc);
     } catch (StatusRuntimeException e) {
       throw EtcdErrors.of(operation, url, e, silence);
@@ -248,9 +252,14 @@ public final class ChannelPool implements AutoCloseable {
     return OwnEtcds.isAt(url) ? NOBODY : user;
   }
 
-  private synchronized NettyTransport transport(String url) throws E2dException {
+  /** Replaces a transport whose thread has ended, as it does for lack of memory. */
+  synchronized NettyTransport transport(String url) throws E2dException {
     requireOpen(url);
-    if (transport == null) {
+    if (transport == null || transport.hasEnded()) {
+      // Without that thread, its clients can neither make a call nor finish closing.
+      all.forEach(MemberClient::close);
+      all.clear();
+      idle.clear();
       transport = new NettyTransport();
     }
     return transport;

@@ -160,6 +160,10 @@ final class NettyTransport {
     }
   }
 
+  boolean hasEnded() {
+    return loop.isShuttingDown();
+  }
+
   /** Ends the thread with all its connections; returns whether it ended in time. */
   boolean end() {
     return MemberChannels.end(loop);

@@ -128,6 +128,39 @@ class ChannelPoolTest {
     return assertThrows(E2dException.class, () -> client.status(url, time));
   }
 
+  private String askVersion() throws E2dException {
+    return channels.call(
+        "test",
+        url,
+        Deadline.after(TIME),
+        ErrorCode.UNREACHABLE,
+        member ->
+            MaintenanceGrpc.newBlockingStub(member.channel())
+                .status(StatusRequest.getDefaultInstance())
+                .getVersion());
+  }
+
+  @Test
+  void callsGoOnAfterTheirThreadHasEnded() throws E2dException {
+    assertEquals("3.5", askVersion());
+
+    assertTrue(channels.transport(url).end());
+
+    assertEquals("3.5", askVersion());
+  }
+
+  @Test
+  void anInterruptedCallerSendsNothing() throws E2dException {
+    assertEquals("3.5", askVersion());
+
+    Thread.currentThread().interrupt();
+    assertThrows(E2dException.class, this::askVersion);
+
+    assertTrue(Thread.interrupted());
+    assertEquals("3.5", askVersion());
+    assertEquals(List.of(2, 1), List.of(requests.get(), connections.get()));
+  }
+
   @Test
   void aCallWhoseTimeHasPassedIsNotSent() throws Exception {
     client.status(url, TIME);
