@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -150,6 +151,7 @@ class EtcdFirstTest {
   }
 
   @Test
+  @Tag("long")
   void waitsWhenTheClusterWentOnWithoutThisMember() throws Exception {
     for (String answer :
         List.of(

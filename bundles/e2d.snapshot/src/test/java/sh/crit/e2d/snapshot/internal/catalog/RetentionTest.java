@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -54,7 +55,7 @@ class RetentionTest {
   private static List<Entry> kept(RetentionPolicy policy, List<Entry> entries, Instant now) {
     Listing listing = listing(entries);
     List<Entry> kept = new ArrayList<>(listing.entries());
-    kept.removeAll(policy.superfluous(listing, now));
+    kept.removeAll(new HashSet<>(policy.superfluous(listing, now)));
     return kept;
   }
 

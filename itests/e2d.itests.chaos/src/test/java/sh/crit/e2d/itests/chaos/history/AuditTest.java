@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.chaos.Commands;
@@ -19,6 +20,7 @@ import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** Audits a real etcd whose keys were altered. */
+@Tag("long")
 class AuditTest {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final int KEYS = 6000;
