@@ -235,7 +235,11 @@ public final class Loop implements AutoCloseable {
     Runnable turns =
         new Runnable() {
           private Duration pause;
-          private final Runnable scheduleNext = () -> timer.accept(pause, this);
+          private final Runnable scheduleNext = this::schedule;
+
+          private void schedule() {
+            timer.accept(pause, this);
+          }
 
           @Override
           public void run() {

@@ -14,7 +14,7 @@ import sh.crit.e2d.api.files.NodeFiles;
  * the node's state again. For deleted etcd data it warns the operator: etcd keeps serving as if
  * nothing had happened, and loses everything when it stops.
  *
- * <p>{@link #look} blocks on the disk and is called by one thread at a time; {@link #warnings} may
+ * <p>{@link #check} blocks on the disk and is called by one thread at a time; {@link #warnings} may
  * be called from any thread.
  */
 public final class LostFiles {
@@ -33,7 +33,7 @@ public final class LostFiles {
   private boolean missing;
 
   /**
-   * Does nothing until {@link #look}.
+   * Does nothing until {@link #check}.
    *
    * @param etcdRuns whether the local etcd runs now
    */

@@ -324,7 +324,7 @@ public final class Attempt implements Reader {
         .toList();
   }
 
-  /** Makes the commit depend on a key being unchanged since {@link #look}. */
+  /** Makes the commit depend on a key being unchanged since {@link #peek}. */
   public void rely(OpenTable table, ByteString key, Optional<KeyValue> found) {
     read.key(key, table.removals(), found.map(KeyValue::getModRevision).orElse(0L));
   }
