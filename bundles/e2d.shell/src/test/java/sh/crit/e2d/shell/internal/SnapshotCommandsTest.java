@@ -305,7 +305,7 @@ class SnapshotCommandsTest {
             "e2d: no command \"snapshot lst\"; the commands are snapshot list, snapshot status,"
                 + " snapshot verify, snapshot drill, snapshot copy, snapshot prune\n"),
         command("snapshot", "lst"));
-    assertTrue(command("restore", "", "--to", "/n").err().contains("ID is empty"));
+    assertTrue(command("restore", "", "--to", "/n").err().contains("BACKUP is empty"));
   }
 
   @Test
