@@ -7,6 +7,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http2.Http2ChannelDuplexHandler;
@@ -15,6 +16,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -150,11 +152,15 @@ final class NettyTransport {
       if (first != null && socket.isOpen()) {
         first.close().awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
       }
-      // Java tells the system only at the next turn of the event loop.
-      socket
-          .eventLoop()
-          .schedule(() -> {}, 0, TimeUnit.SECONDS)
-          .awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
+      // Java tells the system only at the next turn of the event loop. A task waits for that turn
+      // only if the loop itself has scheduled it.
+      EventLoop loop = socket.eventLoop();
+      Promise<Void> turned = loop.newPromise();
+      loop.execute(
+          () -> {
+            var unused = loop.schedule(() -> turned.trySuccess(null), 0, TimeUnit.SECONDS);
+          });
+      turned.awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
     } catch (RejectedExecutionException e) {
       LOGGER.debug("the connection has ended with the event loop", e);
     }
