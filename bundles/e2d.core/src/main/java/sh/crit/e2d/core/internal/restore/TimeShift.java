@@ -7,7 +7,7 @@ import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.standby.Standbys;
 
 /** How a restore makes up for what has happened since its backup. */
-final class TimeShift {
+public final class TimeShift {
 
   /** Far more revisions than a cluster can have made since its backup, as etcd's manual advises. */
   private static final long BUMP = 1_000_000_000L;
@@ -32,7 +32,12 @@ final class TimeShift {
 
   /** Depends only on the ballot, so that all founders get the same result. */
   static long bump(Ballot ballot) {
-    return BUMP + BUMP_PER_MILLI * Math.max(0, ballot.time() - SINCE);
+    return bumpAt(ballot.time());
+  }
+
+  /** Returns what a restore at that time adds to the revision of its backup. */
+  public static long bumpAt(long epochMillis) {
+    return BUMP + BUMP_PER_MILLI * Math.max(0, epochMillis - SINCE);
   }
 
   /** Depends only on the ballot and the backup, so that all founders get the same result. */
