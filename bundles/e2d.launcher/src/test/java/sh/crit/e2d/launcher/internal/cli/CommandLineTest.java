@@ -79,8 +79,8 @@ class CommandLineTest {
         "remove n1 n2~e2d remove takes one NAME, but got n2 as well",
         "remove n1 --force~unknown flag --force of e2d remove; see e2d help",
         "remove n1 --confirm~--confirm needs a value: --confirm PLAN",
-        "remove n1 --confirm=~--confirm must be ID, not ''",
-        "remove n1 --confirm -o json~--confirm must be ID, not '-o'",
+        "remove n1 --confirm=~--confirm must be PLAN, not ''",
+        "remove n1 --confirm -o json~--confirm must be PLAN, not '-o'",
         "move-leader n1 n2~e2d move-leader takes one NAME, but got n2 as well",
         "move-leader --confirm 1~unknown flag --confirm of e2d move-leader; see e2d help",
         "pause now~e2d pause takes no argument, but got now",
@@ -95,7 +95,7 @@ class CommandLineTest {
         "snapshot 0012~e2d snapshot has no subcommand '0012'; the subcommands are list, status,"
             + " verify, drill, copy, prune",
         "snapshot list all~e2d snapshot list takes no argument, but got all",
-        "snapshot verify a b~e2d snapshot verify takes one ID, but got b as well",
+        "snapshot verify a b~e2d snapshot verify takes one BACKUP, but got b as well",
         "snapshot list --dry-run~unknown flag --dry-run of e2d snapshot list; see e2d help",
         "snapshot --replace-newer prune~e2d snapshot prune has no flag --replace-newer; see e2d"
             + " help",
@@ -105,7 +105,7 @@ class CommandLineTest {
         "restore~e2d restore needs the ID of a backup (see e2d snapshot list) or --at TIME"
             + " to restore the running cluster; with --to DIR it unpacks one into a new data"
             + " directory; usage: e2d restore [FLAGS] [BACKUP]",
-        "restore --to x a b~e2d restore takes one ID, but got b as well",
+        "restore --to x a b~e2d restore takes one BACKUP, but got b as well",
         "restore --to --at~--to must be DIR, not '--at'",
         "restore -t x~--timeout must be SECONDS, not 'x'",
         "recover --from --confirm~--from must be NODE, not '--confirm'",
