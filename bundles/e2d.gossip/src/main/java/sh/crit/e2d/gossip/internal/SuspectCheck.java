@@ -37,11 +37,11 @@ final class SuspectCheck extends VERIFY_SUSPECT2 {
   private synchronized void lookSoon() {
     if (!looking && !suspects.isEmpty()) {
       looking = true;
-      Future<?> unused = timer.schedule(this::look, timeout, TimeUnit.MILLISECONDS);
+      Future<?> unused = timer.schedule(this::checkSuspects, timeout, TimeUnit.MILLISECONDS);
     }
   }
 
-  private void look() {
+  private void checkSuspects() {
     synchronized (this) {
       looking = false;
     }

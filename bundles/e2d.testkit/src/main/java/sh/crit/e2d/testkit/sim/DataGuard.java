@@ -21,7 +21,7 @@ final class DataGuard {
     this.before = new MemberData[machines];
   }
 
-  void look() {
+  void check() {
     for (EtcdHost host : hosts.get()) {
       MemberData was = before[host.node()];
       if (!host.disk().holds(was)) {

@@ -50,7 +50,7 @@ public final class Simulation {
     this.invariants =
         new Invariants(network, this::smallestSize, this::hosts, store, this::isGivenUp);
     this.etcds = new EtcdNet(world, network, invariants);
-    world.afterEach(new DataGuard(invariants, plan.most(), this::hosts)::look);
+    world.afterEach(new DataGuard(invariants, plan.most(), this::hosts)::check);
     for (int i = 1; i <= plan.most(); i++) {
       var host = etcds.add("10.0.0." + i);
       allMachines.add(new Machine(this, host, plan.named() ? "n" + i : ""));

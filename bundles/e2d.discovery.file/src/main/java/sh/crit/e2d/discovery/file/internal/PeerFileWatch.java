@@ -26,7 +26,7 @@ final class PeerFileWatch implements Watching {
   private PeerFileWatch(Path file, Runnable changed) {
     this.file = file;
     this.changed = changed;
-    this.reported = look();
+    this.reported = currentStamp();
     this.before = reported;
   }
 
@@ -37,7 +37,7 @@ final class PeerFileWatch implements Watching {
   }
 
   private void compare() {
-    Optional<PeerFile.Stamp> now = look();
+    Optional<PeerFile.Stamp> now = currentStamp();
     if (now.equals(before) && !now.equals(reported)) {
       LOG.info("{} has changed", file);
       changed.run();
@@ -47,7 +47,7 @@ final class PeerFileWatch implements Watching {
   }
 
   /** Returns the file's identity; empty if it cannot be read. */
-  private Optional<PeerFile.Stamp> look() {
+  private Optional<PeerFile.Stamp> currentStamp() {
     try {
       return Optional.of(PeerFile.Stamp.of(file));
     } catch (IOException e) {

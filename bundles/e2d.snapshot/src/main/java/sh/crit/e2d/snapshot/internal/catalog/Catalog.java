@@ -76,7 +76,7 @@ public final class Catalog implements AutoCloseable {
    *
    * @throws E2dException when the store cannot be reached
    */
-  public Listing look() throws E2dException {
+  public Listing listing() throws E2dException {
     // Reads the published object first, so that the sidecar of its original already exists.
     Optional<StoredObject> there = store.find(names.newest());
     Map<String, StoredObject> history = new TreeMap<>();

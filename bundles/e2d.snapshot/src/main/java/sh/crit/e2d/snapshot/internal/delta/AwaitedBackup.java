@@ -35,7 +35,7 @@ final class AwaitedBackup {
   void start() {
     if (watch.isEmpty()) {
       try (Catalog catalog = sources.store().open()) {
-        watch = Optional.of(ChainWatch.provisional(sources, clock, times, catalog.look()));
+        watch = Optional.of(ChainWatch.provisional(sources, clock, times, catalog.listing()));
       } catch (E2dException e) {
         LOG.debug("the changes during the next backup are not kept", e);
       }

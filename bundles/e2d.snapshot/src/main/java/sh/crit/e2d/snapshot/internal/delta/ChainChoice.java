@@ -112,7 +112,7 @@ final class ChainChoice {
       return true;
     }
     beginSearch();
-    Optional<Entry> found = catalog.look().verifiedOf(sources.member().status().clusterId());
+    Optional<Entry> found = catalog.listing().verifiedOf(sources.member().status().clusterId());
     if (found.isEmpty()) {
       return false;
     }

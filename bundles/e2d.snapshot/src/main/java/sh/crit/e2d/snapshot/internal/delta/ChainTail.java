@@ -82,7 +82,7 @@ public final class ChainTail implements Replication.Tail {
 
   private Optional<Changes> search(Catalog catalog, long revision) throws E2dException {
     awaited = Optional.empty();
-    Listing listing = catalog.look();
+    Listing listing = catalog.listing();
     Entry newest = listing.newest().orElseThrow(() -> catalog.missing(""));
     String url = catalog.url();
     if (!history(newest).equals(history)) {

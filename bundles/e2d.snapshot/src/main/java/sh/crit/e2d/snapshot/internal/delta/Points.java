@@ -55,7 +55,7 @@ public final class Points {
    */
   public Point find(Catalog catalog, String id, Instant at, OptionalLong running)
       throws E2dException {
-    Listing listing = catalog.look();
+    Listing listing = catalog.listing();
     PointId wanted = PointId.parse(id);
     if (at != null && wanted.revision().isPresent()) {
       throw badUsage(id, "both a revision and a time are given; give only one");

@@ -135,7 +135,7 @@ public final class Recorder {
     try (Catalog catalog = sources.store().open()) {
       choice.beginSearch();
       long cluster = sources.member().status().clusterId();
-      Listing listing = catalog.look();
+      Listing listing = catalog.listing();
       Optional<Entry> base = listing.verifiedOf(cluster);
       if (base.isEmpty()) {
         requests.wantFirst(cluster);

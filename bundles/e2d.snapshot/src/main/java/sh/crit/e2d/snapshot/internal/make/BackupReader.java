@@ -147,7 +147,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   /**
    * Adds the compression and encryption of another program's backup, which its first bytes tell.
    */
-  public static Entry look(Store store, Entry entry) throws E2dException {
+  public static Entry inspect(Store store, Entry entry) throws E2dException {
     if (!entry.isForeign()) {
       return entry;
     }

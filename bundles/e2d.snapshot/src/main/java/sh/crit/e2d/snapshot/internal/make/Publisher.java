@@ -63,7 +63,7 @@ final class Publisher {
   Optional<String> publish(Catalog catalog, boolean ordered, Consumer<String> progress)
       throws E2dException {
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-      Listing listing = catalog.look();
+      Listing listing = catalog.listing();
       Optional<Entry> newest = listing.newest();
       if (newest.isEmpty()) {
         return Optional.of(

@@ -115,7 +115,7 @@ public final class BackupOffers implements Backups {
   @Override
   public Optional<Offer> newest() throws E2dException {
     try (Catalog catalog = known.open(silence -> answers.incrementAndGet())) {
-      return newest(catalog, catalog.look());
+      return newest(catalog, catalog.listing());
     }
   }
 
@@ -200,7 +200,7 @@ public final class BackupOffers implements Backups {
    */
   private void requireEncrypted(Catalog catalog, Entry entry) throws E2dException {
     boolean needed = encrypted && !entry.id().equals(released);
-    boolean lacks = needed && BackupReader.look(catalog.store(), entry).seal().isEmpty();
+    boolean lacks = needed && BackupReader.inspect(catalog.store(), entry).seal().isEmpty();
     withheld = lacks ? Optional.of(entry.id()) : Optional.empty();
     if (lacks) {
       throw notEncrypted(catalog.store(), entry);
@@ -300,7 +300,7 @@ public final class BackupOffers implements Backups {
   }
 
   private Fetched fetch(Catalog catalog, PointId wanted, Path to) throws E2dException {
-    Listing listing = catalog.look();
+    Listing listing = catalog.listing();
     Entry base = catalog.find(listing, wanted.id());
     Point point = points.at(catalog, listing, base, wanted);
     try {
@@ -326,7 +326,7 @@ public final class BackupOffers implements Backups {
     Consumer<String> progress = line -> LOG.info("restore: {}", line);
     Entry base = point.chain().base();
     // The reader refuses plain bytes in place of a backup that is known to be encrypted.
-    Entry seen = BackupReader.look(store, base);
+    Entry seen = BackupReader.inspect(store, base);
     requireEncrypted(store, base, seen.report());
     DbDigest database =
         fetcher
@@ -341,7 +341,7 @@ public final class BackupOffers implements Backups {
   public void probe(String id, Path to) throws E2dException {
     PointId wanted = PointId.parse(id);
     try (Catalog catalog = known.open()) {
-      Listing listing = catalog.look();
+      Listing listing = catalog.listing();
       // Whether the bytes match the ID is only known when all of them have been read.
       boolean foreign =
           BackupObjectNames.isForeign(id)
@@ -361,7 +361,7 @@ public final class BackupOffers implements Backups {
   public long bytes(String id) throws E2dException {
     try (Catalog catalog = known.open()) {
       return catalog
-          .look()
+          .listing()
           .entry(PointId.parse(id).id())
           .map(e -> e.report().database().bytes())
           .orElse(0L);

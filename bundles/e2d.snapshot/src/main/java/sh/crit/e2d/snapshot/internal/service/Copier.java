@@ -55,11 +55,11 @@ record Copier(
     if (id.isEmpty()) {
       latest.tell(progress);
     }
-    Listing listing = from.look();
+    Listing listing = from.listing();
     Entry wanted = from.find(listing, id);
     try (Catalog there = new Catalog(target(to), new CatalogCache())) {
       requireOther(from, there, to);
-      Listing before = there.look();
+      Listing before = there.listing();
       if (id.isEmpty() && !wanted.isForeign()) {
         for (Entry former : others(from, listing, wanted)) {
           progress.accept("some of the latest changes follow backup " + former.id());
@@ -108,7 +108,7 @@ record Copier(
   private Entry copy(
       Catalog from, String object, Entry entry, Catalog there, Consumer<String> progress)
       throws E2dException {
-    Optional<Entry> present = there.look().entry(entry.id());
+    Optional<Entry> present = there.listing().entry(entry.id());
     if (present.isPresent()) {
       progress.accept("backup " + entry.id() + " already exists there");
     }
@@ -122,7 +122,7 @@ record Copier(
   /** Publishes the copy, unless another program's object is at the published name. */
   private static void publish(Catalog there, Entry copied, Consumer<String> progress)
       throws E2dException {
-    Listing now = there.look();
+    Listing now = there.listing();
     boolean newest = now.newest().filter(e -> e.id().equals(copied.id())).isPresent();
     if (newest && there.foreign(now).isEmpty()) {
       if (!there.isPublished(now, copied)) {

@@ -121,7 +121,7 @@ record LatestWrites(
   /** Returns the revision that a restore would reach; 0 if it would not be of this cluster. */
   private long stored(MemberStatus now) throws E2dException {
     try (Catalog catalog = known.open()) {
-      Listing listing = catalog.look();
+      Listing listing = catalog.listing();
       Optional<Entry> own = listing.newest().filter(e -> e.origin().clusterId() == now.clusterId());
       return own.isPresent() ? points.reach(catalog, listing, own.get()) : 0;
     }

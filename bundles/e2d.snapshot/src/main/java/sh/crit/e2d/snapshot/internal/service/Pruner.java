@@ -60,7 +60,7 @@ final class Pruner {
    * @return the deleted backups, or those that would be deleted
    */
   List<Entry> run(Catalog catalog, boolean dryRun) throws E2dException {
-    Listing listing = catalog.look();
+    Listing listing = catalog.listing();
     Instant now = ages.now(listing);
     List<Entry> superfluous = superfluous(catalog, listing, policy, now);
     if (dryRun) {
@@ -86,7 +86,7 @@ final class Pruner {
    * @return how many
    */
   int makeRoom(Catalog catalog) throws E2dException {
-    Listing listing = catalog.look();
+    Listing listing = catalog.listing();
     long wanted = listing.newest().map(e -> e.stored().bytes()).orElse(0L);
     List<Entry> latestFirst = superfluous(catalog, listing, policy.thinned(), ages.now(listing));
     int deleted = 0;

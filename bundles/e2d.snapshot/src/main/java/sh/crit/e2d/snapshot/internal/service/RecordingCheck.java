@@ -162,7 +162,7 @@ final class RecordingCheck implements AutoCloseable {
 
   private void compareWithStore(MemberStatus now, Awaited due) {
     try (Catalog catalog = questions.open()) {
-      Listing listing = catalog.look();
+      Listing listing = catalog.listing();
       if (now.leaderId() == now.memberId() || isShared(listing, now)) {
         found(now, due, StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision()));
       } else {

@@ -84,7 +84,7 @@ public final class SnapshotService implements Snapshots {
   @Override
   public List<BackupView> list() throws E2dException {
     try (Catalog catalog = known.open()) {
-      Listing listing = catalog.look();
+      Listing listing = catalog.listing();
       Optional<BackupView> foreign = foreign(catalog, listing);
       tell(catalog, listing, foreign);
       return Stream.concat(
@@ -105,7 +105,7 @@ public final class SnapshotService implements Snapshots {
   }
 
   private Listing refreshStatus(Catalog catalog) throws E2dException {
-    Listing listing = catalog.look();
+    Listing listing = catalog.listing();
     tell(catalog, listing, foreign(catalog, listing));
     return listing;
   }
@@ -125,7 +125,7 @@ public final class SnapshotService implements Snapshots {
     Entry described = published.failed(flaw.map(E2dException::getMessage).orElse(""));
     return Optional.of(
         backup
-            ? Views.of(catalog.store(), BackupReader.look(catalog.store(), described))
+            ? Views.of(catalog.store(), BackupReader.inspect(catalog.store(), described))
             : Views.ofFile(catalog.store(), described));
   }
 
@@ -203,7 +203,7 @@ public final class SnapshotService implements Snapshots {
   private BackupView made(
       Catalog catalog, Occasion occasion, boolean prunes, Consumer<String> progress)
       throws E2dException {
-    Listing before = catalog.look();
+    Listing before = catalog.listing();
     Optional<String> lost = known.used().detectLoss(before);
     BackupMaker.Made result = makeWithRoom(catalog, before, occasion, progress);
     for (String incident : List.of(lost.orElse(""), result.incident())) {
@@ -232,7 +232,7 @@ public final class SnapshotService implements Snapshots {
   private BackupMaker.Made makeWithRoom(
       Catalog catalog, Listing before, Occasion occasion, Consumer<String> progress)
       throws E2dException {
-    for (Listing listing = before; ; listing = catalog.look()) {
+    for (Listing listing = before; ; listing = catalog.listing()) {
       try {
         return tools.maker().make(catalog, listing, occasion, progress);
       } catch (E2dException e) {
@@ -278,7 +278,7 @@ public final class SnapshotService implements Snapshots {
   public BackupView verify(String id, Consumer<String> progress) throws E2dException {
     requireBackup(id);
     try (Catalog catalog = known.open()) {
-      Entry entry = catalog.find(catalog.look(), id);
+      Entry entry = catalog.find(catalog.listing(), id);
       Failures.Attempt<Report> read = () -> tools.reader().verify(catalog.store(), entry, progress);
       Report report = catalog.recordingDamage(entry, () -> Failures.rereadIfDamaged(read));
       Instant now = clock.instant();

@@ -150,7 +150,7 @@ final class Unpacker {
       Optional<StoredObject> object = catalog.store().find(base.object());
       base = catalog.lasting(object.orElseThrow(() -> catalog.missing(id)));
     }
-    BackupView view = Views.of(catalog.store(), BackupReader.look(catalog.store(), base));
+    BackupView view = Views.of(catalog.store(), BackupReader.inspect(catalog.store(), base));
     return new Snapshots.Target(base.isForeign() ? base.id() : point.id(), point.revision(), view);
   }
 

@@ -142,12 +142,12 @@ class ChainHarmTest {
     Instant later = Instant.now().plus(Duration.ofDays(2));
     try (Store store = bench.stores.open(bench.url())) {
       Catalog catalog = new Catalog(store, new CatalogCache());
-      catalog.deleteOrphans(catalog.look(), later);
+      catalog.deleteOrphans(catalog.listing(), later);
       assertEquals(CHUNKS, bench.chunkFiles().size());
       store.delete(catalog.names().sidecar(base));
-      catalog.deleteOrphans(catalog.look(), Instant.now());
+      catalog.deleteOrphans(catalog.listing(), Instant.now());
       assertEquals(CHUNKS, bench.chunkFiles().size());
-      catalog.deleteOrphans(catalog.look(), later);
+      catalog.deleteOrphans(catalog.listing(), later);
       assertEquals(List.of(), bench.chunkFiles());
     }
   }

@@ -192,7 +192,7 @@ final class DeltaBench implements AutoCloseable {
   Chain chain() throws E2dException {
     try (Store store = new FileStorage().open(url())) {
       Catalog catalog = new Catalog(store, new CatalogCache());
-      Entry newest = catalog.look().newest().orElseThrow();
+      Entry newest = catalog.listing().newest().orElseThrow();
       return new Chains(chunks()).follow(catalog, newest);
     }
   }

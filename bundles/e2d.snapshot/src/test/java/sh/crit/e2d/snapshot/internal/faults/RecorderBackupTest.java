@@ -218,7 +218,7 @@ class RecorderBackupTest {
   }
 
   private ChainTail tail() throws E2dException {
-    Replication.History history = ChainTail.history(open().look().newest().orElseThrow());
+    Replication.History history = ChainTail.history(open().listing().newest().orElseThrow());
     return new ChainTail(this::open, chunks, history, world.timing);
   }
 

@@ -135,14 +135,14 @@ final class FileStore implements Store {
     if (Files.isDirectory(file)) {
       throw unusable(file, "is a directory, but must be a file");
     }
-    return look(file);
+    return storedAt(file);
   }
 
   /**
    * Returns the object in a file. A link to a disk that is not mounted is an error, not a missing
    * object.
    */
-  Optional<StoredObject> look(Path file) throws E2dException {
+  Optional<StoredObject> storedAt(Path file) throws E2dException {
     try {
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
       return found.isRegularFile() ? Optional.of(object(file, found)) : Optional.empty();
@@ -208,10 +208,10 @@ final class FileStore implements Store {
           collect(entry, prefix, visited, into);
         }
       } else if (prefix.equals(folder)) {
-        look(entry);
+        storedAt(entry);
         throw unusable(entry, "is a file, but must be a directory");
       } else if (name.startsWith(prefix)) {
-        look(entry).ifPresent(into::add);
+        storedAt(entry).ifPresent(into::add);
       }
     }
   }

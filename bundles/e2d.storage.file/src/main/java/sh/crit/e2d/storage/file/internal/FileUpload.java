@@ -96,7 +96,7 @@ final class FileUpload implements Upload {
   }
 
   private StoredObject appear(Condition condition) throws IOException, E2dException {
-    if (!condition.holds(store.look(target))) {
+    if (!condition.holds(store.storedAt(target))) {
       throw failed(
           ErrorCode.PRECONDITION_FAILED, "was changed by another writer, so it was not replaced");
     }
@@ -104,7 +104,7 @@ final class FileUpload implements Upload {
     DurableFile.sync(target.getParent());
     store.mark();
     return store
-        .look(target)
+        .storedAt(target)
         .orElseThrow(
             () -> failed(ErrorCode.STORAGE_UNUSABLE, "was deleted right after it was written"));
   }

@@ -30,12 +30,12 @@ final class ProgressHttpClient implements SdkHttpClient {
     this.timeout = timeout;
     this.wrapped =
         S3HttpService.client(proxies, CONNECT.compareTo(timeout) < 0 ? CONNECT : timeout, timeout);
-    watch.start("e2d-s3-progress", LOOK, LOOK, this::look);
+    watch.start("e2d-s3-progress", LOOK, LOOK, this::abortIfStalled);
   }
 
-  private void look() {
+  private void abortIfStalled() {
     long now = System.nanoTime();
-    running.forEach(r -> r.look(now, timeout));
+    running.forEach(r -> r.abortIfStalled(now, timeout));
   }
 
   void abortAll() {

@@ -79,7 +79,7 @@ final class WatchedRequest implements ExecutableHttpRequest {
    * Aborts the request when its thread was interrupted, or when sending makes no progress. Reading
    * has its own timeout.
    */
-  void look(long nowNanos, Duration timeout) {
+  void abortIfStalled(long nowNanos, Duration timeout) {
     Thread waiting = thread;
     boolean interrupted = waiting != null && waiting.isInterrupted();
     if (interrupted || (sending && nowNanos - movedNanos > timeout.toNanos())) {
