@@ -165,10 +165,17 @@ final class StoppedMemberRules {
                   NodeStatus.WAITING, "no member is where the data of this one lists it", unknown));
     }
     return AddressChange.occupant(context, context.data().members())
+        .filter(occupant -> !isListedHere(context))
         .map(
             occupant ->
                 Recovery.decide(context)
                     .orElseGet(() -> AddressChange.awaitOccupant(context, occupant)));
+  }
+
+  /** A second member at that address can only come from a change that etcd has refused. */
+  private static boolean isListedHere(RuleContext context) {
+    return context.data().members().stream()
+        .anyMatch(m -> m.id() == context.data().memberId() && m.isAt(context.self().peerUrl()));
   }
 
   /**

@@ -3,8 +3,10 @@ package sh.crit.e2d.etcd.internal.data;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.internal.data.wal.LogEntry;
@@ -51,12 +53,15 @@ final class DirectoryInspector {
     LogSummary log = LogReader.read(segments, MembershipReplay::concernedBy);
     Optional<LogSnapshot> snapshot = files.newestSnapshot(log);
     DatabaseMetadata database = database(segments.get(0), snapshot);
+    Set<Long> real = new HashSet<>(Set.of(log.memberId()));
+    database.members().forEach(listed -> real.add(listed.id()));
     // Later membership changes must be in the log.
     if (snapshot.isPresent() && segments.get(0).firstIndex() <= snapshot.get().index() + 1) {
       Path file = files.snapshots().resolve(SnapshotFile.name(snapshot.get()));
       database = database.of(SnapshotMembers.read(file));
+      database.members().forEach(listed -> real.add(listed.id()));
     }
-    MembershipReplay membership = membership(database, log);
+    MembershipReplay membership = membership(database, log, real);
     return new DataDescriptor(
         DataDescriptor.State.INTACT,
         log.clusterId(),
@@ -75,12 +80,20 @@ final class DirectoryInspector {
    * 3.5.20 does not store there what members publish. Applied entries were committed, even if a
    * power failure lost the log's record of that.
    */
-  private MembershipReplay membership(DatabaseMetadata database, LogSummary log)
+  private MembershipReplay membership(DatabaseMetadata database, LogSummary log, Set<Long> real)
       throws CorruptDataException {
     MembershipReplay membership = new MembershipReplay(database);
-    long decided = Math.max(log.commit(), database.consistentIndex());
+    replay(membership, log, 0, database.consistentIndex());
+    membership.dropUnknown(real);
+    replay(membership, log, database.consistentIndex(), log.commit());
+    membership.dropDoubles(real);
+    return membership;
+  }
+
+  private void replay(MembershipReplay membership, LogSummary log, long after, long upTo)
+      throws CorruptDataException {
     for (LogEntry entry : log.kept()) {
-      if (entry.index() <= decided) {
+      if (entry.index() > after && entry.index() <= upTo) {
         try {
           membership.apply(entry);
         } catch (MalformedMessageException e) {
@@ -89,7 +102,6 @@ final class DirectoryInspector {
         }
       }
     }
-    return membership;
   }
 
   /**

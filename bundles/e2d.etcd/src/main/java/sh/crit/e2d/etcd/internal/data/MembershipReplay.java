@@ -21,6 +21,10 @@ import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
  * Replays membership changes of the log on the database's list of members. Changes that etcd
  * refuses to apply (a second addition, a removed ID) are ignored here too, so replaying changes
  * that the database already has does no harm.
+ *
+ * <p>etcd also refuses a learner too many, and a peer URL that is taken. Such an addition is
+ * committed like any other, and the log does not show the refusal. The two methods that drop
+ * members make up for that. They never drop one that has started, or a founder.
  */
 final class MembershipReplay {
   /** Far more than a name and some addresses need; larger requests are not parsed. */
@@ -76,6 +80,32 @@ final class MembershipReplay {
     if (!known) {
       members.put(member.id(), member);
     }
+  }
+
+  /**
+   * Drops the additions that have left no trace in the database. Call this after the last entry
+   * that the database has applied.
+   *
+   * @param real the IDs of members that are known to exist
+   */
+  void dropUnknown(Set<Long> real) {
+    members.values().removeIf(member -> isDoubtful(member, real));
+  }
+
+  /** Drops the additions at the peer URL of a real member, because etcd never lists two there. */
+  void dropDoubles(Set<Long> real) {
+    List<String> taken =
+        members.values().stream()
+            .filter(member -> !isDoubtful(member, real))
+            .flatMap(member -> member.peerUrls().stream())
+            .toList();
+    members
+        .values()
+        .removeIf(m -> isDoubtful(m, real) && m.peerUrls().stream().anyMatch(taken::contains));
+  }
+
+  private static boolean isDoubtful(Member member, Set<Long> real) {
+    return member.name().isEmpty() && !real.contains(member.id());
   }
 
   Optional<Member> find(long id) {

@@ -2,18 +2,22 @@ package sh.crit.e2d.etcd.internal.data;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -108,6 +112,40 @@ class RealMemberTest {
           JsonParser.parseString(status).getAsJsonObject().get("revision").getAsLong(),
           found.revision());
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("versions")
+  void leavesOutTheAdditionsThatEtcdHasRefused(EtcdBinaries binaries) throws Exception {
+    try (RealEtcd etcd = etcd(binaries);
+        RealEtcd first = new RealEtcd(binaries, "first", dir.resolve("first"));
+        RealEtcd second = new RealEtcd(binaries, "second", dir.resolve("second"))) {
+      etcd.foundAlone().awaitSettled();
+      addLearner(etcd, first.peerUrl);
+      assertRefused("too many learner", () -> addLearner(etcd, second.peerUrl));
+      assertRefused("already exists", () -> addLearner(etcd, etcd.peerUrl));
+      etcd.put("after", new byte[1]);
+      etcd.stop();
+
+      assertEquals(Stream.of(etcd.peerUrl, first.peerUrl).sorted().toList(), peerUrls());
+
+      Files.delete(database());
+      assertEquals(1, Collections.frequency(peerUrls(), etcd.peerUrl), "by the log alone");
+      assertTrue(peerUrls().contains(first.peerUrl));
+    }
+  }
+
+  private static void addLearner(RealEtcd etcd, String url) {
+    etcd.call("cluster/member/add", "{\"isLearner\":true,\"peerURLs\":[\"" + url + "\"]}");
+  }
+
+  private static void assertRefused(String why, Executable call) {
+    String said = assertThrows(Throwable.class, call).getMessage();
+    assertTrue(said.contains(why), said);
+  }
+
+  private List<String> peerUrls() {
+    return inspect().members().stream().flatMap(m -> m.peerUrls().stream()).sorted().toList();
   }
 
   private Path database() {
