@@ -1,10 +1,7 @@
 package sh.crit.e2d.etcd.internal.data;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Member;
 
 /**
@@ -27,26 +24,6 @@ record DatabaseMetadata(
   DatabaseMetadata {
     members = List.copyOf(members);
     removed = Set.copyOf(removed);
-  }
-
-  /**
-   * Removes members of a former cluster, and adds those that are missing. Members that joined after
-   * the snapshot are in the log.
-   *
-   * @param inSnapshot the members in the newest raft snapshot, empty if it does not contain them
-   */
-  DatabaseMetadata of(List<Member> inSnapshot) {
-    if (inSnapshot.isEmpty()) {
-      return this;
-    }
-    Map<Long, Member> known =
-        members.stream().collect(Collectors.toMap(Member::id, Function.identity()));
-    return new DatabaseMetadata(
-        consistentIndex,
-        term,
-        revision,
-        inSnapshot.stream().map(member -> known.getOrDefault(member.id(), member)).toList(),
-        removed);
   }
 
   /** Whether the database has never been written to by a cluster. */

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.internal.data.wal.LogEntry;
@@ -53,15 +54,8 @@ final class DirectoryInspector {
     LogSummary log = LogReader.read(segments, MembershipReplay::concernedBy);
     Optional<LogSnapshot> snapshot = files.newestSnapshot(log);
     DatabaseMetadata database = database(segments.get(0), snapshot);
-    Set<Long> real = new HashSet<>(Set.of(log.memberId()));
-    database.members().forEach(listed -> real.add(listed.id()));
-    // Later membership changes must be in the log.
-    if (snapshot.isPresent() && segments.get(0).firstIndex() <= snapshot.get().index() + 1) {
-      Path file = files.snapshots().resolve(SnapshotFile.name(snapshot.get()));
-      database = database.of(SnapshotMembers.read(file));
-      database.members().forEach(listed -> real.add(listed.id()));
-    }
-    MembershipReplay membership = membership(database, log, real);
+    Start start = start(segments.get(0), snapshot, database);
+    MembershipReplay membership = membership(start, database, log);
     return new DataDescriptor(
         DataDescriptor.State.INTACT,
         log.clusterId(),
@@ -75,25 +69,54 @@ final class DirectoryInspector {
         "");
   }
 
+  /** The members after the entry with that index. */
+  private record Start(List<Member> members, long index) {}
+
   /**
-   * Replays the whole remaining log, including what the database should already have: etcd before
-   * 3.5.20 does not store there what members publish. Applied entries were committed, even if a
-   * power failure lost the log's record of that.
+   * Prefers the snapshot and the log to the database, as etcd up to 3.5 does. Before 3.5.20 the
+   * database keeps each member as it was added, without its name or a later address.
    */
-  private MembershipReplay membership(DatabaseMetadata database, LogSummary log, Set<Long> real)
+  private Start start(Segment first, Optional<LogSnapshot> snapshot, DatabaseMetadata database)
+      throws IOException {
+    long index = snapshot.map(LogSnapshot::index).orElse(0L);
+    if (first.firstIndex() <= index + 1) {
+      if (index == 0) {
+        return new Start(List.of(), 0);
+      }
+      List<Member> members =
+          SnapshotMembers.read(
+              files.snapshots().resolve(SnapshotFile.name(snapshot.orElseThrow())));
+      if (!members.isEmpty()) {
+        return new Start(members, index);
+      }
+    }
+    return new Start(database.members(), database.consistentIndex());
+  }
+
+  /** Applied entries were committed, even if a power failure lost the log's record of that. */
+  private MembershipReplay membership(Start start, DatabaseMetadata database, LogSummary log)
       throws CorruptDataException {
-    MembershipReplay membership = new MembershipReplay(database);
-    replay(membership, log, 0, database.consistentIndex());
-    membership.dropUnknown(real);
-    replay(membership, log, database.consistentIndex(), log.commit());
-    membership.dropDoubles(real);
+    Set<Long> accepted = new HashSet<>(database.removed());
+    accepted.add(log.memberId());
+    database.members().forEach(listed -> accepted.add(listed.id()));
+    MembershipReplay membership = new MembershipReplay(start.members(), accepted);
+    long applied = Math.max(start.index(), database.consistentIndex());
+    // Publications are never refused, and the database may lack the older ones.
+    replay(
+        membership,
+        log,
+        e -> e.index() <= applied && (e.index() > start.index() || e.type() == LogEntry.NORMAL));
+    database.members().stream()
+        .filter(Member::learner)
+        .forEach(learner -> membership.markAsLearner(learner.id()));
+    replay(membership, log, e -> e.index() > applied && e.index() <= log.commit());
     return membership;
   }
 
-  private void replay(MembershipReplay membership, LogSummary log, long after, long upTo)
+  private void replay(MembershipReplay membership, LogSummary log, Predicate<LogEntry> which)
       throws CorruptDataException {
     for (LogEntry entry : log.kept()) {
-      if (entry.index() > after && entry.index() <= upTo) {
+      if (which.test(entry)) {
         try {
           membership.apply(entry);
         } catch (MalformedMessageException e) {

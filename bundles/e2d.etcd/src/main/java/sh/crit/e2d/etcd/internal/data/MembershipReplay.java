@@ -18,24 +18,27 @@ import sh.crit.e2d.etcd.internal.data.wal.LogEntry;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
 
 /**
- * Replays membership changes of the log on the database's list of members. Changes that etcd
- * refuses to apply (a second addition, a removed ID) are ignored here too, so replaying changes
- * that the database already has does no harm.
- *
- * <p>etcd also refuses a learner too many, and a peer URL that is taken. Such an addition is
- * committed like any other, and the log does not show the refusal. The two methods that drop
- * members make up for that. They never drop one that has started, or a founder.
+ * Replays the membership changes of the log. A change that etcd refuses is committed like any
+ * other, and the log does not show the refusal. So each change is checked as etcd's {@code
+ * ValidateConfigurationChange} checks it, against the members of its time.
  */
 final class MembershipReplay {
   /** Far more than a name and some addresses need; larger requests are not parsed. */
   private static final int LONGEST_PUBLICATION = 1 << 16;
 
   private final Map<Long, Member> members = new LinkedHashMap<>();
-  private final Set<Long> removed;
+  private final Set<Long> removed = new HashSet<>();
+  private final Set<Long> accepted;
 
-  MembershipReplay(DatabaseMetadata database) {
-    database.members().forEach(member -> members.put(member.id(), member));
-    removed = new HashSet<>(database.removed());
+  /**
+   * Begins with the members before the first entry that will be applied.
+   *
+   * @param accepted IDs whose addition is known to have succeeded. Newer versions of etcd can be
+   *     configured to accept more than one learner
+   */
+  MembershipReplay(List<Member> before, Set<Long> accepted) {
+    before.forEach(member -> members.put(member.id(), member));
+    this.accepted = accepted;
   }
 
   /** Whether an entry may change the list; the reader of the log keeps only these. */
@@ -58,12 +61,13 @@ final class MembershipReplay {
     if (change instanceof Add add) {
       add(add.member());
     } else if (change instanceof Remove remove) {
-      members.remove(remove.id());
-      removed.add(remove.id());
+      if (members.remove(remove.id()) != null) {
+        removed.add(remove.id());
+      }
     } else if (change instanceof Promote promote) {
       members.computeIfPresent(
           promote.id(), (id, m) -> new Member(id, m.name(), m.peerUrls(), m.clientUrls(), false));
-    } else if (change instanceof Readdress moved) {
+    } else if (change instanceof Readdress moved && !isTaken(moved.peerUrls(), moved.id())) {
       members.computeIfPresent(
           moved.id(),
           (id, m) -> new Member(id, m.name(), moved.peerUrls(), m.clientUrls(), m.learner()));
@@ -77,35 +81,24 @@ final class MembershipReplay {
 
   private void add(Member member) {
     boolean known = members.containsKey(member.id()) || removed.contains(member.id());
-    if (!known) {
+    boolean refused =
+        isTaken(member.peerUrls(), member.id())
+            || (member.learner() && members.values().stream().anyMatch(Member::learner));
+    if (!known && (!refused || accepted.contains(member.id()))) {
       members.put(member.id(), member);
     }
   }
 
-  /**
-   * Drops the additions that have left no trace in the database. Call this after the last entry
-   * that the database has applied.
-   *
-   * @param real the IDs of members that are known to exist
-   */
-  void dropUnknown(Set<Long> real) {
-    members.values().removeIf(member -> isDoubtful(member, real));
+  private boolean isTaken(List<String> peerUrls, long askingId) {
+    return members.values().stream()
+        .filter(other -> other.id() != askingId)
+        .anyMatch(other -> other.peerUrls().stream().anyMatch(peerUrls::contains));
   }
 
-  /** Drops the additions at the peer URL of a real member, because etcd never lists two there. */
-  void dropDoubles(Set<Long> real) {
-    List<String> taken =
-        members.values().stream()
-            .filter(member -> !isDoubtful(member, real))
-            .flatMap(member -> member.peerUrls().stream())
-            .toList();
-    members
-        .values()
-        .removeIf(m -> isDoubtful(m, real) && m.peerUrls().stream().anyMatch(taken::contains));
-  }
-
-  private static boolean isDoubtful(Member member, Set<Long> real) {
-    return member.name().isEmpty() && !real.contains(member.id());
+  /** A snapshot lists a learner as a voter once its address has changed, but it has no vote. */
+  void markAsLearner(long id) {
+    members.computeIfPresent(
+        id, (same, m) -> new Member(id, m.name(), m.peerUrls(), m.clientUrls(), true));
   }
 
   Optional<Member> find(long id) {

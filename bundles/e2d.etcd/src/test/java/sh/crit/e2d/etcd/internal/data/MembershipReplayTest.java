@@ -21,10 +21,11 @@ class MembershipReplayTest {
 
   private static final List<String> PEER = List.of("http://10.0.0.1:2380");
   private static final List<String> CLIENT = List.of("http://10.0.0.1:2379");
-  private static final Member OTHER = new Member(5, "other", PEER, CLIENT, false);
+  private static final Member OTHER =
+      new Member(5, "other", List.of("http://10.0.0.2:2380"), CLIENT, false);
 
   private static MembershipReplay with(Member... members) {
-    return new MembershipReplay(new DatabaseMetadata(9, 1, 1, List.of(members), Set.of(6L)));
+    return new MembershipReplay(List.of(members), Set.of());
   }
 
   private static LogEntry change(int type, long node, String json) {
@@ -97,7 +98,6 @@ class MembershipReplayTest {
     MembershipReplay membership = with(OTHER);
 
     membership.apply(change(0, 5, json("")));
-    membership.apply(change(0, 6, json("")));
 
     assertEquals(List.of(OTHER), membership.sorted());
   }

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -116,7 +115,7 @@ class RealMemberTest {
 
   @ParameterizedTest
   @MethodSource("versions")
-  void leavesOutTheAdditionsThatEtcdHasRefused(EtcdBinaries binaries) throws Exception {
+  void leavesOutTheAdditionsAndMovesThatEtcdHasRefused(EtcdBinaries binaries) throws Exception {
     try (RealEtcd etcd = etcd(binaries);
         RealEtcd first = new RealEtcd(binaries, "first", dir.resolve("first"));
         RealEtcd second = new RealEtcd(binaries, "second", dir.resolve("second"))) {
@@ -124,14 +123,35 @@ class RealMemberTest {
       addLearner(etcd, first.peerUrl);
       assertRefused("too many learner", () -> addLearner(etcd, second.peerUrl));
       assertRefused("already exists", () -> addLearner(etcd, etcd.peerUrl));
+      String id = Long.toUnsignedString(inspect().memberId());
+      String move = "{\"ID\":\"" + id + "\",\"peerURLs\":[\"" + first.peerUrl + "\"]}";
+      assertRefused("already exists", () -> etcd.call("cluster/member/update", move));
       etcd.put("after", new byte[1]);
       etcd.stop();
 
       assertEquals(Stream.of(etcd.peerUrl, first.peerUrl).sorted().toList(), peerUrls());
 
       Files.delete(database());
-      assertEquals(1, Collections.frequency(peerUrls(), etcd.peerUrl), "by the log alone");
-      assertTrue(peerUrls().contains(first.peerUrl));
+      assertEquals(
+          Stream.of(etcd.peerUrl, first.peerUrl).sorted().toList(), peerUrls(), "by the log alone");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("versions")
+  void knowsAnAddressThatChangedBeforeTheLastSnapshot(EtcdBinaries binaries) throws Exception {
+    try (RealEtcd etcd = etcd(binaries);
+        RealEtcd other = new RealEtcd(binaries, "other", dir.resolve("other"))) {
+      etcd.foundAlone("--snapshot-count=5").awaitSettled();
+      String id = Long.toUnsignedString(etcd.status().memberId());
+      etcd.call(
+          "cluster/member/update",
+          "{\"ID\":\"" + id + "\",\"peerURLs\":[\"" + other.peerUrl + "\"]}");
+      etcd.putMany("after", 20);
+      etcd.stop();
+
+      assertEquals(List.of(other.peerUrl), peerUrls());
+      assertEquals("solo", inspect().memberName());
     }
   }
 
