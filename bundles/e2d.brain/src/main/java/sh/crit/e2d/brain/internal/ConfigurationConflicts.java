@@ -24,11 +24,8 @@ final class ConfigurationConflicts {
     if (!peer.clusterToken().equals(context.spec().clusterToken())) {
       return Optional.of(
           who(peer)
-              + " has cluster.token '"
-              + peer.clusterToken()
-              + "', this node '"
-              + context.spec().clusterToken()
-              + "'; configure the same token on all nodes of a cluster");
+              + " has another cluster.token than this node; configure the same token on all nodes"
+              + " of a cluster");
     }
     if (peer.name().equals(self.name())) {
       return Optional.of(
