@@ -127,6 +127,14 @@ public final class ChaosNode implements AutoCloseable {
     }
   }
 
+  /** Whether the appliance has ended, and its last lines contain this text. */
+  public boolean hasExitedWith(String text) {
+    return !process.isAlive()
+        && Commands.attempt(List.of("tail", "-n", "5", output().toString()))
+            .output()
+            .contains(text);
+  }
+
   /** Returns its output. */
   public Path output() {
     return dir.resolve("output.log");

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.net.Host;
 import sh.crit.e2d.itests.chaos.net.Network;
@@ -142,6 +143,24 @@ public final class FaultCatalog {
           victim.fillDisk();
           victim.killEtcd();
         },
-        victim::makeRoom);
+        () -> {
+          victim.makeRoom();
+          restartIfStartFailed(victim);
+        });
+  }
+
+  /**
+   * An appliance that is still starting when its disk runs full exits with that message. This does
+   * what systemd or the kubelet would do then. Any other exit makes the run fail.
+   */
+  private static void restartIfStartFailed(ChaosNode node) {
+    Waits.until(
+        "the appliance of " + node.name(),
+        () -> {
+          if (node.hasExitedWith("No space left on device")) {
+            node.run();
+          }
+          return node.order("explain");
+        });
   }
 }
