@@ -99,7 +99,8 @@ final class DirectoryInspector {
     Set<Long> accepted = new HashSet<>(database.removed());
     accepted.add(log.memberId());
     database.members().forEach(listed -> accepted.add(listed.id()));
-    MembershipReplay membership = new MembershipReplay(start.members(), accepted);
+    MembershipReplay membership =
+        new MembershipReplay(start.members(), accepted, database.removed());
     long applied = Math.max(start.index(), database.consistentIndex());
     // Publications are never refused, and the database may lack the older ones.
     replay(

@@ -29,16 +29,21 @@ final class MembershipReplay {
   private final Map<Long, Member> members = new LinkedHashMap<>();
   private final Set<Long> removed = new HashSet<>();
   private final Set<Long> accepted;
+  private final Set<Long> gone;
 
   /**
    * Begins with the members before the first entry that will be applied.
    *
    * @param accepted IDs whose addition is known to have succeeded. Newer versions of etcd can be
    *     configured to accept more than one learner
+   * @param gone IDs that the database lists as removed. An addition of one counts when later
+   *     changes are checked, but is never reported
    */
-  MembershipReplay(List<Member> before, Set<Long> accepted) {
+  MembershipReplay(List<Member> before, Set<Long> accepted, Set<Long> gone) {
     before.forEach(member -> members.put(member.id(), member));
     this.accepted = accepted;
+    this.gone = new HashSet<>(gone);
+    this.gone.removeAll(members.keySet());
   }
 
   /** Whether an entry may change the list; the reader of the log keeps only these. */
@@ -102,12 +107,13 @@ final class MembershipReplay {
   }
 
   Optional<Member> find(long id) {
-    return Optional.ofNullable(members.get(id));
+    return Optional.ofNullable(members.get(id)).filter(member -> !gone.contains(id));
   }
 
   /** Returns all members by ascending ID, so that the same data gives the same list. */
   List<Member> sorted() {
     List<Member> sorted = new ArrayList<>(members.values());
+    sorted.removeIf(member -> gone.contains(member.id()));
     sorted.sort(Comparator.comparing(Member::id, Long::compareUnsigned));
     return sorted;
   }

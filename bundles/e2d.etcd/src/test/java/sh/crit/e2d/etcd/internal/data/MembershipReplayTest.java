@@ -25,7 +25,7 @@ class MembershipReplayTest {
       new Member(5, "other", List.of("http://10.0.0.2:2380"), CLIENT, false);
 
   private static MembershipReplay with(Member... members) {
-    return new MembershipReplay(List.of(members), Set.of());
+    return new MembershipReplay(List.of(members), Set.of(), Set.of(6L));
   }
 
   private static LogEntry change(int type, long node, String json) {
@@ -98,6 +98,7 @@ class MembershipReplayTest {
     MembershipReplay membership = with(OTHER);
 
     membership.apply(change(0, 5, json("")));
+    membership.apply(change(0, 6, json("")));
 
     assertEquals(List.of(OTHER), membership.sorted());
   }
