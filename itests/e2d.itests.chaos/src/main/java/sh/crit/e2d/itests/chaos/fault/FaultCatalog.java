@@ -157,7 +157,8 @@ public final class FaultCatalog {
     Waits.until(
         "the appliance of " + node.name(),
         () -> {
-          if (node.hasExitedWith("No space left on device")) {
+          if (node.hasExitedWith("No space left on device")
+              || node.hasExitedWith("free some space")) {
             node.run();
           }
           return node.order("explain");
