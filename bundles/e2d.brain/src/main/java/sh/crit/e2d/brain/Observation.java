@@ -11,6 +11,7 @@ import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.Vitals;
 
 /**
  * Everything that a decision is based on.
@@ -50,8 +51,14 @@ public record Observation(
    *
    * @param process whether it runs, and how the last one exited
    * @param data the data directory; while etcd runs, what etcd reports about itself
+   * @param vitals what this node has measured
    */
-  public record LocalEtcd(EtcdProcessState process, Fact<DataDescriptor> data) {
+  public record LocalEtcd(EtcdProcessState process, Fact<DataDescriptor> data, Vitals vitals) {
+    /** An etcd about which nothing was measured. */
+    public LocalEtcd(EtcdProcessState process, Fact<DataDescriptor> data) {
+      this(process, data, Vitals.NONE);
+    }
+
     public boolean running() {
       return process.running();
     }

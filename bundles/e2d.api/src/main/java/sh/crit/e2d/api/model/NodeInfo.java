@@ -26,6 +26,7 @@ import java.util.Optional;
  *     founds nor restores another cluster. 0 for none, and if its version does not send it
  * @param backup the backups that it can read; empty while its etcd is running, and if its version
  *     does not send it. Nodes that send it also support {@link Ballot#time}
+ * @param vitals what it has measured; empty if its version does not send that
  */
 public record NodeInfo(
     String name,
@@ -45,7 +46,8 @@ public record NodeInfo(
     Optional<Stance> stance,
     Optional<Rewind> rewind,
     long letGoBy,
-    Optional<BackupState> backup) {
+    Optional<BackupState> backup,
+    Optional<Vitals> vitals) {
   /** Messages of earlier versions do not have all fields. */
   public NodeInfo {
     recovery = recovery == null ? Optional.empty() : recovery;
@@ -53,6 +55,49 @@ public record NodeInfo(
     stance = stance == null ? Optional.empty() : stance;
     rewind = rewind == null ? Optional.empty() : rewind;
     backup = backup == null ? Optional.empty() : backup;
+    vitals = vitals == null ? Optional.empty() : vitals;
+  }
+
+  /** A node without vitals. */
+  public NodeInfo(
+      String name,
+      String instance,
+      String peerUrl,
+      String clientUrl,
+      HostPort gossip,
+      int requiredClusterSize,
+      String clusterToken,
+      NodeStatus status,
+      String reason,
+      boolean etcdRunning,
+      DataDescriptor data,
+      FoundingRecord founding,
+      Optional<RecoveryBallot> recovery,
+      List<RecoveryRecord> recoveries,
+      Optional<Stance> stance,
+      Optional<Rewind> rewind,
+      long letGoBy,
+      Optional<BackupState> backup) {
+    this(
+        name,
+        instance,
+        peerUrl,
+        clientUrl,
+        gossip,
+        requiredClusterSize,
+        clusterToken,
+        status,
+        reason,
+        etcdRunning,
+        data,
+        founding,
+        recovery,
+        recoveries,
+        stance,
+        rewind,
+        letGoBy,
+        backup,
+        Optional.empty());
   }
 
   /** A node without information about backups. */

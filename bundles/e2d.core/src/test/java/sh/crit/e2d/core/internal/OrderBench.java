@@ -18,6 +18,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.Order;
@@ -90,7 +91,8 @@ public final class OrderBench {
         new Memory(),
         backups,
         preChangeBackup,
-        questions);
+        questions,
+        () -> Vitals.NONE);
   }
 
   /** A peer that was last heard this long ago. */

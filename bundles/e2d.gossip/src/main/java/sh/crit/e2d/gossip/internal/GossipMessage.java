@@ -17,6 +17,7 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
 
 /**
  * The message in which a node announces its state to its peers.
@@ -44,6 +45,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
 
   private static final Type BACKUP = new TypeToken<Optional<BackupState>>() {}.getType();
 
+  private static final Type VITALS = new TypeToken<Optional<Vitals>>() {}.getType();
   private static final Type OFFER = new TypeToken<Optional<BackupState.Offer>>() {}.getType();
 
   /** What could forge a line of a log, or steer a terminal. Names and tokens never have it. */
@@ -64,6 +66,8 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           .registerTypeAdapter(BACKUP, reader(BackupState.class))
           .registerTypeAdapter(OFFER, writer())
           .registerTypeAdapter(OFFER, reader(BackupState.Offer.class))
+          .registerTypeAdapter(VITALS, writer())
+          .registerTypeAdapter(VITALS, vitals())
           .create();
 
   /** Java looks them up anew at each call, which takes longer than to parse a message. */
@@ -82,6 +86,19 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
   /** A value that only a later version knows is read as absent. */
   private static <T> JsonDeserializer<Optional<T>> reader(Class<T> content) {
     return (json, type, context) -> Optional.ofNullable(context.deserialize(json, content));
+  }
+
+  /** Vitals that cannot be read are unknown. They must not make a node look absent. */
+  private static JsonDeserializer<Optional<Vitals>> vitals() {
+    return (json, type, context) -> {
+      try {
+        Vitals read = context.deserialize(json, Vitals.class);
+        requireComplete("vitals", read);
+        return Optional.of(read);
+      } catch (IOException | RuntimeException e) {
+        return Optional.empty();
+      }
+    };
   }
 
   private static JsonDeserializer<String> text() {

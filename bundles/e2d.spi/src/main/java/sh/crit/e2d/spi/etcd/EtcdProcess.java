@@ -41,6 +41,15 @@ public interface EtcdProcess {
    */
   void stop(Duration timeout) throws E2dException;
 
+  /**
+   * Ends a process that hangs. It is asked for its stack dump first, which is kept in a file.
+   *
+   * @throws E2dException FAILED if it could not be ended
+   */
+  default void abort() throws E2dException {
+    stop(Duration.ZERO);
+  }
+
   /** The current state; never blocks. */
   EtcdProcessState state();
 

@@ -10,6 +10,7 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.brain.ClusterSpec;
@@ -219,7 +220,8 @@ final class Machine {
         disk,
         new SimRestorer(sim.store(), new Others(), diskContent, host, scheduler),
         new SimPreChangeBackup(sim.world(), sim.store(), host, client, scheduler),
-        new SimQuestions());
+        new SimQuestions(),
+        () -> Vitals.NONE);
   }
 
   private SimScheduler scheduler(Appliance life) {

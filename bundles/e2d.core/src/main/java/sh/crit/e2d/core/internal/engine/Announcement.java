@@ -41,7 +41,8 @@ final class Announcement {
         Optional.of(seen.state().stance()),
         state.rewind(),
         state.removedBy(),
-        backup(config, seen, decision));
+        backup(config, seen, decision),
+        Optional.of(seen.etcd().vitals()));
   }
 
   /** Left out while etcd runs: the other nodes do not need it, and it would be outdated. */

@@ -10,6 +10,7 @@ import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.vitals.VitalsSource;
 
 /**
  * Everything that the engine works with.
@@ -25,6 +26,7 @@ import sh.crit.e2d.spi.gossip.Questions;
  * @param restorer restores backups
  * @param preChangeBackup makes backups before risky changes
  * @param questions asks the other nodes
+ * @param vitals measures this node
  */
 public record EngineParts(
     Scheduler scheduler,
@@ -37,7 +39,8 @@ public record EngineParts(
     StateStore store,
     Restorer restorer,
     PreChangeBackup preChangeBackup,
-    Questions questions) {
+    Questions questions,
+    VitalsSource vitals) {
   private static final Duration HEARD = Duration.ofSeconds(6);
 
   /** The peers that were heard within the last seconds. */

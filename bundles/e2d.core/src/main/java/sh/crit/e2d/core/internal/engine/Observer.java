@@ -137,7 +137,7 @@ final class Observer {
     List<PeerSighting> heard = parts.gossip().sightings();
     return new Observation(
         self,
-        new Observation.LocalEtcd(process, data.fact()),
+        new Observation.LocalEtcd(process, data.fact(), parts.vitals().vitals()),
         state,
         new Observation.Peers(
             discovered.fact(),

@@ -123,7 +123,8 @@ public final class RestoreOffers {
             was.stance(),
             Optional.empty(),
             was.letGoBy(),
-            was.backup()),
+            was.backup(),
+            was.vitals()),
         peer.heardNanos());
   }
 }

@@ -109,7 +109,8 @@ final class CoreAssembly implements AutoCloseable {
         store,
         restorer,
         new StoreBackup(() -> !config.backupUrl().isEmpty(), services.snapshots()),
-        services.questions());
+        services.questions(),
+        services.vitals());
   }
 
   void start() {

@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
@@ -42,6 +43,7 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.standby.Standbys;
+import sh.crit.e2d.spi.vitals.VitalsSource;
 
 /**
  * Connects the engine with services and the configuration. A changed configuration is passed to the
@@ -71,6 +73,11 @@ public final class CoreComponent implements Appliance {
       policyOption = ReferencePolicyOption.GREEDY)
   private volatile NodeCertificates certificates;
 
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  private volatile VitalsSource vitals;
+
   /** Starts the engine. */
   @Activate
   public CoreComponent(
@@ -98,7 +105,8 @@ public final class CoreComponent implements Appliance {
             () -> Optional.ofNullable(backups.get()),
             () -> Optional.ofNullable(snapshots),
             () -> Optional.ofNullable(certificates),
-            () -> warnings);
+            () -> warnings,
+            () -> Optional.ofNullable(vitals).map(VitalsSource::vitals).orElse(Vitals.NONE));
     core = new CoreAssembly(services, config);
     appliance = core.appliance();
     core.start();

@@ -17,6 +17,7 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.standby.Standbys;
+import sh.crit.e2d.spi.vitals.VitalsSource;
 
 /**
  * The services of other bundles that core uses. Those behind a supplier may come and go while it
@@ -37,7 +38,8 @@ record CoreServices(
     Supplier<Optional<Backups>> backups,
     Supplier<Optional<Snapshots>> snapshots,
     Supplier<Optional<NodeCertificates>> certificates,
-    Supplier<List<WarningSource>> warnings) {
+    Supplier<List<WarningSource>> warnings,
+    VitalsSource vitals) {
 
   /** The other nodes, including those that are silent now. */
   List<NodeInfo> heard() {

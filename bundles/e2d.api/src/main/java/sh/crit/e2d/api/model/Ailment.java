@@ -1,0 +1,34 @@
+package sh.crit.e2d.api.model;
+
+/**
+ * What is wrong with a member that is alive.
+ *
+ * @param member its name; empty if all members have the ailment alike, or none can be blamed
+ * @param summary one sentence with the member, the cause and the figures, without a capital letter
+ *     at its start and without a full stop
+ * @param remedy what the operator can do, in the same form
+ */
+public record Ailment(String member, Cause cause, String summary, String remedy) {
+
+  /** The causes. An earlier one is more urgent than a later one, or explains it. */
+  public enum Cause {
+    DATA_DIFFERS,
+    CRASH_LOOP,
+    DISK_FAILS,
+    DISK_STALLED,
+    HUNG,
+    SLOW_DISK,
+    LACKS_PROCESSOR,
+    PEER_PORT_UNREACHABLE,
+    SLOW_LINKS,
+    BEHIND,
+    LACKS_MEMORY,
+    PORT_UNREACHABLE,
+    CLOCK_SKEW;
+
+    /** Whether the member serves its clients badly now. The other causes are warnings. */
+    public boolean impairs() {
+      return compareTo(BEHIND) <= 0;
+    }
+  }
+}

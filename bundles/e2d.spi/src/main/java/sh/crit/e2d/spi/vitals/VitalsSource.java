@@ -1,0 +1,15 @@
+package sh.crit.e2d.spi.vitals;
+
+import sh.crit.e2d.api.model.Vitals;
+
+/**
+ * Measures this node in the background.
+ *
+ * <p><b>Lifecycle.</b> Optional: without it, the node's vitals are unknown. <b>Threading.</b> Any
+ * thread. <b>Errors.</b> None; what cannot be measured is unknown. <b>Cancellation.</b> Not needed.
+ */
+@FunctionalInterface
+public interface VitalsSource {
+  /** The latest figures. Returns at once, also while the disk stands still. */
+  Vitals vitals();
+}
