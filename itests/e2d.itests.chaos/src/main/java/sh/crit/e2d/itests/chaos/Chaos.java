@@ -14,8 +14,8 @@ import sh.crit.e2d.itests.chaos.trial.TrialRun;
  * Runs whole appliances, injects faults, and reports what their clients saw. It must run in its own
  * user, network, mount and process namespaces.
  *
- * <p>Exit codes: 0 no violation; 1 a write was lost, answers contradict each other, or the cluster
- * did not recover; 2 wrong usage.
+ * <p>Exit codes: 0 no violation; 1 a write was lost, answers contradict each other, a node acted
+ * against a member without cause, or the cluster did not recover; 2 wrong usage.
  */
 public final class Chaos {
   /**
@@ -51,9 +51,17 @@ public final class Chaos {
     }
   }
 
+  /** Starts busy processes, which end with the process namespace. */
+  private static void overload(int perCore) throws IOException {
+    for (int i = 0; i < perCore * Runtime.getRuntime().availableProcessors(); i++) {
+      new ProcessBuilder("sh", "-c", "while :; do :; done").start();
+    }
+  }
+
   private static boolean run(Options options, PrintStream out) throws IOException {
     Path dir = Files.createTempDirectory("e2d-chaos");
     out.println("seed " + options.seed() + ", files in " + dir + " until the end");
+    overload(options.overload());
     TrialRun play = new TrialRun(options.home(), dir, options.longest(), options.family(), out);
     List<String> names = options.play().isEmpty() ? TrialRun.anyTime() : options.play();
     try {

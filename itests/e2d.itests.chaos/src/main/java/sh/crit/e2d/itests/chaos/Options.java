@@ -14,6 +14,7 @@ import sh.crit.e2d.itests.chaos.net.Family;
  * @param machines hosts, the last of which may not be members yet
  * @param seconds how long random faults are injected; 0 for each named one once
  * @param longest the maximum duration of a fault in seconds; at least 2
+ * @param overload the number of busy processes for each core
  * @param seed of the random choices
  * @param family the addresses of the hosts
  * @param play names of faults and scenarios; empty for all faults
@@ -24,15 +25,24 @@ record Options(
     int machines,
     int seconds,
     int longest,
+    int overload,
     long seed,
     Family family,
     List<String> play) {
   static final String USAGE =
       "arguments: HOME [--nodes N] [--machines N] [--seconds N] [--longest N] [--seed N]"
-          + " [--family ipv4|ipv6] [--play NAME,NAME…]";
+          + " [--overload N] [--family ipv4|ipv6] [--play NAME,NAME…]";
 
   private static final Set<String> KEYS =
-      Set.of("--nodes", "--machines", "--seconds", "--longest", "--seed", "--family", "--play");
+      Set.of(
+          "--nodes",
+          "--machines",
+          "--seconds",
+          "--longest",
+          "--overload",
+          "--seed",
+          "--family",
+          "--play");
 
   private static final int MOST = 9;
   private static final int LEAST_LONGEST = 2;
@@ -51,7 +61,7 @@ record Options(
     }
     long any = System.nanoTime() & Integer.MAX_VALUE;
     Options options =
-        new Options(Path.of(words[0]), 3, 0, 0, USUAL_LONGEST, any, Family.IPV4, List.of());
+        new Options(Path.of(words[0]), 3, 0, 0, USUAL_LONGEST, 0, any, Family.IPV4, List.of());
     for (int i = 1; i < words.length; i += 2) {
       if (!KEYS.contains(words[i])) {
         throw new IllegalArgumentException("unknown option '" + words[i] + "'; " + USAGE);
@@ -73,6 +83,7 @@ record Options(
         key.equals("--machines") ? number(key, value, 1, MOST) : machines,
         key.equals("--seconds") ? number(key, value, 0, 86_400) : seconds,
         key.equals("--longest") ? number(key, value, LEAST_LONGEST, MOST_LONGEST) : longest,
+        key.equals("--overload") ? number(key, value, 0, MOST) : overload,
         key.equals("--seed") ? number(key, value, 0, Integer.MAX_VALUE) : seed,
         key.equals("--family") ? Family.of(value) : family,
         key.equals("--play") ? List.of(value.split(",", -1)) : play);

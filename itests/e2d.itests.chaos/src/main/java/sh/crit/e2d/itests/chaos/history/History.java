@@ -81,7 +81,8 @@ public final class History {
     highest = Math.max(highest, header.getRevision());
   }
 
-  synchronized void violate(String what) {
+  /** Records a violation, which fails the run. */
+  public synchronized void violate(String what) {
     violations.add(what);
   }
 

@@ -15,7 +15,8 @@ final class Summary {
 
   private Summary() {}
 
-  static void print(PrintStream out, List<ReportLine> entries, History history, long lost) {
+  static void print(
+      PrintStream out, List<ReportLine> entries, History history, long lost, HealingAudit healing) {
     Map<String, List<ReportLine>> byName =
         entries.stream()
             .collect(Collectors.groupingBy(ReportLine::name, TreeMap::new, Collectors.toList()));
@@ -39,6 +40,9 @@ final class Summary {
         history.givenUp(),
         history.readsChecked(),
         Trial.seconds(longest(entries.stream().map(ReportLine::gap).toList())));
+    out.printf(
+        "actions against sick members: justified %d, false %d%n",
+        healing.justified(), healing.falseActions().size());
     List<String> violations = history.violations();
     out.printf("violations %d%n", violations.size());
     violations.stream().limit(SHOWN).forEach(v -> out.println("  " + v));

@@ -33,6 +33,7 @@ final class Trial implements AutoCloseable {
   private final ChaosCluster cluster;
   private final History history = new History();
   private final Load load;
+  private final HealingAudit healing;
   private final List<ReportLine> entries = new ArrayList<>();
   private int size;
 
@@ -55,6 +56,7 @@ final class Trial implements AutoCloseable {
     this.out = out;
     this.size = size;
     this.cluster = new ChaosCluster(network, home, dir, machines, size, MEMBER_TIMEOUT);
+    this.healing = new HealingAudit(cluster.nodes().stream().map(ChaosNode::output).toList());
     Load clients = null;
     try {
       active().forEach(ChaosNode::run);
@@ -102,6 +104,17 @@ final class Trial implements AutoCloseable {
       fault.end();
     }
     measured(name, what + " for " + lasts.toSeconds() + " s");
+    judgeActions(name, what, lasts);
+  }
+
+  /** The victims of a fault are the nodes that its description names. */
+  private void judgeActions(String name, String what, Duration lasted) {
+    List<Path> victims =
+        active().stream()
+            .filter(node -> what.contains(node.name() + " ") || what.contains(node.name() + ","))
+            .map(ChaosNode::output)
+            .toList();
+    healing.judge(name, victims, lasted).forEach(line -> out.println("  " + line));
   }
 
   /** Runs a step of a scenario, after which the active nodes must recover. */
@@ -109,6 +122,7 @@ final class Trial implements AutoCloseable {
     history.longestGap();
     action.run();
     measured(name, what);
+    judgeActions(name, what, Duration.ZERO);
   }
 
   /** Reduces the number of members; the nodes choose which ones leave. */
@@ -144,7 +158,9 @@ final class Trial implements AutoCloseable {
     load.close();
     List<ChaosNode> voters = cluster.voting();
     long lost = Audit.of(history, voters.stream().map(ChaosNode::endpoint).toList());
-    Summary.print(out, entries, history, lost);
+    judgeActions("the audit", "", Duration.ZERO);
+    healing.falseActions().forEach(history::violate);
+    Summary.print(out, entries, history, lost, healing);
     return history.violations().isEmpty();
   }
 
