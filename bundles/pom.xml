@@ -47,6 +47,7 @@
     <module>e2d.db.test</module>
     <module>e2d.db.service</module>
     <module>e2d.web</module>
+    <module>e2d.vitals</module>
     <module>e2d.launcher</module>
     <module>e2d.testkit</module>
   </modules>

@@ -53,6 +53,7 @@
     </dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.shell</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.web</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.vitals</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.snapshot</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.recovery</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.storage.file</artifactId></dependency>

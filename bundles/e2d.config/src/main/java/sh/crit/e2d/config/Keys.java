@@ -69,6 +69,7 @@ public final class Keys {
               Pid.SHELL,
               Pid.SNAPSHOT,
               Pid.RECOVERY,
+              Pid.VITALS,
               Pid.WEB)
           .means(
               "This directory holds etcd's data and all other files of the node. The"
@@ -85,7 +86,7 @@ public final class Keys {
       key("cluster.size", "E2D_REQUIRED_CLUSTER_SIZE", Syntax.parsed(NUMBER, ClusterValues::size))
           .byDefault("1")
           .inAlpha("requiredClusterSize")
-          .property("requiredClusterSize", Pid.CORE)
+          .property("requiredClusterSize", Pid.CORE, Pid.VITALS)
           .means(
               "The cluster has this many members: 1, 3, 5 or 7. Set the same number on all"
                   + " nodes.");

@@ -15,6 +15,15 @@ class PidPropertiesTest {
     assertEquals(
         Set.of("dataDir", "url", "passphraseFile", "intervalMillis", "keep"),
         pids.remove("sh.crit.e2d.recovery").keySet());
+    assertEquals(
+        Set.of(
+            "dataDir",
+            "clientUrl",
+            "peerUrl",
+            "requiredClusterSize",
+            "heartbeatMillis",
+            "electionMillis"),
+        pids.remove("sh.crit.e2d.vitals").keySet());
     Map<String, Set<String>> keys =
         Map.of(
             "sh.crit.e2d.web",

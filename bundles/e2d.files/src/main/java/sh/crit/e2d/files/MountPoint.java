@@ -8,8 +8,16 @@ import java.util.List;
  * A line of the kernel's table of mounts.
  *
  * @param root the directory of the file system that is shown at the place
+ * @param options those of the file system
  */
-record MountPoint(String id, String parent, String device, Path root, Path place, String type) {
+record MountPoint(
+    String id,
+    String parent,
+    String device,
+    Path root,
+    Path place,
+    String type,
+    List<String> options) {
   /** Reads a file in the form of /proc/self/mountinfo. */
   static List<MountPoint> read(Path file) {
     List<MountPoint> all = new ArrayList<>();
@@ -17,12 +25,19 @@ record MountPoint(String id, String parent, String device, Path root, Path place
       List<String> words = List.of(line.split(" ", -1));
       int type = words.indexOf("-") + 1;
       if (type > 5 && type < words.size()) {
+        List<String> options = List.of(words.get(words.size() - 1).split(",", -1));
         Path root = ListedDisk.path(ListedDisk.unescape(words.get(3))).orElse(Path.of("/"));
         ListedDisk.path(ListedDisk.unescape(words.get(4)))
             .map(
                 at ->
                     new MountPoint(
-                        words.get(0), words.get(1), words.get(2), root, at, words.get(type)))
+                        words.get(0),
+                        words.get(1),
+                        words.get(2),
+                        root,
+                        at,
+                        words.get(type),
+                        options))
             .ifPresent(all::add);
       }
     }

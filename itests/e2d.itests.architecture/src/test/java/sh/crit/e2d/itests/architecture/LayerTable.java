@@ -49,6 +49,7 @@ final class LayerTable {
               Map.entry("plugins", PROVIDER_WITH_CLIENT),
               Map.entry("shell", Set.of("api", "commands")),
               Map.entry("web", PROVIDER_WITH_CLIENT),
+              Map.entry("vitals", PROVIDER_WITH_CLIENT),
               Map.entry("db", Set.of("client")),
               Map.entry("db.service", Set.of("api", "db")),
               Map.entry("db.test", Set.of("db")),

@@ -10,12 +10,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Configuration.WebAddresses;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.schema.Pid;
+import sh.crit.e2d.config.internal.values.EtcdFlags;
 
 /**
  * Converts the configuration to properties for Config Admin. Every property is always present, and
@@ -51,6 +53,9 @@ public final class ConfigAdminProperties {
     putEtcdUrls(from.get(Keys.LISTEN_CLIENT), from.get(Keys.LISTEN_PEER));
     putGossip(from.get(Keys.LISTEN_GOSSIP));
     putWeb(from.get(Keys.LISTEN_WEB));
+    Timers timers = EtcdFlags.timers(from.get(Keys.ETCD_FLAGS));
+    put(Pid.VITALS, "heartbeatMillis", timers.heartbeatMillis());
+    put(Pid.VITALS, "electionMillis", timers.electionMillis());
     put(Pid.ETCD, "certificatesIssued", from.certificates().issued());
     // The endpoint is only for the service of snapshot.file: a copy may go to the other one.
     put(Pid.S3, "endpoint", from.inSpaces() ? "" : from.get(Keys.S3_ENDPOINT));
@@ -72,6 +77,8 @@ public final class ConfigAdminProperties {
     put(Pid.ETCD, "advertisePeerUrl", peer.advertisedUrl());
     put(Pid.CORE, "clientUrl", client.advertisedUrl());
     put(Pid.CORE, "peerUrl", peer.advertisedUrl());
+    put(Pid.VITALS, "clientUrl", client.advertisedUrl());
+    put(Pid.VITALS, "peerUrl", peer.advertisedUrl());
     put(Pid.SNAPSHOT, "clientUrl", client.advertisedUrl());
     put(Pid.DB, "endpoints", List.of(client.advertisedUrl()));
     put(Pid.WEB, "advertisedHost", client.advertised().host());

@@ -13,6 +13,7 @@ public enum Pid {
   SNAPSHOT("sh.crit.e2d.snapshot"),
   RECOVERY("sh.crit.e2d.recovery"),
   WEB("sh.crit.e2d.web"),
+  VITALS("sh.crit.e2d.vitals"),
   CORE("sh.crit.e2d.core");
 
   private final String id;

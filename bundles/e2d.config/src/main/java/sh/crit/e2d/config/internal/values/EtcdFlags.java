@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.Draft;
@@ -135,6 +136,15 @@ public final class EtcdFlags {
     } else if (election >= 10 && election < 500 && !flags.containsKey(HEARTBEAT)) {
       flags.put(HEARTBEAT, Integer.toString(election / 10));
     }
+  }
+
+  /** The timers that etcd has with these flags. */
+  public static Timers timers(Map<String, String> flags) {
+    int heartbeat = number(flags.get(HEARTBEAT));
+    int election = number(flags.get(ELECTION));
+    return new Timers(
+        heartbeat > 0 ? heartbeat : Timers.DEFAULT.heartbeatMillis(),
+        election > 0 ? election : Timers.DEFAULT.electionMillis());
   }
 
   private static int number(String text) {

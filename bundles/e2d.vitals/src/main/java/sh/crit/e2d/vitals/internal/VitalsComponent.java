@@ -1,0 +1,51 @@
+package sh.crit.e2d.vitals.internal;
+
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.metatype.annotations.Designate;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.vitals.VitalsSource;
+
+/** Starts the measurements and collects their figures. They begin anew when a service changes. */
+@Component(
+    immediate = true,
+    configurationPid = "sh.crit.e2d.vitals",
+    configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = VitalsConfig.class)
+public final class VitalsComponent implements VitalsSource {
+  @Reference EtcdProcess process;
+  @Reference EtcdCluster cluster;
+  @Reference EtcdStatistics statistics;
+  @Reference Gossip gossip;
+
+  private Vitals.Timers timers;
+
+  @Activate
+  void activate(VitalsConfig config) {
+    timers = new Vitals.Timers(config.heartbeatMillis(), config.electionMillis());
+  }
+
+  @Deactivate
+  void close() {}
+
+  @Override
+  public Vitals vitals() {
+    return new Vitals(
+        timers,
+        Vitals.Disk.NONE,
+        Vitals.Processor.NONE,
+        Vitals.Ram.NONE,
+        Vitals.Progress.NONE,
+        Vitals.Crashes.NONE,
+        List.of(),
+        Vitals.Comparison.NONE);
+  }
+}

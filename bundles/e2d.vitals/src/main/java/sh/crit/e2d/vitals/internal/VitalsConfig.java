@@ -1,0 +1,26 @@
+package sh.crit.e2d.vitals.internal;
+
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+
+/** What the measurements need to know about this node. */
+@ObjectClassDefinition(name = "vitals", description = "The measurements of the node and its etcd")
+public @interface VitalsConfig {
+  @AttributeDefinition(description = "the node's data directory, absolute")
+  String dataDir();
+
+  @AttributeDefinition(description = "the client URL that is advertised")
+  String clientUrl();
+
+  @AttributeDefinition(description = "the peer URL that is advertised")
+  String peerUrl();
+
+  @AttributeDefinition(description = "the number of members that the cluster should have")
+  int requiredClusterSize();
+
+  @AttributeDefinition(description = "etcd's heartbeat interval")
+  long heartbeatMillis();
+
+  @AttributeDefinition(description = "etcd's election timeout")
+  long electionMillis();
+}
