@@ -3,6 +3,7 @@ package sh.crit.e2d.brain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.internal.EventMemory;
 import sh.crit.e2d.brain.internal.RuleContext;
@@ -26,6 +27,11 @@ public final class Brain {
     RuleContext context = new RuleContext(spec, seen, now, nowNanos);
     Decision decision = RuleSelector.decide(context);
     return seen.state().stance() == Stance.PAUSED ? paused(decision) : decision;
+  }
+
+  /** What is wrong with the nodes that are present, the most urgent first. */
+  public static List<Ailment> ailments(ClusterSpec spec, Observation seen, long nowNanos) {
+    return new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos).checkup().ailments();
   }
 
   private static Decision paused(Decision decision) {

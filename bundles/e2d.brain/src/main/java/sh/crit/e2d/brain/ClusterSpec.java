@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param operatorRecovers whether a cluster that has lost the majority of its data waits for its
  *     operator, instead of recovering automatically
  * @param sendsBackups whether nodes send each other backups that not all of them can read
+ * @param heals whether the node acts on sick members, instead of only warning about them
  */
 public record ClusterSpec(
     int requiredClusterSize,
@@ -26,7 +27,8 @@ public record ClusterSpec(
     boolean hasDataOfAnotherMachine,
     Duration readingLifetime,
     boolean operatorRecovers,
-    boolean sendsBackups) {
+    boolean sendsBackups,
+    boolean heals) {
 
   /** A cluster that recovers automatically. */
   public ClusterSpec(
@@ -45,6 +47,7 @@ public record ClusterSpec(
         false,
         readingLifetime,
         false,
+        true,
         true);
   }
 
@@ -71,7 +74,23 @@ public record ClusterSpec(
         hasDataOfAnotherMachine,
         readingLifetime,
         operator,
-        sendsBackups);
+        sendsBackups,
+        heals);
+  }
+
+  /** With another answer to whether the node acts on sick members. */
+  public ClusterSpec withHealing(boolean acts) {
+    return new ClusterSpec(
+        requiredClusterSize,
+        clusterToken,
+        bootstrapTimeout,
+        healthTimeout,
+        presence,
+        hasDataOfAnotherMachine,
+        readingLifetime,
+        operatorRecovers,
+        sendsBackups,
+        acts);
   }
 
   /** With another answer to whether nodes send each other backups. */
@@ -85,7 +104,8 @@ public record ClusterSpec(
         hasDataOfAnotherMachine,
         readingLifetime,
         operatorRecovers,
-        sends);
+        sends,
+        heals);
   }
 
   /**
@@ -102,7 +122,8 @@ public record ClusterSpec(
         other,
         readingLifetime,
         operatorRecovers,
-        sendsBackups);
+        sendsBackups,
+        heals);
   }
 
   /**

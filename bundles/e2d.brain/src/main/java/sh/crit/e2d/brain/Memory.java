@@ -14,6 +14,7 @@ import java.util.OptionalLong;
  * @param memberFailures since when other members have had failures
  * @param quorumLoss whether the majority is lost, and which node this one wants to recover from
  * @param restoreProgress the progress of a restore
+ * @param sickness since when members have been sick
  */
 public record Memory(
     long startedNanos,
@@ -23,7 +24,8 @@ public record Memory(
     boolean foundedHere,
     MemberFailures memberFailures,
     QuorumLossState quorumLoss,
-    RestoreProgress restoreProgress) {
+    RestoreProgress restoreProgress,
+    Sickness sickness) {
   /**
    * Failures, and the pause that follows them.
    *
@@ -45,7 +47,8 @@ public record Memory(
         false,
         MemberFailures.begun(nowNanos),
         QuorumLossState.NONE,
-        RestoreProgress.NONE);
+        RestoreProgress.NONE,
+        Sickness.NONE);
   }
 
   /** Of a node that begins to hear others only now. */
@@ -58,7 +61,8 @@ public record Memory(
         foundedHere,
         memberFailures,
         quorumLoss,
-        restoreProgress);
+        restoreProgress,
+        sickness);
   }
 
   /** Without the pause that follows a failure. */
@@ -75,7 +79,8 @@ public record Memory(
         foundedHere,
         memberFailures,
         quorumLoss,
-        restoreProgress);
+        restoreProgress,
+        sickness);
   }
 
   /** With a number of consecutive failures, and a pause. */
@@ -113,18 +118,35 @@ public record Memory(
         foundedHere,
         memberFailures,
         quorumLoss,
-        restoreProgress);
+        restoreProgress,
+        sickness);
   }
 
   /** With the history of the local data. */
   public Memory withPast(boolean data, boolean founded) {
     return new Memory(
-        startedNanos, joining, retries, data, founded, memberFailures, quorumLoss, restoreProgress);
+        startedNanos,
+        joining,
+        retries,
+        data,
+        founded,
+        memberFailures,
+        quorumLoss,
+        restoreProgress,
+        sickness);
   }
 
   public Memory withMemberFailures(MemberFailures other) {
     return new Memory(
-        startedNanos, joining, retries, hadData, foundedHere, other, quorumLoss, restoreProgress);
+        startedNanos,
+        joining,
+        retries,
+        hadData,
+        foundedHere,
+        other,
+        quorumLoss,
+        restoreProgress,
+        sickness);
   }
 
   public Memory withQuorumLoss(QuorumLossState other) {
@@ -136,11 +158,33 @@ public record Memory(
         foundedHere,
         memberFailures,
         other,
-        restoreProgress);
+        restoreProgress,
+        sickness);
   }
 
   public Memory withRestoreProgress(RestoreProgress other) {
     return new Memory(
-        startedNanos, joining, retries, hadData, foundedHere, memberFailures, quorumLoss, other);
+        startedNanos,
+        joining,
+        retries,
+        hadData,
+        foundedHere,
+        memberFailures,
+        quorumLoss,
+        other,
+        sickness);
+  }
+
+  public Memory withSickness(Sickness other) {
+    return new Memory(
+        startedNanos,
+        joining,
+        retries,
+        hadData,
+        foundedHere,
+        memberFailures,
+        quorumLoss,
+        restoreProgress,
+        other);
   }
 }

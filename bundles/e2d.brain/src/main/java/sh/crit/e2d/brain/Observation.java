@@ -52,11 +52,13 @@ public record Observation(
    * @param process whether it runs, and how the last one exited
    * @param data the data directory; while etcd runs, what etcd reports about itself
    * @param vitals what this node has measured
+   * @param leaderId the leader that etcd named when it last answered; 0 for none
    */
-  public record LocalEtcd(EtcdProcessState process, Fact<DataDescriptor> data, Vitals vitals) {
+  public record LocalEtcd(
+      EtcdProcessState process, Fact<DataDescriptor> data, Vitals vitals, long leaderId) {
     /** An etcd about which nothing was measured. */
     public LocalEtcd(EtcdProcessState process, Fact<DataDescriptor> data) {
-      this(process, data, Vitals.NONE);
+      this(process, data, Vitals.NONE, 0);
     }
 
     public boolean running() {

@@ -47,7 +47,15 @@ public enum Situation {
   /** An operator has ordered the cluster back to a backup. */
   RESTORE_ORDERED(21),
   /** The cluster lists this member at an address that the node no longer has. */
-  ADDRESS_CHANGED(22);
+  ADDRESS_CHANGED(22),
+  /** The leader's disk, processor or links are much worse than this voter's. */
+  SICK_LEADER(23),
+  /** The local etcd neither answers nor works. */
+  HUNG_ETCD(24),
+  /** A voter is present but serves nobody, and a spare waits. */
+  USELESS_MEMBER(25),
+  /** The majority of the members contradicts the local data. */
+  DATA_DIFFERS(26);
 
   private final int number;
 

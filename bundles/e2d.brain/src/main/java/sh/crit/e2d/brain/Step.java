@@ -249,6 +249,44 @@ public sealed interface Step {
   }
 
   /**
+   * Have a sick leader hand over to this node's member.
+   *
+   * @param term the term in which that leader was found to be sick
+   * @param clientUrl this node's own
+   */
+  record TakeLeadership(Member from, long term, String clientUrl) implements Step {
+    @Override
+    public String describe() {
+      return "take the leadership from " + from.name();
+    }
+  }
+
+  /**
+   * End a hung etcd, and keep its stack dump. The usual rules start it again.
+   *
+   * @param clientUrl this node's own, where an answer cancels the step
+   */
+  record AbortEtcd(long pid, String clientUrl) implements Step {
+    @Override
+    public String describe() {
+      return "save a stack dump of the hung etcd and restart it";
+    }
+  }
+
+  /** Remove a voter that serves nobody, so that a spare can take its place. */
+  record RemoveUseless(ClusterReading basis, Member member) implements MembershipChange {
+    /** The removal itself, which does not require the member to be gone. */
+    public RemoveMember removal() {
+      return new RemoveMember(basis, member, false);
+    }
+
+    @Override
+    public String describe() {
+      return removal().describe() + " to make room for a spare";
+    }
+  }
+
+  /**
    * Move the member data aside.
    *
    * @param reason one word

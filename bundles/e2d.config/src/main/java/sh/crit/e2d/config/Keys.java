@@ -137,6 +137,14 @@ public final class Keys {
                   + " recover`](recovery.md#quorum-lost). If one node says `manual`, no node"
                   + " recovers by itself.");
 
+  public static final Key<String> HEALING =
+      key("cluster.healing", "E2D_HEALING", Syntax.parsed(TEXT, ClusterValues::healing))
+          .byDefault("automatic")
+          .property("healing", Pid.CORE)
+          .means(
+              "With `automatic`, the node acts on [sick members](sick-members.md). With `manual`,"
+                  + " it only warns about them. Set it on all nodes.");
+
   public static final Key<Listener> LISTEN_CLIENT =
       key("listen.client", "E2D_CLIENT_ADDR", new Syntax<>(LITERAL, NetworkValues::client))
           .byDefault("0.0.0.0:2379")

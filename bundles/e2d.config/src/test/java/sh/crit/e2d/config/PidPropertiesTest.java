@@ -58,6 +58,7 @@ class PidPropertiesTest {
                 "discoveryType",
                 "discoveryMatches",
                 "recovery",
+                "healing",
                 "defragmenting",
                 "follow",
                 "backupUrl"),

@@ -172,6 +172,10 @@ final class Joining {
           "another node is joining cluster " + id,
           List.of("learner " + HexId.format(learner.get().id()) + " to be promoted or removed"));
     }
+    Optional<String> spare = UselessMember.preferredSpare(context);
+    if (spare.isPresent()) {
+      return builder.wait("this node was sick just now", "the spare " + spare.get() + " to join");
+    }
     Decision adding =
         builder.step(
             NodeStatus.JOINING,

@@ -141,7 +141,15 @@ final class Leaving {
     return cluster.members().stream()
         .filter(m -> !m.learner() && m.id() != me.id())
         .filter(m -> !FailureDetector.isAbsent(context, m))
-        .sorted(Comparator.comparingLong(Member::id))
+        .sorted(
+            Comparator.comparing(
+                    (Member m) ->
+                        context
+                            .checkup()
+                            .node(m.id())
+                            .flatMap(context.checkup()::sickness)
+                            .isPresent())
+                .thenComparingLong(Member::id))
         .toList();
   }
 

@@ -32,6 +32,7 @@ public final class RuleContext {
   private final List<NodeInfo> present;
   private final List<NodeInfo> silent;
   private final List<NodeInfo> clusterPeers;
+  private final Checkup checkup;
 
   public RuleContext(ClusterSpec spec, Observation seen, Memory memory, long nowNanos) {
     this.spec = spec;
@@ -42,6 +43,7 @@ public final class RuleContext {
     this.silent = peers(s -> !isFresh(s)).stream().filter(this::isNotReplaced).toList();
     this.clusterPeers =
         present.stream().filter(p -> ConfigurationConflicts.between(this, p).isEmpty()).toList();
+    this.checkup = new Checkup(this);
   }
 
   /** The same observation with another memory. */
@@ -57,6 +59,7 @@ public final class RuleContext {
     this.present = same.present;
     this.silent = same.silent;
     this.clusterPeers = same.clusterPeers;
+    this.checkup = same.checkup;
   }
 
   private boolean isFresh(PeerSighting sighting) {
@@ -102,6 +105,11 @@ public final class RuleContext {
   private boolean isNotReplaced(NodeInfo silent) {
     return present.stream().noneMatch(p -> p.gossip().equals(silent.gossip()))
         && !silent.gossip().equals(self().gossip());
+  }
+
+  /** Which of the present nodes are sick. */
+  public Checkup checkup() {
+    return checkup;
   }
 
   ClusterSpec spec() {

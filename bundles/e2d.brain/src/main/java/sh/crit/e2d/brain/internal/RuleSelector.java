@@ -19,14 +19,15 @@ public final class RuleSelector {
   }
 
   /**
-   * Recovery must come first: it needs the time of the last observation, which FailureDetector
-   * overwrites.
+   * FailureDetector must come last: it overwrites the time of the last observation, which the
+   * others need.
    */
   private static Memory update(RuleContext context) {
     Memory recovering = Recovery.update(context);
     Memory restoring = InPlaceRestore.update(context.with(recovering));
     Memory choosing = BackupChoice.update(context.with(restoring));
-    return FailureDetector.update(context.with(choosing));
+    Memory healing = Healing.update(context.with(choosing));
+    return FailureDetector.update(context.with(healing));
   }
 
   private static Decision select(RuleContext context) {
@@ -38,7 +39,7 @@ public final class RuleSelector {
       return rewinding.get();
     }
     if (context.etcd().running()) {
-      return EtcdRunningRules.decide(context);
+      return Healing.decide(context, EtcdRunningRules.decide(context));
     }
     DataDescriptor data = context.data();
     return switch (data.state()) {

@@ -34,6 +34,7 @@ import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Observation.Heartbeat;
 import sh.crit.e2d.brain.Observation.StepReport;
 import sh.crit.e2d.brain.QuorumLossState;
+import sh.crit.e2d.brain.Sickness;
 
 /**
  * The situation of one case, built line by line. Defaults: node n1 of size 3, no data, no etcd, no
@@ -330,6 +331,7 @@ final class Facts {
             m.memberFailures().lookedNanos(),
             at),
         m.quorumLoss(),
-        m.restoreProgress());
+        m.restoreProgress(),
+        Sickness.NONE);
   }
 }

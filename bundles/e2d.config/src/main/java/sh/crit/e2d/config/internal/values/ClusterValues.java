@@ -30,6 +30,14 @@ public final class ClusterValues {
     };
   }
 
+  public static String healing(String text) {
+    String mode = text.toLowerCase(Locale.ROOT);
+    if (!mode.equals("automatic") && !mode.equals("manual")) {
+      throw new IllegalArgumentException("is not a healing mode; write automatic or manual");
+    }
+    return mode;
+  }
+
   /** The timeout is not less than the interval. A default gives way to a value that was set. */
   static void fitHealthChecks(ValueParser values) {
     Duration interval = values.get(Keys.HEALTH_CHECK_INTERVAL);

@@ -19,10 +19,14 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
 final class ClusterWatch {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
+  /** A slow quorum must not look like a lost one. */
+  private static final Duration PATIENT_DEADLINE = Duration.ofSeconds(9);
+
   private final EtcdCluster client;
   private final String clientUrl;
   private final LastVoter lastVoter;
   private final FactWatch<ClusterReading> watch;
+  private volatile boolean patient;
 
   ClusterWatch(EngineParts parts, String clientUrl, Runnable onNews) {
     this.client = parts.cluster();
@@ -37,6 +41,10 @@ final class ClusterWatch {
 
   List<Member> members() {
     return watch.fact().value().map(ClusterReading::members).orElse(List.of());
+  }
+
+  void bePatient(boolean slow) {
+    patient = slow;
   }
 
   void refresh() {
@@ -62,6 +70,6 @@ final class ClusterWatch {
       throw new E2dException(
           ErrorCode.UNREACHABLE, "etcd.read", "", "no etcd member of this cluster is known yet");
     }
-    return client.read(endpoints, DEADLINE);
+    return client.read(endpoints, patient ? PATIENT_DEADLINE : DEADLINE);
   }
 }

@@ -28,6 +28,7 @@ final class DataWatch {
   private final String clientUrl;
   private final FactWatch<DataDescriptor> watch;
   private volatile long answeredNanos;
+  private volatile long leaderId;
 
   DataWatch(EngineParts parts, String clientUrl, Runnable onNews) {
     this.scheduler = parts.scheduler();
@@ -62,6 +63,16 @@ final class DataWatch {
     return answeredNanos;
   }
 
+  /** The leader that etcd named when it last answered; 0 for none. */
+  long leaderId() {
+    return leaderId;
+  }
+
+  /** Makes the next poll ask again. */
+  void refresh() {
+    watch.refresh();
+  }
+
   void poll(boolean running, boolean atGoal, String name, List<Member> members) {
     if (!running) {
       watch.poll(DISK_INTERVAL, () -> inspect(directory));
@@ -77,6 +88,7 @@ final class DataWatch {
     try {
       EtcdCluster.MemberStatus s = cluster.status(clientUrl, STATUS_DEADLINE);
       answeredNanos = scheduler.nanos();
+      leaderId = s.leaderId();
       return new DataDescriptor(
           DataDescriptor.State.INTACT,
           s.clusterId(),
@@ -125,6 +137,7 @@ final class DataWatch {
 
   /** To be called when etcd was started. */
   void started() {
+    leaderId = 0;
     Fact<DataDescriptor> before = watch.fact();
     boolean keeps = before.value().filter(DataDescriptor::isIntact).isPresent();
     watch.reset(keeps ? before : unknown("etcd has just started"));

@@ -24,8 +24,9 @@ final class DecisionHistory {
 
   private static final int KEPT = 200;
 
-  /** A measured time in an error message. */
-  private static final Pattern MEASURED = Pattern.compile("\\d+\\.\\d{4,}|\\d+ s\\b");
+  /** A measured figure in a reason or an error message. */
+  private static final Pattern MEASURED =
+      Pattern.compile("\\d+\\.\\d{4,}|\\d+ (m?s\\b|%|revisions|times)");
 
   private final Deque<ExplanationView> entries = new ArrayDeque<>();
   private Optional<Decision> last = Optional.empty();

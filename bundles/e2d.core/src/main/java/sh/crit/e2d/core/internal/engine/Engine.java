@@ -9,7 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.brain.Memory;
@@ -49,6 +51,7 @@ public final class Engine implements AutoCloseable {
   private long unsavedNanos = Long.MIN_VALUE;
   private boolean stopping;
   private volatile Optional<EngineState> snapshot = Optional.empty();
+  private volatile List<Ailment> ailments = List.of();
   private volatile String startProblem = "";
 
   /** Does nothing until {@link #start}. */
@@ -104,6 +107,8 @@ public final class Engine implements AutoCloseable {
     }
     observer.readProcessState();
     Observation seen = observer.observe(self(), config, state, lastStep);
+    ailments = Brain.ailments(config.spec(), seen, scheduler.nanos());
+    observer.allowFor(ailments);
     if (isIdle() && !stopping) {
       rememberData(seen);
     }
@@ -230,6 +235,9 @@ public final class Engine implements AutoCloseable {
     if (StepSlot.changesData(step)) {
       observer.dataChanged();
     }
+    if (step instanceof Step.TakeLeadership) {
+      observer.refreshLeader();
+    }
     if (failure != null && (step instanceof Step.Prepare || step instanceof Step.Prove)) {
       observer.refreshBackup();
     }
@@ -279,6 +287,13 @@ public final class Engine implements AutoCloseable {
   /** The state after the last round; empty before the first. */
   public Optional<EngineState> snapshot() {
     return snapshot;
+  }
+
+  /**
+   * What is wrong with the present nodes, the most urgent first; current also while a step hangs.
+   */
+  public List<Ailment> ailments() {
+    return ailments;
   }
 
   /** Why the engine could not start, in one line; empty when it could. */

@@ -69,6 +69,7 @@ public record EngineConfig(
                 Duration.ofMillis(config.bootstrapTimeoutMillis()),
                 Duration.ofMillis(config.healthCheckTimeoutMillis()))
             .withOperatorRecovering(config.recovery().equals("manual"))
+            .withHealing(!config.healing().equals("manual"))
             .withSendingBackups(!isGuarded(config) || secured)
             .withDataOfAnotherMachine(
                 LastMachine.isAnother(new NodeFiles(Path.of(config.dataDir())).machine())),
@@ -115,6 +116,9 @@ public record EngineConfig(
 
     @AttributeDefinition(description = "recovery from a lost majority: automatic or manual")
     String recovery() default "automatic";
+
+    @AttributeDefinition(description = "actions on sick members: automatic or manual")
+    String healing() default "automatic";
 
     @AttributeDefinition(description = "advertised etcd peer URL")
     String peerUrl();

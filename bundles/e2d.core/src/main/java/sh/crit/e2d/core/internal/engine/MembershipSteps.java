@@ -17,6 +17,7 @@ import sh.crit.e2d.brain.Step;
  */
 final class MembershipSteps {
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
+  private static final Duration USELESS_DEADLINE = Duration.ofSeconds(2);
   private static final Duration CHANGE_DEADLINE = Duration.ofSeconds(10);
 
   private final EngineParts parts;
@@ -36,7 +37,14 @@ final class MembershipSteps {
     table.on(Step.MoveLeader.class, (step, run) -> moveLeader(step));
     table.on(Step.RemoveStale.class, (step, run) -> removeStale(step));
     table.on(Step.Leave.class, locked((step, run) -> leave(step)));
-    table.on(Step.RemoveMember.class, afterBackup(locked((step, run) -> evict(step))));
+    StepTable.Action<Step.RemoveMember> removal = afterBackup(locked((step, run) -> evict(step)));
+    table.on(Step.RemoveMember.class, removal);
+    table.on(
+        Step.RemoveUseless.class,
+        (step, run) -> {
+          confirmUseless(step);
+          removal.perform(step.removal(), run);
+        });
   }
 
   /** A removal and an operator's order must not both rely on the same voters. */
@@ -124,6 +132,16 @@ final class MembershipSteps {
           "the membership has changed since the decision; the node decides again");
     }
     return now;
+  }
+
+  /** Gossip alone removes nobody: the member must also fail a client's read. */
+  private void confirmUseless(Step.RemoveUseless useless) throws E2dException {
+    try {
+      parts.cluster().read(useless.member().clientUrls(), USELESS_DEADLINE);
+    } catch (E2dException e) {
+      return;
+    }
+    throw doubt(useless.removal(), "the member still serves reads");
   }
 
   /** Leadership may have moved while this process was suspended, and the member may be back. */

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.EtcdProcessState;
@@ -124,6 +126,18 @@ final class Observer {
     cluster.refresh();
   }
 
+  /** Makes the next poll ask the local etcd for its leader again. */
+  void refreshLeader() {
+    data.refresh();
+  }
+
+  /** Gives the cluster more time to answer while a member is known to be slow. */
+  void allowFor(List<Ailment> ailments) {
+    cluster.bePatient(
+        ailments.stream()
+            .anyMatch(a -> a.cause() == Cause.SLOW_DISK || a.cause() == Cause.LACKS_PROCESSOR));
+  }
+
   /** Makes the next poll ask discovery again. */
   void refreshDiscovery() {
     discovered.refresh();
@@ -137,7 +151,7 @@ final class Observer {
     List<PeerSighting> heard = parts.gossip().sightings();
     return new Observation(
         self,
-        new Observation.LocalEtcd(process, data.fact(), parts.vitals().vitals()),
+        new Observation.LocalEtcd(process, data.fact(), parts.vitals().vitals(), data.leaderId()),
         state,
         new Observation.Peers(
             discovered.fact(),

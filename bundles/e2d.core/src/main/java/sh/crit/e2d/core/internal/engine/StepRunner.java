@@ -31,6 +31,7 @@ final class StepRunner {
     new MembershipSteps(parts).addTo(table);
     new RecoverySteps(parts).addTo(table);
     new InPlaceRestoreSteps(parts).addTo(table);
+    new HealingSteps(parts).addTo(table);
     table.requireComplete();
   }
 

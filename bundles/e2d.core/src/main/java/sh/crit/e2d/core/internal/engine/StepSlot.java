@@ -75,6 +75,7 @@ final class StepSlot {
   private static boolean isBrief(Step step) {
     return step instanceof Step.Vote
         || step instanceof Step.Uncommit
+        || step instanceof Step.TakeLeadership
         || step instanceof Step.MembershipChange;
   }
 

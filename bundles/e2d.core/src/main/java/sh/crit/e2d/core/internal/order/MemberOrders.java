@@ -2,6 +2,7 @@ package sh.crit.e2d.core.internal.order;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -148,9 +149,9 @@ final class MemberOrders {
                 }));
   }
 
-  private static Member anyBut(CurrentCluster cluster, Member leader) throws E2dException {
+  private Member anyBut(CurrentCluster cluster, Member leader) throws E2dException {
     return cluster.healthyVotersBut(leader).stream()
-        .findFirst()
+        .min(Comparator.comparing(control::isSick))
         .orElseThrow(() -> refused("", "there is no other healthy voter"));
   }
 

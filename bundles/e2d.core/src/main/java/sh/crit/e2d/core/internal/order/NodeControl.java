@@ -15,6 +15,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Stance;
@@ -65,6 +66,12 @@ final class NodeControl {
 
   EngineConfig config() {
     return engine.config();
+  }
+
+  /** Whether a member is sick, so that it should lead only if no other can. */
+  boolean isSick(Member member) {
+    return engine.ailments().stream()
+        .anyMatch(a -> a.cause().impairs() && a.member().equals(member.name()));
   }
 
   EtcdCluster client() {

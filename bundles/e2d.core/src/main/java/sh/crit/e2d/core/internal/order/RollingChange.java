@@ -150,7 +150,10 @@ final class RollingChange {
         Optional.of(cluster), successors(answering), own.id() == cluster.reading().leaderId());
   }
 
-  /** A member that is about to be defragmented would have to hand over again, so it comes last. */
+  /**
+   * A member that is sick or about to be defragmented would have to hand over again, so it comes
+   * last.
+   */
   List<Member> successors(List<Member> voters) throws E2dException {
     Set<Member> fragmented = new HashSet<>();
     for (Member voter : voters) {
@@ -159,7 +162,9 @@ final class RollingChange {
         fragmented.add(voter);
       }
     }
-    return voters.stream().sorted(Comparator.comparing(fragmented::contains)).toList();
+    return voters.stream()
+        .sorted(Comparator.comparing(control::isSick).thenComparing(fragmented::contains))
+        .toList();
   }
 
   /** A change for which etcd is restarted. */

@@ -1,0 +1,217 @@
+package sh.crit.e2d.brain.internal;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.brain.ClusterSpec;
+
+/**
+ * Judges the vitals of all present nodes. Each gets one ailment at most: the one that explains its
+ * others. It needs no quorum, because a sick member may be the reason why there is none.
+ */
+public final class Checkup {
+  private static final long HUNG_MILLIS = 10_000;
+  private static final long MEMORY_PERCENT = 90;
+
+  private final List<Member> members;
+  private final List<MeasuredNode> nodes;
+  private final boolean hasQuorum;
+  private final DataVersions versions;
+  private final Slowness slowness;
+  private final Map<String, Ailment> byName = new TreeMap<>();
+
+  Checkup(RuleContext context) {
+    members = context.cluster().map(ClusterReading::members).orElse(context.data().members());
+    nodes = MeasuredNode.all(context, members);
+    hasQuorum = context.cluster().isPresent();
+    versions =
+        new DataVersions(
+            context.cluster().map(ClusterReading::clusterId).orElse(context.data().clusterId()),
+            members);
+    slowness = new Slowness(nodes, quorum());
+    Reachability links = new Reachability(nodes);
+    for (MeasuredNode node : nodes) {
+      versions
+          .differing(node, nodes)
+          .or(() -> crashLoop(node))
+          .or(() -> brokenDisk(node))
+          .or(() -> hung(node))
+          .or(() -> slowness.disk(node))
+          .or(() -> slowness.processor(node))
+          .or(() -> links.port(node, Vitals.Port.PEER))
+          .or(() -> slowness.links(node))
+          .or(() -> behind(node))
+          .or(() -> memory(node))
+          .or(() -> links.port(node, Vitals.Port.CLIENT))
+          .or(() -> links.port(node, Vitals.Port.GOSSIP))
+          .or(() -> links.clock(node))
+          .ifPresent(ailment -> byName.put(node.name(), ailment));
+    }
+  }
+
+  /** The ailments of single nodes and of the whole cluster, the most urgent first. */
+  public List<Ailment> ailments() {
+    List<Ailment> all = new ArrayList<>(byName.values());
+    versions.undecided(nodes).ifPresent(all::add);
+    all.addAll(slowness.ofAll());
+    all.sort(Comparator.comparing(Ailment::cause));
+    return List.copyOf(all);
+  }
+
+  /** The node's ailment, unless that is a mere warning. */
+  Optional<Ailment> sickness(MeasuredNode node) {
+    return Optional.ofNullable(byName.get(node.name())).filter(a -> a.cause().impairs());
+  }
+
+  List<MeasuredNode> nodes() {
+    return nodes;
+  }
+
+  MeasuredNode self() {
+    return nodes.get(0);
+  }
+
+  Optional<MeasuredNode> node(long memberId) {
+    return nodes.stream().filter(n -> memberId != 0 && n.id() == memberId).findFirst();
+  }
+
+  DataVersions versions() {
+    return versions;
+  }
+
+  Slowness slowness() {
+    return slowness;
+  }
+
+  long voters() {
+    return members.stream().filter(m -> !m.learner()).count();
+  }
+
+  private long quorum() {
+    return ClusterSpec.quorum(voters());
+  }
+
+  /** Whether the other voters are a quorum that can be relied on. */
+  boolean hasQuorumWithout(MeasuredNode node) {
+    return nodes.stream().filter(n -> !n.is(node) && n.votes()).count() >= quorum();
+  }
+
+  /**
+   * An etcd that waits for a quorum or for its disk is silent and idle too, but a restart would not
+   * help it.
+   */
+  boolean isHung(MeasuredNode node) {
+    Vitals.Progress progress = node.vitals().progress();
+    return node.running()
+        && !node.isStalled()
+        && Math.min(progress.silentMillis(), progress.idleMillis()) >= HUNG_MILLIS
+        && (!progress.answersPeers() || (progress.served() && (hasQuorum || voters() == 1)));
+  }
+
+  Optional<Ailment> hung(MeasuredNode node) {
+    return !isHung(node)
+        ? Optional.empty()
+        : node.has(
+            Cause.HUNG,
+            "etcd on "
+                + node.name()
+                + " hangs: it has neither answered nor worked for "
+                + seconds(node.vitals().progress().idleMillis()),
+            "if e2d does not restart it within a minute, run e2d restart on that node");
+  }
+
+  private static Optional<Ailment> crashLoop(MeasuredNode node) {
+    if (!node.isInCrashLoop()) {
+      return Optional.empty();
+    }
+    Vitals.Crashes crashes = node.vitals().crashes();
+    String loop =
+        "etcd on "
+            + node.name()
+            + " is in a crash loop and has ended "
+            + crashes.count()
+            + " times";
+    return crashes.forMemory()
+        ? node.has(
+            Cause.CRASH_LOOP,
+            loop + ": it is killed for lack of memory" + sizes(node),
+            "give the node more memory")
+        : node.has(
+            Cause.CRASH_LOOP,
+            crashes.cause().isEmpty() ? loop : loop + ": " + crashes.cause(),
+            "read etcd's log on that node and mend the cause, or replace the node");
+  }
+
+  private static Optional<Ailment> brokenDisk(MeasuredNode node) {
+    Vitals.Disk disk = node.vitals().disk();
+    if (!disk.failure().isEmpty()) {
+      return node.has(
+          Cause.DISK_FAILS,
+          "the disk of " + node.name() + " refuses writes: " + disk.failure(),
+          "make room if it is full; otherwise read the kernel's log on that node");
+    }
+    return !node.isStalled()
+        ? Optional.empty()
+        : node.has(
+            Cause.DISK_STALLED,
+            "the disk of "
+                + node.name()
+                + " stands still: a write has been waiting for "
+                + seconds(disk.stalledMillis()),
+            "check whether its volume is detached or its file system is frozen");
+  }
+
+  private static Optional<Ailment> behind(MeasuredNode node) {
+    Vitals.Progress progress = node.vitals().progress();
+    return !node.isBehind()
+        ? Optional.empty()
+        : node.has(
+            Cause.BEHIND,
+            node.name()
+                + " is "
+                + seconds(progress.behindMillis())
+                + " behind the other members"
+                + (progress.behindRevisions() > 1
+                    ? " and lacks " + progress.behindRevisions() + " revisions"
+                    : ""),
+            "if it does not catch up, run e2d doctor");
+  }
+
+  private static Optional<Ailment> memory(MeasuredNode node) {
+    long used = node.vitals().ram().usedPercent();
+    return used < MEMORY_PERCENT
+        ? Optional.empty()
+        : node.has(
+            Cause.LACKS_MEMORY,
+            node.name() + " lacks memory: " + used + " % of it is in use" + sizes(node),
+            "give the node more memory before the kernel kills etcd");
+  }
+
+  private static String sizes(MeasuredNode node) {
+    Vitals.Ram ram = node.vitals().ram();
+    List<String> known = new ArrayList<>();
+    if (ram.limitBytes() > 0) {
+      known.add("the limit is " + mebibytes(ram.limitBytes()));
+    }
+    if (ram.databaseBytes() > 0) {
+      known.add("the database has " + mebibytes(ram.databaseBytes()));
+    }
+    return known.isEmpty() ? "" : " (" + String.join(", and ", known) + ")";
+  }
+
+  private static String mebibytes(long bytes) {
+    return Math.max(1, bytes >> 20) + " MiB";
+  }
+
+  static String seconds(long millis) {
+    return millis / 1000 + " s";
+  }
+}

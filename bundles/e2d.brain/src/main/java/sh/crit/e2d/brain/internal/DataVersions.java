@@ -1,0 +1,95 @@
+package sh.crit.e2d.brain.internal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.brain.ClusterSpec;
+
+/**
+ * Judges comparisons of the members' data. The right version is that of a quorum of the present
+ * membership's voters. Members that have left since a comparison do not count.
+ */
+final class DataVersions {
+  private final long clusterId;
+  private final List<Member> members;
+
+  DataVersions(long clusterId, List<Member> members) {
+    this.clusterId = clusterId;
+    this.members = members;
+  }
+
+  private List<List<Member>> versions(MeasuredNode witness) {
+    Vitals.Comparison comparison = witness.vitals().comparison();
+    if (comparison.clusterId() != clusterId || comparison.versions().size() < 2) {
+      return List.of();
+    }
+    return comparison.versions().stream()
+        .map(ids -> members.stream().filter(m -> ids.contains(m.id())).toList())
+        .filter(version -> !version.isEmpty())
+        .toList();
+  }
+
+  /** The members with the right version, if the witness has found a difference. */
+  List<Member> majority(MeasuredNode witness) {
+    return versions(witness).stream()
+        .filter(version -> voters(version) >= ClusterSpec.quorum(voters(members)))
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private static long voters(List<Member> some) {
+    return some.stream().filter(m -> !m.learner()).count();
+  }
+
+  /** The ailment of a node that the majority contradicts, as one of the witnesses has found. */
+  Optional<Ailment> differing(MeasuredNode node, List<MeasuredNode> witnesses) {
+    for (MeasuredNode witness : witnesses) {
+      for (List<Member> version : versions(witness)) {
+        List<Member> majority = majority(witness);
+        if (node.member().filter(version::contains).isPresent()
+            && !majority.isEmpty()
+            && !majority.equals(version)) {
+          return node.has(
+              Cause.DATA_DIFFERS,
+              "the data of "
+                  + node.name()
+                  + " differs from that of "
+                  + names(majority)
+                  + " at revision "
+                  + witness.vitals().comparison().revision(),
+              "check its disk and memory; if it does not join anew by itself, run e2d leave and then e2d resume on that node");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A difference in which no version has a majority. */
+  Optional<Ailment> undecided(List<MeasuredNode> witnesses) {
+    if (witnesses.stream().anyMatch(w -> versions(w).size() > 1 && !majority(w).isEmpty())) {
+      return Optional.empty();
+    }
+    return witnesses.stream()
+        .map(this::versions)
+        .filter(found -> found.size() > 1)
+        .findFirst()
+        .map(
+            found ->
+                new Ailment(
+                    "",
+                    Cause.DATA_DIFFERS,
+                    "the members' data differs, and no version has a majority: "
+                        + found.stream()
+                            .map(DataVersions::names)
+                            .collect(Collectors.joining(" against ")),
+                    "e2d changes nothing; compare the keys that e2d status names, and decide which member is right"));
+  }
+
+  private static String names(List<Member> some) {
+    return some.stream().map(Member::name).sorted().collect(Collectors.joining(" and "));
+  }
+}

@@ -1,0 +1,137 @@
+package sh.crit.e2d.brain.internal;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Sickness;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+
+/**
+ * Takes the leadership from a sick leader (situation 23). The successor's node decides, because the
+ * leader's may be too sick for that. It needs no reading of the cluster, which a slow leader may
+ * not deliver in time. Raft itself keeps a hand-over safe.
+ */
+final class SickLeader {
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Every node must have probed a link again before one of its ends is blamed. */
+  private static final long LINK_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  /** How long a successor waits for each one before it, which may be on probation. */
+  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** A leader drops writes during each attempt, also during one that fails. */
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long FORGIVEN_NANOS = TimeUnit.DAYS.toNanos(1);
+  private static final int MOST_TERMS = 5;
+
+  private SickLeader() {}
+
+  /** The voters that would lead much better than the leader, in the order of their turns. */
+  private static List<MeasuredNode> successors(RuleContext context) {
+    Checkup checkup = context.checkup();
+    Optional<MeasuredNode> leader = checkup.node(context.etcd().leaderId());
+    Optional<Ailment> ailment = leader.flatMap(checkup::sickness);
+    if (ailment.isEmpty() || !context.etcd().running()) {
+      return List.of();
+    }
+    return checkup.nodes().stream()
+        .filter(n -> n.votes() && n.stance() != Stance.LEFT && checkup.sickness(n).isEmpty())
+        .filter(n -> checkup.slowness().isMuchBetter(n, leader.get(), ailment.get().cause()))
+        .sorted(Comparator.comparingLong(MeasuredNode::id))
+        .toList();
+  }
+
+  static Map<Long, Long> since(RuleContext context, Map<Long, Long> before) {
+    long term = context.data().term();
+    return successors(context).contains(context.checkup().self())
+        ? Map.of(term, before.getOrDefault(term, context.nowNanos()))
+        : Map.of();
+  }
+
+  /**
+   * A member may be slow only under the load of a leader, and look well once it has handed over. So
+   * each term that it led while sick makes its probation four times as long.
+   */
+  static Sickness.Probation probation(RuleContext context, Sickness.Probation before) {
+    MeasuredNode self = context.checkup().self();
+    long now = context.nowNanos();
+    if (context.checkup().sickness(self).isEmpty()) {
+      return before.untilNanos() < now - FORGIVEN_NANOS ? Sickness.Probation.NONE : before;
+    }
+    if (context.etcd().leaderId() != self.id() || successors(context).isEmpty()) {
+      return new Sickness.Probation(
+          now,
+          Math.max(before.untilNanos(), now + PROBATION_NANOS),
+          before.terms(),
+          before.lastTerm());
+    }
+    long term = context.data().term();
+    int terms = Math.min(MOST_TERMS, before.terms() + (term == before.lastTerm() ? 0 : 1));
+    return new Sickness.Probation(now, now + (PROBATION_NANOS << (2 * terms - 1)), terms, term);
+  }
+
+  static Optional<Healing.Treatment> treat(RuleContext context) {
+    Checkup checkup = context.checkup();
+    long term = context.data().term();
+    Long since = context.memory().sickness().leaderSince().get(term);
+    if (since == null || context.data().memberId() != checkup.self().id()) {
+      return Optional.empty();
+    }
+    MeasuredNode leader = checkup.node(context.etcd().leaderId()).orElseThrow();
+    Ailment ailment = checkup.sickness(leader).orElseThrow();
+    boolean links =
+        ailment.cause() == Cause.SLOW_LINKS || ailment.cause() == Cause.PEER_PORT_UNREACHABLE;
+    long due =
+        since
+            + (links ? LINK_PATIENCE_NANOS : PATIENCE_NANOS)
+            + TURN_NANOS * successors(context).indexOf(checkup.self());
+    Step step =
+        new Step.TakeLeadership(leader.member().orElseThrow(), term, context.self().clientUrl());
+    return Optional.of(
+        new Healing.Treatment(
+            Situation.SICK_LEADER, ailment, step, obstacle(context, leader, due)));
+  }
+
+  private static String obstacle(RuleContext context, MeasuredNode leader, long dueNanos) {
+    Checkup checkup = context.checkup();
+    long now = context.nowNanos();
+    for (MeasuredNode node : checkup.nodes()) {
+      if (node.isVoter() && node.stance() == Stance.PAUSED && !node.is(checkup.self())) {
+        return "e2d resume on " + node.name();
+      }
+    }
+    if (!checkup.hasQuorumWithout(leader)) {
+      return "a quorum of healthy voters besides " + leader.name();
+    }
+    if (now < context.memory().sickness().probation().untilNanos()) {
+      return "this member to have been well for longer";
+    }
+    boolean tried =
+        context
+            .seen()
+            .lastStep()
+            .filter(
+                r ->
+                    r.step() instanceof Step.TakeLeadership take
+                        && take.term() == context.data().term())
+            .filter(
+                r ->
+                    !r.failure().equals(Optional.of(ErrorCode.PRECONDITION_FAILED))
+                        && now - r.atNanos() < RETRY_NANOS)
+            .isPresent();
+    if (tried) {
+      return "a minute to pass since the last attempt";
+    }
+    return now < dueNanos ? "some more seconds in which " + leader.name() + " stays sick" : "";
+  }
+}

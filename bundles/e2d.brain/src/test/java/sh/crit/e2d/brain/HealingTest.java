@@ -1,0 +1,255 @@
+package sh.crit.e2d.brain;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
+
+class HealingTest {
+  private static final String TAKE = "take the leadership from n2";
+  private static final Vitals.Disk SLOW = new Vitals.Disk(800, 0, "");
+  private static final Vitals.Disk STALLED = new Vitals.Disk(2, 9000, "");
+  private static final Vitals.Progress HUNG =
+      new Vitals.Progress(9, 30_000, 30_000, true, false, 0, 0);
+  private static final Vitals.Comparison N1_DIFFERS =
+      new Vitals.Comparison(SickCluster.ID, 9, List.of(List.of(1L), List.of(2L, 3L)));
+
+  private final SickCluster cluster = new SickCluster();
+
+  @Test
+  void aSlowLeaderIsRelievedAfterFiveSecondsEvenWithoutAReading() {
+    cluster.n2.disk = SLOW;
+    cluster.quorum = false;
+    assertOnlyAilment("the disk of n2 is slow: a sync takes 800 ms, against 2 ms on n1");
+    assertNoStepFor(5);
+    assertStepWithin(1, TAKE);
+    assertEquals(cluster.ailments().get(0), cluster.last.reason());
+  }
+
+  @Test
+  void timeInWhichTheNodeWasSuspendedDoesNotCount() {
+    cluster.n2.disk = SLOW;
+    assertNoStepFor(1);
+    cluster.suspend(60);
+    assertNoStepFor(5);
+  }
+
+  @Test
+  void theLeaderStaysWhenAllAreSlow() {
+    cluster.n2.disk = SLOW;
+    cluster.n1.disk = new Vitals.Disk(120, 0, "");
+    cluster.n3.disk = SLOW;
+    assertOnlyAilment("the disks of all members are slow");
+    assertNoStepFor(600);
+  }
+
+  @Test
+  void anUnknownFigureIsNeitherSickNorBetter() {
+    cluster.n1.disk = Vitals.Disk.NONE;
+    cluster.n1.progress = Vitals.Progress.NONE;
+    cluster.n1.processor = Vitals.Processor.NONE;
+    assertEquals(List.of(), cluster.ailments());
+    cluster.n2.disk = SLOW;
+    assertNoStepFor(60);
+  }
+
+  @Test
+  void theLeaderStaysWhileTheOthersAreNoQuorum() {
+    cluster.n2.disk = SLOW;
+    cluster.present.remove(cluster.n3);
+    assertNoStepFor(60);
+  }
+
+  @Test
+  void eachSickTermMakesTheProbationLonger() {
+    for (int seconds : List.of(120, 480)) {
+      cluster.elect(cluster.n1);
+      cluster.n1.disk = SLOW;
+      cluster.n2.disk = SickCluster.FAST;
+      assertNoStepFor(10);
+      cluster.elect(cluster.n2);
+      cluster.n1.disk = SickCluster.FAST;
+      cluster.n2.disk = SLOW;
+      assertNoStepFor(seconds - 1);
+      assertStepWithin(1, TAKE);
+    }
+  }
+
+  @Test
+  void pauseAndManualHealingOnlyWarn() {
+    cluster.n2.disk = SLOW;
+    cluster.n2.stance = Stance.PAUSED;
+    assertNoStepFor(60);
+    cluster.n2.stance = Stance.ACTIVE;
+    cluster.spec = cluster.spec.withHealing(false);
+    assertNoStepFor(60);
+    assertTrue(cluster.last.waitingFor().get(0).endsWith("does not " + TAKE));
+    cluster.spec = cluster.spec.withHealing(true);
+    assertStepWithin(1, TAKE);
+  }
+
+  @Test
+  void aLeaderLacksProcessorTimeOnlyBesideABetterVoter() {
+    cluster.n2.processor = new Vitals.Processor(80, 9, false);
+    cluster.n1.processor = new Vitals.Processor(30, 5, false);
+    cluster.n3.processor = cluster.n1.processor;
+    assertNoStepFor(60);
+    cluster.n1.processor = new Vitals.Processor(0, 1, false);
+    assertOnlyAilment("n2 lacks processor time");
+    assertStepWithin(6, TAKE);
+  }
+
+  @Test
+  void aClosedPortIsBlamedOnItsOwner() {
+    cluster.n1.link(cluster.n3, 1, 0, Vitals.Port.PEER);
+    cluster.n2.link(cluster.n3, 1, 0, Vitals.Port.PEER);
+    assertOnlyAilment("the peer port of n3 (http://n3:2380) cannot be reached from n1 and n2");
+    assertNoStepFor(60);
+  }
+
+  @Test
+  void aLeaderThatReachesNobodyIsBlamedItself() {
+    cluster.n2.link(cluster.n1, 1, 0, Vitals.Port.PEER);
+    cluster.n2.link(cluster.n3, 1, 0, Vitals.Port.PEER);
+    cluster.n1.link(cluster.n3, 1, 0);
+    assertOnlyAilment("n2 cannot reach the peer ports of n1 and n3");
+    assertNoStepFor(15);
+    assertStepWithin(1, TAKE);
+  }
+
+  @Test
+  void aDistantLeaderIsRelieved() {
+    cluster.n2.link(cluster.n1, 300, 0);
+    cluster.n2.link(cluster.n3, 300, 0);
+    cluster.n1.link(cluster.n2, 300, 0);
+    cluster.n1.link(cluster.n3, 1, 0);
+    assertOnlyAilment("the network of n2 is slow");
+    assertStepWithin(16, TAKE);
+  }
+
+  @Test
+  void aWrongClockIsOnlyAWarning() {
+    cluster.n2.link(cluster.n1, 1, -5000);
+    cluster.n2.link(cluster.n3, 1, -5000);
+    cluster.n1.link(cluster.n2, 1, 5000);
+    assertOnlyAilment("the clock of n2 is 5 s ahead");
+    assertNoStepFor(60);
+  }
+
+  @Test
+  void aHungEtcdIsRestartedAfterHalfAMinute() {
+    cluster.n1.progress = new Vitals.Progress(9, 29_000, 29_000, true, false, 0, 0);
+    assertOnlyAilment("etcd on n1 hangs");
+    assertNoStepFor(1);
+    cluster.n1.progress = HUNG;
+    assertStepWithin(1, "save a stack dump");
+  }
+
+  @Test
+  void anEtcdThatWorksOrWaitsIsLeftAlone() {
+    cluster.n1.progress = new Vitals.Progress(9, 900_000, 0, false, false, 0, 0);
+    assertNoStepFor(5);
+    cluster.quorum = false;
+    cluster.n1.progress = new Vitals.Progress(9, 900_000, 900_000, false, true, 0, 0);
+    assertNoStepFor(5);
+    cluster.n1.progress = HUNG;
+    cluster.n1.disk = STALLED;
+    assertNoStepFor(5);
+  }
+
+  @Test
+  void theFiguresOfAFormerProcessRestartNothing() {
+    cluster.n1.progress = new Vitals.Progress(8, 90_000, 90_000, true, false, 0, 0);
+    assertNoStepFor(5);
+  }
+
+  @Test
+  void nothingIsRestartedWhenAllHang() {
+    cluster.quorum = false;
+    cluster.n1.progress = HUNG;
+    cluster.n2.progress = HUNG;
+    cluster.n3.progress = HUNG;
+    assertNoStepFor(60);
+    cluster.n3.progress = SickCluster.SERVING;
+    assertStepWithin(1, "save a stack dump");
+  }
+
+  @Test
+  void aCrashLoopNamesLimitAndDatabase() {
+    cluster.n3.crashes = new Vitals.Crashes(3, true, "");
+    cluster.n3.ram = new Vitals.Ram(400 << 20, 99, 360 << 20);
+    assertOnlyAilment("lack of memory (the limit is 400 MiB, and the database has 360 MiB)");
+  }
+
+  @Test
+  void aUselessMemberIsReplacedAfterTheTimeout() {
+    cluster.elect(cluster.n1);
+    cluster.n3.disk = STALLED;
+    cluster.present.add(cluster.spare);
+    assertNoStepFor(301);
+    assertStepWithin(1, "(n3) to make room");
+  }
+
+  @Test
+  void aUselessMemberStaysWithoutAHealthySpare() {
+    cluster.elect(cluster.n1);
+    cluster.n3.disk = STALLED;
+    assertNoStepFor(400);
+    cluster.present.add(cluster.spare);
+    cluster.spare.disk = STALLED;
+    assertNoStepFor(5);
+  }
+
+  @Test
+  void aMemberThatMayReceiveASnapshotGetsAsLongAsALearner() {
+    cluster.elect(cluster.n1);
+    cluster.present.add(cluster.spare);
+    cluster.n3.progress = new Vitals.Progress(9, 0, 0, true, true, 20_000, 1595);
+    assertOnlyAilment("n3 is 20 s behind the other members and lacks 1595 revisions");
+    assertNoStepFor(1801);
+    assertStepWithin(1, "(n3) to make room");
+  }
+
+  @Test
+  void aDifferingLeaderHandsOverAndLeaves() {
+    cluster.elect(cluster.n1);
+    cluster.n1.comparison = N1_DIFFERS;
+    assertStepWithin(1, "move leadership to n2");
+    cluster.elect(cluster.n2);
+    cluster.n3.disk = STALLED;
+    assertNoStepFor(5);
+    cluster.n3.disk = SickCluster.FAST;
+    assertStepWithin(1, "leave cluster");
+  }
+
+  @Test
+  void anotherNodesComparisonRemovesNobody() {
+    cluster.n2.comparison = N1_DIFFERS;
+    assertOnlyAilment("the data of n1 differs from that of n2 and n3");
+    assertNoStepFor(60);
+  }
+
+  @Test
+  void nothingChangesWithoutAMajorityForOneVersion() {
+    cluster.n1.comparison =
+        new Vitals.Comparison(SickCluster.ID, 9, List.of(List.of(1L), List.of(2L, 55L)));
+    assertOnlyAilment("no version has a majority: n1 against n2");
+    assertNoStepFor(60);
+  }
+
+  private void assertNoStepFor(int seconds) {
+    assertEquals("", cluster.stepWithin(seconds));
+  }
+
+  private void assertStepWithin(int seconds, String words) {
+    assertTrue(cluster.stepWithin(seconds).contains(words), () -> cluster.last.toString());
+  }
+
+  private void assertOnlyAilment(String words) {
+    List<String> found = cluster.ailments();
+    assertTrue(found.size() == 1 && found.get(0).contains(words), found::toString);
+  }
+}

@@ -1,0 +1,157 @@
+package sh.crit.e2d.brain;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.api.model.FoundingRecord;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
+
+/** Three members and a possible spare, n1 to n4, as n1 sees them second by second. */
+final class SickCluster {
+  static final long ID = 77;
+  static final Vitals.Disk FAST = new Vitals.Disk(2, 0, "");
+  static final Vitals.Progress SERVING = new Vitals.Progress(9, 0, 0, true, true, 0, 0);
+
+  final Node n1 = new Node(1);
+  final Node n2 = new Node(2);
+  final Node n3 = new Node(3);
+  final Node spare = new Node(4);
+  final List<Node> present = new ArrayList<>(List.of(n2, n3));
+  ClusterSpec spec = ClusterSpec.of(3, "e2d", Duration.ofMinutes(30), Duration.ofMinutes(5));
+  boolean quorum = true;
+  Decision last;
+  private long leader = 2;
+  private long term = 1;
+  private long now;
+  private Memory memory = Memory.fresh(0);
+
+  final class Node {
+    final int id;
+    Vitals.Disk disk = FAST;
+    Vitals.Processor processor = new Vitals.Processor(0, 1, false);
+    Vitals.Ram ram = Vitals.Ram.NONE;
+    Vitals.Progress progress = SERVING;
+    Vitals.Crashes crashes = Vitals.Crashes.NONE;
+    Vitals.Comparison comparison = Vitals.Comparison.NONE;
+    final List<Vitals.Link> links = new ArrayList<>();
+    Stance stance = Stance.ACTIVE;
+
+    Node(int id) {
+      this.id = id;
+    }
+
+    void link(Node to, long roundTrip, long ahead, Vitals.Port... unreachable) {
+      links.add(new Vitals.Link(url(to.id, 2380), List.of(unreachable), roundTrip, ahead));
+    }
+
+    Vitals vitals() {
+      return new Vitals(
+          Vitals.Timers.DEFAULT, disk, processor, ram, progress, crashes, links, comparison);
+    }
+
+    DataDescriptor data() {
+      return id > 3
+          ? DataDescriptor.absent()
+          : new DataDescriptor(
+              DataDescriptor.State.INTACT, ID, id, "n" + id, term, 0, 9, 9, members(), "");
+    }
+
+    PeerSighting sighting() {
+      return new PeerSighting(
+          new NodeInfo(
+              "n" + id,
+              "i" + id,
+              url(id, 2380),
+              url(id, 2379),
+              new HostPort("n" + id, 7980),
+              3,
+              "e2d",
+              id > 3 ? NodeStatus.WAITING : NodeStatus.RUNNING,
+              "",
+              id <= 3,
+              data(),
+              FoundingRecord.NONE,
+              Optional.empty(),
+              List.of(),
+              Optional.of(stance),
+              Optional.empty(),
+              0,
+              Optional.empty(),
+              Optional.of(vitals())),
+          now);
+    }
+  }
+
+  private static String url(int id, int port) {
+    return "http://n" + id + ":" + port;
+  }
+
+  private static List<Member> members() {
+    return IntStream.of(1, 2, 3)
+        .mapToObj(i -> new Member(i, "n" + i, List.of(url(i, 2380)), List.of(url(i, 2379)), false))
+        .toList();
+  }
+
+  void elect(Node node) {
+    leader = node.id;
+    term++;
+  }
+
+  void suspend(int seconds) {
+    now += TimeUnit.SECONDS.toNanos(seconds);
+  }
+
+  /** The first step within so many seconds; empty if there is none. */
+  String stepWithin(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      suspend(1);
+      last = Brain.decide(spec, seen(), memory, now);
+      memory = last.memory();
+      if (last.step().isPresent()) {
+        return last.step().get().describe();
+      }
+    }
+    return "";
+  }
+
+  List<String> ailments() {
+    return Brain.ailments(spec, seen(), now).stream().map(Ailment::summary).toList();
+  }
+
+  private Observation seen() {
+    return new Observation(
+        new LocalNode("n1", "i1", url(1, 2380), url(1, 2379), new HostPort("n1", 7980)),
+        new Observation.LocalEtcd(
+            new EtcdProcessState(true, 9, false, 0, Optional.empty()),
+            known(n1.data()),
+            n1.vitals(),
+            leader),
+        NodeState.NEW.withName("n1").withStance(n1.stance),
+        new Observation.Peers(
+            known(List.of()), present.stream().map(Node::sighting).toList(), List.of()),
+        quorum
+            ? known(new ClusterReading(ID, members(), leader, term, 9, url(1, 2379)))
+            : new Fact.Unknown<>("no answer", "etcd", now),
+        known(BackupState.NOT_CONFIGURED),
+        Optional.empty(),
+        0);
+  }
+
+  private <T> Fact<T> known(T value) {
+    return new Fact.Known<>(value, "test", now);
+  }
+}
