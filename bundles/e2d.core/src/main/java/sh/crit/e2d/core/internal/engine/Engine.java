@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Decision;
@@ -294,6 +295,11 @@ public final class Engine implements AutoCloseable {
    */
   public List<Ailment> ailments() {
     return ailments;
+  }
+
+  /** Whether a member has an ailment that is more than a warning. */
+  public boolean isSick(Member member) {
+    return ailments.stream().anyMatch(a -> a.cause().impairs() && a.member().equals(member.name()));
   }
 
   /** Why the engine could not start, in one line; empty when it could. */

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
@@ -34,8 +35,11 @@ final class CurrentCluster {
   private final EtcdCluster client;
   private final ClusterReading reading;
   private final String node;
+  private final Predicate<Member> sick;
 
-  private CurrentCluster(EtcdCluster client, ClusterReading reading, String node) {
+  private CurrentCluster(
+      EtcdCluster client, ClusterReading reading, String node, Predicate<Member> sick) {
+    this.sick = sick;
     this.client = client;
     this.reading = reading;
     this.node = node;
@@ -61,7 +65,8 @@ final class CurrentCluster {
       return new CurrentCluster(
           client,
           withOwn(client.read(endpoints, READ), engine),
-          engine.snapshot().map(s -> s.seen().self().name()).orElse(""));
+          engine.snapshot().map(s -> s.seen().self().name()).orElse(""),
+          engine::isSick);
     } catch (E2dException e) {
       if (e.code() != ErrorCode.NO_QUORUM && e.code() != ErrorCode.UNREACHABLE) {
         throw e;
@@ -204,8 +209,18 @@ final class CurrentCluster {
   List<Member> healthyVotersBut(Member one) {
     return reading.members().stream()
         .filter(m -> !m.learner() && m.id() != one.id() && answers(m))
+        .filter(m -> !sick.test(m) || keepsUp(m))
         .sorted(Comparator.comparingLong(Member::id))
         .toList();
+  }
+
+  /** A member whose disk stands still tells its status, but is of no use to a quorum. */
+  private boolean keepsUp(Member member) {
+    try {
+      return client.read(member.clientUrls(), READ).clusterId() == reading.clusterId();
+    } catch (E2dException e) {
+      return false;
+    }
   }
 
   boolean answers(Member member) {

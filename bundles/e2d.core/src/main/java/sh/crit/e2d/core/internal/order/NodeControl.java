@@ -70,8 +70,7 @@ final class NodeControl {
 
   /** Whether a member is sick, so that it should lead only if no other can. */
   boolean isSick(Member member) {
-    return engine.ailments().stream()
-        .anyMatch(a -> a.cause().impairs() && a.member().equals(member.name()));
+    return engine.isSick(member);
   }
 
   EtcdCluster client() {
