@@ -68,6 +68,9 @@ public final class OrderBench {
   /** The scheme of the node's URLs. The cluster may use another. */
   public String scheme = "http:";
 
+  /** The vitals of the peers that are heard from now on. */
+  public Vitals heardVitals = Vitals.NONE;
+
   public final BenchBackups backups = new BenchBackups();
   public final BenchLock lock = new BenchLock();
   public final BenchProgram program = new BenchProgram(etcds, () -> running);
@@ -143,7 +146,10 @@ public final class OrderBench {
                 Optional.empty(),
                 List.of(),
                 stance,
-                rewind),
+                rewind,
+                0,
+                Optional.empty(),
+                Optional.of(heardVitals)),
             scheduler.nanos() - ago.toNanos()));
   }
 

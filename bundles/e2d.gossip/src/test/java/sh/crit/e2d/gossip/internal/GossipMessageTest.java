@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.Gson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,6 +25,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
 
 class GossipMessageTest {
   private static final NodeInfo FULL =
@@ -60,6 +62,19 @@ class GossipMessageTest {
               BackupState.holds(
                   new BackupState.Offer(
                       "b8", 7, -1, 6, Long.MAX_VALUE, 1_766_000_000_000L, true))));
+
+  @Test
+  void vitalsOfALaterVersionAreUnknownAndTheRestIsRead() throws IOException {
+    String known = new Gson().toJson(Vitals.NONE);
+    String later =
+        known.replace("\"links\":[]", "\"links\":[{\"peerUrl\":\"u\",\"unreachable\":[\"WEB\"]}]");
+    String text =
+        text(GossipMessage.of(5, FULL))
+            .replace("\"letGoBy\"", "\"vitals\":" + known + ",\"letGoBy\"");
+
+    assertEquals(Optional.of(Vitals.NONE), decode(text).node().vitals());
+    assertEquals(FULL, decode(text.replace(known, later)).node());
+  }
 
   @Test
   void aMissingRecoveryIsEmpty() throws IOException {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.Observations;
@@ -102,6 +103,29 @@ class RollingChangeTest {
     bench.questions.answers.put("n2 restarting ", "true");
 
     assertRefused("", "n2 is restarting its etcd");
+  }
+
+  @Test
+  void aSickVoterCountsOnlyWhileItServesReadsAndGetsNoLeadership() throws Exception {
+    runs(Set.of(1L, 2L, 3L), voter(1), voter(2), voter(3));
+    bench.sightings.clear();
+    bench.heardVitals =
+        new Vitals(
+            Vitals.Timers.DEFAULT,
+            new Vitals.Disk(2, 9000, ""),
+            Vitals.Processor.NONE,
+            Vitals.Ram.NONE,
+            Vitals.Progress.NONE,
+            Vitals.Crashes.NONE,
+            List.of(),
+            Vitals.Comparison.NONE);
+    bench.heard("n2", 2, Duration.ZERO, true, Observations.intact(false));
+    bench.etcds.blocked = Set.of(2L);
+    assertRefused("", "no answer from n2");
+
+    bench.etcds.blocked = Set.of();
+    bench.order(Kind.RESTART, "");
+    assertEquals(List.of(3L), bench.etcds.led);
   }
 
   @Test

@@ -1,0 +1,59 @@
+package sh.crit.e2d.core.internal.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.core.internal.BenchEtcds.cluster;
+import static sh.crit.e2d.core.internal.BenchEtcds.voter;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.OrderBench;
+
+/** Each step against a sick member asks the etcds themselves before it acts. */
+class HealingStepsTest {
+  private static final String OWN = voter(1).clientUrls().get(0);
+  private final OrderBench bench = new OrderBench();
+
+  private void run(Step step) {
+    EngineParts parts = bench.parts();
+    new StepRunner(parts, new RestartPermits(parts)).run(step, "n1", NodeState.NEW);
+  }
+
+  @Test
+  void onlyTheSameProcessIsAbortedAndOnlyIfItIsStillSilent() {
+    bench.running = true;
+    run(new Step.AbortEtcd(6, OWN));
+    bench.etcds.answering = Set.of(1L);
+    run(new Step.AbortEtcd(7, OWN));
+    assertTrue(bench.running);
+
+    bench.etcds.answering = Set.of();
+    run(new Step.AbortEtcd(7, OWN));
+    assertFalse(bench.running);
+  }
+
+  @Test
+  void aMemberThatServesReadsIsNotRemovedAsUseless() {
+    ClusterReading reading = cluster(voter(1), voter(2), voter(3));
+    bench.etcds.reading = Optional.of(reading);
+    run(new Step.RemoveUseless(reading, voter(3)));
+    assertEquals(List.of(), bench.etcds.removed);
+
+    bench.etcds.blocked = Set.of(3L);
+    run(new Step.RemoveUseless(reading, voter(3)));
+    assertEquals(List.of(3L), bench.etcds.removed);
+  }
+
+  @Test
+  void theLeadershipIsNotTakenInALaterTerm() {
+    bench.etcds.answering = Set.of(1L);
+    run(new Step.TakeLeadership(voter(2), 3, OWN));
+    assertEquals(List.of(), bench.etcds.led);
+  }
+}
