@@ -19,6 +19,7 @@
     <module>e2d.spi</module>
     <module>e2d.contracts</module>
     <module>e2d.commands</module>
+    <module>e2d.probes</module>
     <module>e2d.brain</module>
     <module>e2d.client</module>
     <module>e2d.core</module>
@@ -75,6 +76,7 @@
 -snapshot: SNAPSHOT
 # No bundle of its own: whoever uses a package of it carries a private copy.
 -conditionalpackage.client: sh.crit.e2d.client.*
+-conditionalpackage.probes: sh.crit.e2d.probes
 # To inflate classes would cost each start time.
 -compression: STORE
 # Who uses it carries it.

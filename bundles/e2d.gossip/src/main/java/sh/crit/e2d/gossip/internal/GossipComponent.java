@@ -3,6 +3,7 @@ package sh.crit.e2d.gossip.internal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -91,6 +92,16 @@ public final class GossipComponent implements Gossip, Questions {
   @Override
   public void seeds(List<HostPort> addresses) {
     node.seeds(addresses);
+  }
+
+  @Override
+  public Optional<NodeInfo> published() {
+    return node.published();
+  }
+
+  @Override
+  public List<HostPort> currentSeeds() {
+    return node.currentSeeds();
   }
 
   @Override

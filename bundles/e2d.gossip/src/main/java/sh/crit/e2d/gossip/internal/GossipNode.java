@@ -80,6 +80,16 @@ final class GossipNode implements Gossip, AutoCloseable {
   }
 
   @Override
+  public Optional<NodeInfo> published() {
+    return announcer.self();
+  }
+
+  @Override
+  public List<HostPort> currentSeeds() {
+    return membership.currentSeeds();
+  }
+
+  @Override
   public List<PeerSighting> sightings() {
     return sightings.list();
   }

@@ -92,6 +92,10 @@ final class GroupJoiner {
         });
   }
 
+  List<HostPort> currentSeeds() {
+    return seeds;
+  }
+
   /** Resolves addresses at once, because there are new peers. */
   void peersChanged() {
     names.run(this::resolve);

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.gossip;
 
 import java.util.List;
+import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
@@ -24,6 +25,16 @@ public interface Gossip {
 
   /** Sets where to look for peers; addresses that do not answer are tried again. */
   void seeds(List<HostPort> addresses);
+
+  /** What {@link #publish} was given last; empty before that, or if the provider does not tell. */
+  default Optional<NodeInfo> published() {
+    return Optional.empty();
+  }
+
+  /** What {@link #seeds} was given last; empty before that, or if the provider does not tell. */
+  default List<HostPort> currentSeeds() {
+    return List.of();
+  }
 
   /** The last message of every peer since the start, also of those that are silent now. */
   List<PeerSighting> sightings();

@@ -12,7 +12,10 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.vitals.VitalsSource;
+import sh.crit.e2d.vitals.internal.links.LinkWatch;
 
 /** Starts the measurements and collects their figures. They begin anew when a service changes. */
 @Component(
@@ -20,21 +23,31 @@ import sh.crit.e2d.spi.vitals.VitalsSource;
     configurationPid = "sh.crit.e2d.vitals",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = VitalsConfig.class)
-public final class VitalsComponent implements VitalsSource {
+public final class VitalsComponent implements VitalsSource, WarningSource {
   @Reference EtcdProcess process;
   @Reference EtcdCluster cluster;
   @Reference EtcdStatistics statistics;
   @Reference Gossip gossip;
+  @Reference Questions questions;
 
   private Vitals.Timers timers;
+  private LinkWatch links;
 
   @Activate
   void activate(VitalsConfig config) {
     timers = new Vitals.Timers(config.heartbeatMillis(), config.electionMillis());
+    links = LinkWatch.start(gossip, questions);
   }
 
   @Deactivate
-  void close() {}
+  void close() {
+    links.close();
+  }
+
+  @Override
+  public List<String> warnings() {
+    return links.warnings();
+  }
 
   @Override
   public Vitals vitals() {
@@ -45,7 +58,7 @@ public final class VitalsComponent implements VitalsSource {
         Vitals.Ram.NONE,
         Vitals.Progress.NONE,
         Vitals.Crashes.NONE,
-        List.of(),
+        links.links(),
         Vitals.Comparison.NONE);
   }
 }

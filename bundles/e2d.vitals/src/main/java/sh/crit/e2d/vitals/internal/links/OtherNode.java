@@ -1,0 +1,138 @@
+package sh.crit.e2d.vitals.internal.links;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.model.Vitals.Port;
+import sh.crit.e2d.client.MemberUrl;
+import sh.crit.e2d.spi.gossip.Gossip;
+
+/**
+ * A node whose ports are probed.
+ *
+ * @param name empty if only its address is known
+ * @param ports those at which it should listen now
+ * @param info what it said last; empty if it was never heard
+ * @param present whether it was heard in the last seconds
+ */
+record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info, boolean present) {
+  private static final Duration PRESENT = Duration.ofSeconds(5);
+
+  /** A node that has been silent for this long is gone, unless it is a member. */
+  private static final Duration GONE = Duration.ofMinutes(1);
+
+  /** Discovery with a filter that is too wide must not make a node probe a whole network. */
+  private static final int MOST_UNHEARD = 16;
+
+  /** The nodes that gossip has heard, except those that are gone or were replaced. */
+  static List<OtherNode> heard(Gossip gossip) {
+    long now = System.nanoTime();
+    List<Member> members = members(gossip);
+    List<PeerSighting> newestFirst = new ArrayList<>(gossip.sightings());
+    newestFirst.sort(Comparator.comparingLong(each -> now - each.heardNanos()));
+    Map<String, OtherNode> byUrl = new TreeMap<>();
+    for (PeerSighting each : newestFirst) {
+      NodeInfo info = each.info();
+      long silence = now - each.heardNanos();
+      if (silence < GONE.toNanos()
+          || members.stream().anyMatch(member -> member.isAt(info.peerUrl()))) {
+        byUrl.putIfAbsent(info.peerUrl(), of(info, silence < PRESENT.toNanos()));
+      }
+    }
+    return List.copyOf(byUrl.values());
+  }
+
+  /** Those, and the further nodes that this node's data lists or that discovery has found. */
+  static List<OtherNode> all(Gossip gossip) {
+    List<OtherNode> heard = heard(gossip);
+    List<NodeInfo> known =
+        Stream.concat(
+                gossip.published().stream(), heard.stream().flatMap(node -> node.info().stream()))
+            .toList();
+    Stream<OtherNode> listed =
+        members(gossip).stream()
+            .filter(member -> known.stream().noneMatch(info -> member.isAt(info.peerUrl())))
+            .map(
+                member ->
+                    unheard(member.name(), etcdPorts(member.peerUrls(), member.clientUrls())));
+    Stream<OtherNode> discovered =
+        gossip.currentSeeds().stream()
+            .filter(seed -> known.stream().noneMatch(info -> info.gossip().equals(seed)))
+            .map(seed -> unheard("", Map.of(Port.GOSSIP, seed)));
+    return Stream.concat(heard.stream(), Stream.concat(listed, discovered).limit(MOST_UNHEARD))
+        .toList();
+  }
+
+  private static List<Member> members(Gossip gossip) {
+    return gossip
+        .published()
+        .map(NodeInfo::data)
+        .map(
+            data ->
+                data.members().stream().filter(member -> member.id() != data.memberId()).toList())
+        .orElse(List.of());
+  }
+
+  private static OtherNode unheard(String name, Map<Port, HostPort> ports) {
+    return new OtherNode(name, ports, Optional.empty(), false);
+  }
+
+  private static OtherNode of(NodeInfo info, boolean present) {
+    Map<Port, HostPort> ports = new EnumMap<>(Map.of(Port.GOSSIP, info.gossip()));
+    if (info.etcdRunning()) {
+      ports.putAll(etcdPorts(List.of(info.peerUrl()), List.of(info.clientUrl())));
+    }
+    return new OtherNode(info.name(), ports, Optional.of(info), present);
+  }
+
+  private static Map<Port, HostPort> etcdPorts(List<String> peerUrls, List<String> clientUrls) {
+    Map<Port, HostPort> ports = new EnumMap<>(Port.class);
+    address(peerUrls).ifPresent(address -> ports.put(Port.PEER, address));
+    address(clientUrls).ifPresent(address -> ports.put(Port.CLIENT, address));
+    return ports;
+  }
+
+  private static Optional<HostPort> address(List<String> urls) {
+    return urls.isEmpty()
+        ? Optional.empty()
+        : MemberUrl.parse(urls.get(0)).map(url -> new HostPort(url.host(), url.port()));
+  }
+
+  /** Whether the process of its etcd may run without listening, because it starts or stops. */
+  boolean mayRefuse() {
+    Vitals.Progress progress = info.map(OtherNode::progress).orElse(Vitals.Progress.NONE);
+    boolean starts = progress.pid() != 0 && !progress.served() && !progress.answersPeers();
+    return present && (starts || info.orElseThrow().status() == NodeStatus.STOPPING);
+  }
+
+  /**
+   * Whether a later sighting shows that it has returned or restarted, which outdates its failures.
+   */
+  boolean isOutdatedBy(PeerSighting sighting) {
+    NodeInfo now = sighting.info();
+    if (info.isEmpty() || !info.get().gossip().equals(now.gossip())) {
+      return false;
+    }
+    NodeInfo then = info.get();
+    return (!present && System.nanoTime() - sighting.heardNanos() < PRESENT.toNanos())
+        || !then.instance().equals(now.instance())
+        || then.etcdRunning() != now.etcdRunning()
+        || progress(then).pid() != progress(now).pid();
+  }
+
+  private static Vitals.Progress progress(NodeInfo info) {
+    return info.vitals().map(Vitals::progress).orElse(Vitals.Progress.NONE);
+  }
+}
