@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Vitals;
 
 /**
  * The running appliance, for commands and monitoring. An OSGi service, registered while core is
@@ -39,6 +41,16 @@ public interface Appliance {
 
   /** Checks this node and its view of the cluster now. */
   HealthView health();
+
+  /** The ailments as in {@link #status}, from what is known already. Never blocks. */
+  default List<Ailment> ailments() {
+    return List.of();
+  }
+
+  /** What this node has last measured. Never blocks. */
+  default Vitals vitals() {
+    return Vitals.NONE;
+  }
 
   /**
    * The space in the database of this node's etcd, as of the last check some seconds ago; empty if

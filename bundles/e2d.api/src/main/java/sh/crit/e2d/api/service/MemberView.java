@@ -1,6 +1,7 @@
 package sh.crit.e2d.api.service;
 
 import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Stance;
 
 /**
@@ -11,11 +12,12 @@ import sh.crit.e2d.api.model.Stance;
  * @param peerUrl its first peer URL
  * @param clientUrl its first client URL, empty until it has started
  * @param role its role in the cluster
- * @param status whether it answers
+ * @param status whether it answers and is well
  * @param revision etcd's revision there, 0 if it did not answer
  * @param dbSize the size of its database file in bytes, 0 if it did not answer
  * @param stance the state that the operator has set for its node; empty if the node has not sent it
  *     recently or its version does not
+ * @param ailment what is wrong with it, in one sentence; empty if nothing is known to be
  */
 public record MemberView(
     String name,
@@ -26,7 +28,44 @@ public record MemberView(
     Status status,
     long revision,
     long dbSize,
-    Optional<Stance> stance) {
+    Optional<Stance> stance,
+    String ailment) {
+
+  /** Without an ailment. */
+  public MemberView(
+      String name,
+      String id,
+      String peerUrl,
+      String clientUrl,
+      Role role,
+      Status status,
+      long revision,
+      long dbSize,
+      Optional<Stance> stance) {
+    this(name, id, peerUrl, clientUrl, role, status, revision, dbSize, stance, "");
+  }
+
+  /** Whether its etcd has answered, which that of a sick member may or may not do. */
+  public boolean answers() {
+    return status == Status.HEALTHY || (status == Status.SICK && revision > 0);
+  }
+
+  /** The same with an ailment, which makes it sick if it names this member and impairs it. */
+  public MemberView with(Ailment found) {
+    boolean sick = !name.isEmpty() && found.member().equals(name) && found.cause().impairs();
+    return new MemberView(
+        name,
+        id,
+        peerUrl,
+        clientUrl,
+        role,
+        sick ? Status.SICK : status,
+        revision,
+        dbSize,
+        stance,
+        found.summary());
+  }
+
   /** The role of a member in its cluster. */
   public enum Role {
     LEADER,
@@ -34,10 +73,12 @@ public record MemberView(
     LEARNER
   }
 
-  /** Whether a member answers. */
+  /** Whether a member answers and is well. */
   public enum Status {
     HEALTHY,
     UNREACHABLE,
-    UNSTARTED
+    UNSTARTED,
+    /** It has an ailment that impairs it. */
+    SICK
   }
 }

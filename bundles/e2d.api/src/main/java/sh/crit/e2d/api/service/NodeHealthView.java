@@ -9,16 +9,23 @@ import java.util.List;
  * @param healthy whether it answered and every check passed
  * @param problem why it did not answer, in one line; empty if it did
  * @param checks its checks, in their order; empty without an answer
+ * @param sickness as in {@link HealthView}
  */
 public record NodeHealthView(
-    String node, boolean healthy, String problem, List<HealthView.Check> checks) {
+    String node, boolean healthy, String problem, List<HealthView.Check> checks, String sickness) {
   public NodeHealthView {
     checks = List.copyOf(checks);
   }
 
+  /** Without a sickness. */
+  public NodeHealthView(
+      String node, boolean healthy, String problem, List<HealthView.Check> checks) {
+    this(node, healthy, problem, checks, "");
+  }
+
   /** The answer of a node. */
   public static NodeHealthView of(String node, HealthView health) {
-    return new NodeHealthView(node, health.healthy(), "", health.checks());
+    return new NodeHealthView(node, health.healthy(), "", health.checks(), health.sickness());
   }
 
   /** A node without an answer. */

@@ -2,6 +2,7 @@ package sh.crit.e2d.api.service;
 
 import java.util.List;
 import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 
 /**
@@ -29,6 +30,7 @@ import sh.crit.e2d.api.model.NodeStatus;
  * @param warnings problems that an operator should solve although the node works
  * @param alarms those of them for which etcd accepts no writes
  * @param standby the cluster's part beside a standby; empty if it has none and is none
+ * @param ailments what is wrong with members that are alive, the most urgent first
  */
 public record StatusView(
     String node,
@@ -52,7 +54,8 @@ public record StatusView(
     List<String> waitingFor,
     List<String> warnings,
     List<String> alarms,
-    Optional<StandbyView> standby) {
+    Optional<StandbyView> standby,
+    List<Ailment> ailments) {
 
   /**
    * The newest backup.
@@ -71,6 +74,57 @@ public record StatusView(
     waitingFor = List.copyOf(waitingFor);
     warnings = List.copyOf(warnings);
     alarms = List.copyOf(alarms);
+    ailments = List.copyOf(ailments);
+  }
+
+  /** Without ailments. */
+  public StatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms,
+      Optional<StandbyView> standby) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        standby,
+        List.of());
   }
 
   /** Without a standby. */
@@ -123,6 +177,10 @@ public record StatusView(
 
   /** The same with the cluster's part beside a standby. */
   public StatusView with(Optional<StandbyView> part) {
+    return with(part, ailments);
+  }
+
+  private StatusView with(Optional<StandbyView> part, List<Ailment> found) {
     return new StatusView(
         node,
         state,
@@ -145,7 +203,20 @@ public record StatusView(
         waitingFor,
         warnings,
         alarms,
-        part);
+        part,
+        found);
+  }
+
+  /** The same with these ailments. */
+  public StatusView withAilments(List<Ailment> found) {
+    return with(standby, found);
+  }
+
+  /** The ailment of this node's own member. */
+  public Optional<Ailment> ownAilment() {
+    return ailments.stream()
+        .filter(each -> !node.isEmpty() && each.member().equals(node))
+        .findFirst();
   }
 
   /** Without alarms. */

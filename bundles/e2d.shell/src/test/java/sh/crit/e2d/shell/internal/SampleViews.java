@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal;
 
 import java.util.List;
 import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.CertificateView;
@@ -39,6 +40,9 @@ public final class SampleViews {
           0,
           0,
           Optional.of(Stance.PAUSED));
+
+  public static final Ailment SLOW =
+      new Ailment("alpha", Ailment.Cause.SLOW_DISK, "the disk of alpha is slow", "replace it");
 
   private SampleViews() {}
 

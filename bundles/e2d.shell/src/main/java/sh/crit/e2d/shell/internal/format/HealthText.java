@@ -12,8 +12,7 @@ public final class HealthText {
   public static String of(HealthView health, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     page.line(
-        health.healthy() ? TextStyle.GOOD : TextStyle.BAD,
-        health.healthy() ? "healthy" : "not healthy");
+        tone(health.healthy(), health.sickness()), verdict(health.healthy(), health.sickness()));
     TextTable table =
         new TextTable(
             new TextTable.Column("CHECK", false),
@@ -35,7 +34,7 @@ public final class HealthText {
             new TextTable.Column("RESULT", false),
             new TextTable.Column("DETAIL", false));
     for (NodeHealthView node : nodes) {
-      page.line(node.healthy() ? TextStyle.GOOD : TextStyle.BAD, node.node() + " " + verdict(node));
+      page.line(tone(node.healthy(), node.sickness()), node.node() + " " + verdict(node));
       for (HealthView.Check check : node.checks()) {
         table.row(tone(check), node.node(), check.name(), result(check), check.detail());
       }
@@ -48,7 +47,21 @@ public final class HealthText {
     if (!node.problem().isEmpty()) {
       return node.problem();
     }
-    return node.healthy() ? "is healthy" : "is not healthy";
+    return "is " + verdict(node.healthy(), node.sickness());
+  }
+
+  private static String verdict(boolean passed, String sickness) {
+    if (sickness.isEmpty()) {
+      return passed ? "healthy" : "not healthy";
+    }
+    return (passed ? "sick: " : "not healthy: ") + sickness;
+  }
+
+  private static TextStyle tone(boolean passed, String sickness) {
+    if (!passed) {
+      return TextStyle.BAD;
+    }
+    return sickness.isEmpty() ? TextStyle.GOOD : TextStyle.WARN;
   }
 
   private static TextStyle tone(HealthView.Check check) {

@@ -6,13 +6,19 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.MemberView.Status;
 
-/** Formats the members as a table. */
+/** Formats the members as a table, with their ailments below it. */
 public final class MembersText {
   private MembersText() {}
 
   /** The text, without a line end after the last line. */
   public static String of(List<MemberView> members, TextLayout screen) {
-    return new TextBuilder(screen).table(table(members)).text();
+    TextBuilder page = new TextBuilder(screen).table(table(members)).gap();
+    members.stream()
+        .map(MemberView::ailment)
+        .filter(ailment -> !ailment.isEmpty())
+        .distinct()
+        .forEach(ailment -> page.line(TextStyle.WARN, ailment));
+    return page.text();
   }
 
   static TextTable table(List<MemberView> members) {
@@ -31,10 +37,10 @@ public final class MembersText {
   }
 
   private static void add(TextTable table, MemberView member) {
-    boolean answered = member.status() == Status.HEALTHY;
+    boolean answered = member.answers();
     Optional<Stance> held = member.stance().filter(s -> s != Stance.ACTIVE);
     table.row(
-        tone(answered, held),
+        tone(member.status(), held),
         member.name(),
         member.id(),
         EnumNames.of(member.role()),
@@ -45,8 +51,8 @@ public final class MembersText {
         member.clientUrl());
   }
 
-  private static TextStyle tone(boolean answered, Optional<Stance> held) {
-    if (!answered) {
+  private static TextStyle tone(Status status, Optional<Stance> held) {
+    if (status != Status.HEALTHY) {
       return TextStyle.BAD;
     }
     return held.isPresent() ? TextStyle.WARN : TextStyle.PLAIN;

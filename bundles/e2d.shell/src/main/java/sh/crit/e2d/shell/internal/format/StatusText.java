@@ -3,18 +3,27 @@ package sh.crit.e2d.shell.internal.format;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.StatusView.SnapshotView;
 
-/** Formats the state of a node: what it does, what it waits for, then the details. */
+/** Formats the state of a node: who is sick, what it does, what it waits for, then the details. */
 public final class StatusText {
   private StatusText() {}
 
   /** The text, without a line end after the last line. */
   public static String of(StatusView view, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
+    view.ailments().stream().findFirst().ifPresent(first -> problem(page, view, first));
     page.field("node", TextStyle.STRONG, view.node());
     page.field("state", tone(view), state(view));
+    page.list(
+        "other problems",
+        TextStyle.WARN,
+        view.ailments().stream()
+            .skip(1)
+            .map(each -> each.summary() + "; " + each.remedy())
+            .toList());
     page.list("waiting for", TextStyle.WARN, view.waitingFor());
     page.list("warnings", TextStyle.WARN, view.warnings());
     page.field("cluster", cluster(view));
@@ -30,6 +39,14 @@ public final class StatusText {
       page.gap().table(MembersText.table(view.members()));
     }
     return page.text();
+  }
+
+  /** The most urgent ailment comes before its consequences, but after a lost quorum. */
+  private static void problem(TextBuilder page, StatusView view, Ailment first) {
+    boolean quorum = !view.members().isEmpty();
+    TextStyle tone = quorum && !first.cause().impairs() ? TextStyle.WARN : TextStyle.BAD;
+    page.field("problem", tone, (quorum ? "" : "this node sees no quorum; ") + first.summary());
+    page.field("remedy", first.remedy());
   }
 
   private static String present(StatusView view) {

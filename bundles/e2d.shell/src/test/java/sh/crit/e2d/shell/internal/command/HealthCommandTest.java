@@ -64,7 +64,8 @@ class HealthCommandTest {
           "node": "gamma",
           "healthy": false,
           "problem": "cannot be reached; last heard 40 s ago",
-          "checks": []
+          "checks": [],
+          "sickness": ""
         }\
         """,
         ask("health gamma").json());

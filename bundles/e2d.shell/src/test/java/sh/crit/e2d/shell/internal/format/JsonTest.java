@@ -25,6 +25,7 @@ class JsonTest {
         golden("status.json"),
         Json.of(
                 SampleViews.running()
+                    .withAilments(List.of(SampleViews.SLOW))
                     .with(
                         Optional.of(
                             new StandbyView(

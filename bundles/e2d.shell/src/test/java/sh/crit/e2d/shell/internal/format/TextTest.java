@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.shell.internal.SampleViews;
 
@@ -232,5 +235,39 @@ class TextTest {
     assertEquals(
         List.of("see", "https://example.org/long", "now"),
         WordWrap.lines("see https://example.org/long now", 10));
+  }
+
+  @Test
+  void theMostUrgentAilmentIsOnTopAndOnlyALostQuorumPrecedesIt() {
+    List<Ailment> ailments =
+        List.of(
+            SampleViews.SLOW,
+            new Ailment("beta", Ailment.Cause.CLOCK_SKEW, "the clock of beta is ahead", "set it"));
+    assertEquals(
+        List.of(
+            "problem        the disk of alpha is slow",
+            "remedy         replace it",
+            "node           alpha",
+            "state          running: voting member of a cluster with quorum",
+            "other problems",
+            "  - the clock of beta is ahead; set it"),
+        StatusText.of(SampleViews.running().withAilments(ailments), TextLayout.PLAIN)
+            .lines()
+            .limit(6)
+            .toList());
+    String lost = StatusText.of(SampleViews.waiting().withAilments(ailments), TextLayout.PLAIN);
+    assertTrue(lost.startsWith("problem        this node sees no quorum; the disk of alpha"), lost);
+  }
+
+  @Test
+  void aSickMemberKeepsItsFiguresAndIsNotCalledHealthy() {
+    String members =
+        MembersText.of(List.of(SampleViews.LEADER.with(SampleViews.SLOW)), TextLayout.PLAIN);
+    assertTrue(members.matches("(?s).* sick +4711 .*\n\nthe disk of alpha is slow"), members);
+    HealthView health = new HealthView(true, List.of(), SampleViews.SLOW.summary());
+    assertEquals("sick: the disk of alpha is slow", HealthText.of(health, TextLayout.PLAIN));
+    assertEquals(
+        "alpha is sick: the disk of alpha is slow",
+        HealthText.of(List.of(NodeHealthView.of("alpha", health)), TextLayout.PLAIN));
   }
 }
