@@ -28,6 +28,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} sees only {{ $value }} healthy members"
+      - alert: E2dMemberSick
+        expr: max by (member, cause) (max_over_time(e2d_ailment{job="e2d"}[2m]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.member `the cluster` }} has the ailment {{ $labels.cause }}; e2d status has the figures and the remedy"
+      - alert: E2dDataDiffers
+        expr: max(e2d_data_versions{job="e2d"}) > 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "the members have different data, and that was not healed; see e2d status"
+      - alert: E2dHealed
+        expr: time() - e2d_healing_time_seconds{job="e2d"} < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has acted by itself because of {{ $labels.cause }}; see e2d explain there"
       - alert: E2dNeedsTheOperator
         expr: e2d_state{job="e2d", state="REFUSED"} == 1
         for: 1m

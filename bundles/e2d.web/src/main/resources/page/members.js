@@ -1,7 +1,7 @@
 // The picture of the cluster: the leader on top, those who follow it below, then the spares.
 
 import { bar, el, list, render, terms } from "./dom.js";
-import { bytes, count, latency, number } from "./format.js";
+import { bytes, count, duration, latency, number } from "./format.js";
 
 function isMember(node) {
   return node.role !== "spare" && node.role !== "unknown";
@@ -9,6 +9,7 @@ function isMember(node) {
 
 /** Its condition in words, and how grave that is. */
 function condition(node) {
+  if (node.sick) return ["sick", node.etcd ? "troubled" : "down"];
   if (!isMember(node)) return [node.state.toLowerCase(), "idle"];
   if (!node.etcd) return [node.heard ? "etcd does not answer" : "silent", "down"];
   if (!node.heard) return ["e2d does not answer", "troubled"];
@@ -25,7 +26,7 @@ function database({ size, inUse, quota }) {
 
 function figures(node) {
   const { fsync, commit, network } = node.report.latency;
-  return terms([
+  return [
     ["etcd", node.etcd.version],
     ["Revision", number(node.etcd.revision)],
     ["Database", database(node.etcd)],
@@ -33,7 +34,19 @@ function figures(node) {
     ["Log sync, p99", fsync !== undefined && latency(fsync)],
     ["Commit, p99", commit !== undefined && latency(commit)],
     ["Network, p99", network !== undefined && latency(network)],
-  ]);
+  ];
+}
+
+/** What its node has measured. A figure below zero is unknown. */
+function measured({ disk, processor, ram, crashes }) {
+  const stalled = disk.stalledMillis > 0 && `waits for ${duration(disk.stalledMillis / 1000)}`;
+  const sync = disk.syncMillis >= 0 && `about ${latency(Math.max(1, disk.syncMillis))}`;
+  return [
+    ["Disk sync", disk.failure || stalled || sync],
+    ["CPU wait", processor.waitPercent > 0 && `${processor.waitPercent} %${processor.throttled ? ", throttled" : ""}`],
+    ["Memory", ram.usedPercent >= 0 && ram.limitBytes > 0 && `${ram.usedPercent} % of ${bytes(ram.limitBytes)}`],
+    ["Crashes", crashes.count > 0 && number(crashes.count)],
+  ];
 }
 
 function card(node) {
@@ -44,8 +57,10 @@ function card(node) {
     el("h3", {}, node.name, " ", node.role !== "unknown" && el("span", { class: "role" }, node.role)),
     el("p", { class: "condition" }, words, node.self && el("span", { class: "muted" }, " · this node")),
     el("p", { class: "muted" }, node.clientUrl),
-    node.heard && gravity !== "well" && el("p", {}, node.reason),
-    node.etcd && figures(node),
+    node.ailment && el("p", { class: "bad" }, node.ailment.summary),
+    node.heard && gravity !== "well" && !node.sick && el("p", {}, node.reason),
+    (node.etcd || node.vitals) &&
+      terms([...(node.etcd ? figures(node) : []), ...(node.vitals ? measured(node.vitals) : [])]),
   );
 }
 
@@ -81,7 +96,13 @@ function picture(nodes) {
   ];
 }
 
-export function showMembers({ nodes, warnings }) {
-  render("members", nodes, picture);
+export function showMembers({ nodes, warnings, ailments, sick, vitals }) {
+  const examined = nodes.map((node) => ({
+    ...node,
+    ailment: ailments.find((each) => each.member === node.name),
+    sick: sick.includes(node.name),
+    vitals: vitals[node.clientUrl],
+  }));
+  render("members", examined, picture);
   render("warnings", warnings, () => warnings.length > 0 && [el("h3", {}, "Warnings of this node"), list(warnings)]);
 }

@@ -79,6 +79,8 @@ function lanes(events, points, range) {
   return [
     lane("State", count(within("state"), "change"), [...states, ...gaps(points)], range),
     lane("Leader", count(within("leader"), "change"), [...leaders, ...gaps(points)], range),
+    lane("Ailments", number(within("ailment")), ticks("ailment"), range),
+    lane("Healings", number(within("healing")), ticks("healing"), range),
     lane("Decisions", number(within("decision")), ticks("decision"), range),
     lane("Orders", number(within("order")), ticks("order"), range),
     lane("Backups", number(within("backup")), ticks("backup"), range),
@@ -90,7 +92,7 @@ function row(event) {
   const outcome = event.kind === "state" ? "" : event.outcome;
   return [
     dateTime(event.time),
-    event.kind === "decision" || event.kind === "order" ? event.node : "",
+    ["ailment", "healing", "decision", "order"].includes(event.kind) ? event.node : "",
     event.kind,
     [text, outcome && ` → ${outcome}`, event.detail && el("p", { class: "muted" }, event.detail)],
   ];

@@ -20,6 +20,14 @@ public interface Appliance {
   StatusView status();
 
   /**
+   * The state of this node for probes, which must not wait for any etcd. It may lack the members,
+   * the alarms, the standby and some warnings.
+   */
+  default StatusView localStatus() {
+    return status();
+  }
+
+  /**
    * The members of the cluster, each asked for its own status.
    *
    * @throws E2dException with NO_QUORUM or UNREACHABLE if no quorum answers

@@ -52,6 +52,9 @@ public final class BenchEtcds implements EtcdCluster {
   /** Size, part in use and quota of databases that differ from the others. */
   public final Map<Long, DatabaseFile> files = new HashMap<>();
 
+  /** The revisions of the members that are not at 40. */
+  public final Map<Long, Long> revisions = new HashMap<>();
+
   /** Whether backups are being read from all members. */
   public boolean backedUp;
 
@@ -130,7 +133,7 @@ public final class BenchEtcds implements EtcdCluster {
         0,
         4,
         95,
-        40,
+        revisions.getOrDefault(id, 40L),
         file.size(),
         false,
         version,

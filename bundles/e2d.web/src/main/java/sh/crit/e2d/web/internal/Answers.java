@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.HealthView;
@@ -85,14 +86,22 @@ final class Answers {
 
   /**
    * Ready means that clients may use this node's etcd. A learner is not ready: it rejects writes.
+   * Nor is a member whose data is wrong. No etcd is asked, because a member that hangs would make
+   * the probes of all others time out.
    */
   private Answer ready() {
-    Optional<StatusView> status = sources.appliance().map(Appliance::status);
-    boolean ready = status.filter(s -> s.state() == NodeStatus.RUNNING).isPresent();
+    Optional<StatusView> status = sources.appliance().map(Appliance::localStatus);
+    Optional<String> wrongData =
+        status
+            .flatMap(StatusView::ownAilment)
+            .filter(own -> own.cause() == Ailment.Cause.DATA_DIFFERS)
+            .map(Ailment::summary);
+    boolean ready =
+        wrongData.isEmpty() && status.filter(s -> s.state() == NodeStatus.RUNNING).isPresent();
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("ready", ready);
     answer.put("state", status.map(s -> s.state().name()).orElse(NodeStatus.STARTING.name()));
-    answer.put("reason", status.map(StatusView::reason).orElse(NOT_READY));
+    answer.put("reason", wrongData.or(() -> status.map(StatusView::reason)).orElse(NOT_READY));
     answer.put("waitingFor", status.map(StatusView::waitingFor).orElse(List.of()));
     return Answer.json(ready, answer);
   }

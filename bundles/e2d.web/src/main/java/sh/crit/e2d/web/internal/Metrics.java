@@ -76,6 +76,8 @@ final class Metrics {
     certificates(metrics, status.certificates());
     health(metrics, core.health());
     decisions(metrics, core.explain(1));
+    new SicknessMetrics(metrics)
+        .add(status.ailments(), core.vitals(), core.explain(Integer.MAX_VALUE));
   }
 
   private static void standby(MetricsText metrics, StandbyView part) {
@@ -137,7 +139,7 @@ final class Metrics {
       long count = status.members().stream().filter(m -> m.status() == how).count();
       metrics.labelled(
           "e2d_members_by_status",
-          "Members that the cluster lists, by whether they answer",
+          "Members that the cluster lists, by whether they answer and are well",
           "status",
           how.name(),
           (double) count);

@@ -29,6 +29,11 @@ final class MetricsText {
     point(name, help, Labels.of(label, text), value);
   }
 
+  /** Takes the names and values of its labels in turns. */
+  void labelled(String name, String help, double value, String... labels) {
+    point(name, help, Labels.of(labels), value);
+  }
+
   private void point(String name, String help, Labels labels, double value) {
     gauges
         .computeIfAbsent(name, n -> GaugeSnapshot.builder().name(n).help(help))

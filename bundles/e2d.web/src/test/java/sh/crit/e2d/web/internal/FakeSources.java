@@ -8,8 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
@@ -38,6 +40,9 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   public final AtomicInteger statusAsked = new AtomicInteger();
   public final FakeStore store = new FakeStore();
   public volatile boolean there = true;
+  public volatile List<Ailment> ailments = List.of();
+  public volatile Vitals vitals = Vitals.NONE;
+  public volatile int situation = 2;
   public volatile boolean backups = true;
   public volatile boolean healthy = true;
   public volatile NodeStatus state = NodeStatus.RUNNING;
@@ -142,6 +147,11 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   @Override
   public StatusView status() {
     statusAsked.incrementAndGet();
+    return localStatus();
+  }
+
+  @Override
+  public StatusView localStatus() {
     return new StatusView(
             "n1",
             state,
@@ -165,7 +175,37 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
                     "server", "/pki/server.crt", "CN=e2d", "2030-01-01T00:00:00Z", "", "", true)),
             List.of(words),
             List.of("not answering: " + words))
-        .with(standby);
+        .with(standby)
+        .withAilments(ailments);
+  }
+
+  @Override
+  public List<Ailment> ailments() {
+    return ailments;
+  }
+
+  @Override
+  public Vitals vitals() {
+    return vitals;
+  }
+
+  /** Gives n1 a slow disk, all figures, and a healing in its past. */
+  void fallSick() {
+    situation = 24;
+    vitals =
+        new Vitals(
+            Vitals.Timers.DEFAULT,
+            new Vitals.Disk(850, 0, ""),
+            new Vitals.Processor(20, 2, false),
+            new Vitals.Ram(1 << 30, 40, 4096),
+            new Vitals.Progress(7, 0, 0, true, true, 0, 0),
+            Vitals.Crashes.NONE,
+            List.of(new Vitals.Link("http://127.0.0.3:2380", List.of(), 2, -1500)),
+            new Vitals.Comparison(1, 9, List.of(List.of(1L, 3L))));
+    ailments =
+        List.of(
+            new Ailment(
+                "n1", Ailment.Cause.SLOW_DISK, "n1 syncs slower than " + words, "replace it"));
   }
 
   @Override
@@ -214,7 +254,14 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
         .mapToObj(
             i ->
                 new ExplanationView(
-                    17 - i, started, 2, "restart " + i, words, List.of(), "done", List.of()))
+                    17 - i,
+                    started,
+                    situation,
+                    "restart " + i,
+                    words,
+                    List.of(),
+                    "done",
+                    List.of()))
         .toList();
   }
 

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.StandbyView;
 
 /** The manual lists all metrics, and the alert rules use existing labels. */
@@ -34,6 +36,7 @@ class MetricsPageTest {
   @BeforeEach
   void ask() throws IOException {
     FakeSources sources = new FakeSources();
+    sources.fallSick();
     sources.remember("2026-01-03T00:00:00Z");
     sources.standby =
         Optional.of(new StandbyView(StandbyView.Role.STANDBY, "s3://east", 7, 2, 1.5, "", ""));
@@ -85,5 +88,15 @@ class MetricsPageTest {
         .forEach(
             rule ->
                 assertTrue(metrics.contains(rule.group(1) + "{" + rule.group(2)), rule.group()));
+  }
+
+  @Test
+  void vitalsAreInBaseUnitsAndUnknownOnesAreAbsent() {
+    assertTrue(metrics.contains("\ne2d_ailment{cause=\"SLOW_DISK\",member=\"n1\"} 1.0\n"), metrics);
+    assertTrue(metrics.contains("\ne2d_disk_sync_seconds 0.85\n"), metrics);
+    assertTrue(metrics.contains("\ne2d_memory_used_ratio 0.4\n"), metrics);
+    MetricsText unknown = new MetricsText();
+    new SicknessMetrics(unknown).add(List.of(), Vitals.NONE, List.of());
+    assertEquals(0, unknown.all().size());
   }
 }

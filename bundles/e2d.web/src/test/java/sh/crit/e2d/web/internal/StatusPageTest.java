@@ -250,4 +250,16 @@ class StatusPageTest {
     browser.awaitText("#sentence", "n2 does not answer");
     assertEquals("", browser.text("#offline"));
   }
+
+  @Test
+  void aSickMemberIsOnTopOnItsCardAndInTheTimeLine() {
+    sources.fallSick();
+    browser.awaitText("#sentence", "Degraded: n1 syncs slower than <img");
+    String card = browser.awaitText("[data-role=leader]", "850 ms");
+    for (String words : List.of("sick", "slower than <img", "40 % of 1 GiB")) {
+      assertTrue(card.contains(words), words + " in " + card);
+    }
+    browser.awaitText("#events", "ailment");
+    assertEquals(List.of(), browser.errors());
+  }
 }

@@ -93,7 +93,7 @@ class WebServerTest {
     assertEquals(200, get("/health").statusCode());
     assertEquals(
         "{\"healthy\":true,\"checks\":[{\"name\":\"quorum\",\"passed\":true,\"detail\":\"it"
-            + " is\"}]}\n",
+            + " is\"}],\"sickness\":\"\"}\n",
         get("/health").body());
 
     sources.healthy = false;

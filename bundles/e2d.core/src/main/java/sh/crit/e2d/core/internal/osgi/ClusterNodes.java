@@ -94,7 +94,7 @@ public final class ClusterNodes implements Nodes {
   }
 
   private NodeHealthView own() {
-    return NodeHealthView.of(appliance.status().node(), appliance.health());
+    return NodeHealthView.of(appliance.localStatus().node(), appliance.health());
   }
 
   private CompletableFuture<NodeHealthView> askHealth(KnownNodes.Node node) {

@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.DiscoveryView;
@@ -153,6 +154,21 @@ public final class CoreComponent implements Appliance {
   @Override
   public StatusView status() {
     return appliance.status().with(core.standby().view());
+  }
+
+  @Override
+  public StatusView localStatus() {
+    return appliance.localStatus();
+  }
+
+  @Override
+  public List<Ailment> ailments() {
+    return appliance.ailments();
+  }
+
+  @Override
+  public Vitals vitals() {
+    return appliance.vitals();
   }
 
   @Override

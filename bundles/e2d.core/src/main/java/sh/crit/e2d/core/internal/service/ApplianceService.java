@@ -13,8 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.DiscoveryView;
@@ -61,6 +63,7 @@ public final class ApplianceService implements Appliance {
   private final ConfigReconciler reconciler;
   private final SpaceMaintenance space;
   private final MemberReport members;
+  private final Stragglers stragglers = new Stragglers();
   private final Supplier<DiscoveryView> discovery;
   private final Supplier<Optional<Snapshots>> snapshots;
   private volatile boolean stopping;
@@ -101,7 +104,7 @@ public final class ApplianceService implements Appliance {
     this.health = new HealthReport(parts, () -> engine.config().clientUrl(), lostFiles, backups);
     this.discovery = discovery;
     this.snapshots = snapshots;
-    this.members = new MemberReport(parts.cluster());
+    this.members = new MemberReport(parts.cluster(), stragglers, parts.scheduler()::nanos);
   }
 
   @Override
@@ -120,16 +123,66 @@ public final class ApplianceService implements Appliance {
         (etcd.lastExit().isPresent() || etcd.running())
             && parts.scheduler().nanos() - etcd.sinceNanos() < RESTARTING.toNanos();
     if (restarts || !MemberReport.isMajoritySilent(listed)) {
-      return status.of(snapshot, listed, false, stopping);
+      return diagnosed(snapshot, listed, false);
     }
     try {
       ClusterReading now = parts.cluster().read(Endpoints.of(snapshot.seen()), RECHECK_DEADLINE);
       List<MemberView> again = members.of(now, adminStates(snapshot)::of);
-      return status.of(snapshot, again, MemberReport.isMajoritySilent(again), stopping);
+      return diagnosed(snapshot, again, MemberReport.isMajoritySilent(again));
     } catch (E2dException e) {
       LOG.debug("the quorum of the last reading is gone", e);
-      return status.of(snapshot, listed, false, stopping);
+      return diagnosed(snapshot, listed, false);
     }
+  }
+
+  private StatusView diagnosed(EngineState snapshot, List<MemberView> listed, boolean cutOff) {
+    List<Ailment> ailments = ailments();
+    return status
+        .of(snapshot, MemberReport.withAilments(listed, ailments), cutOff, stopping)
+        .withAilments(ailments);
+  }
+
+  @Override
+  public StatusView localStatus() {
+    return engine
+        .snapshot()
+        .map(snapshot -> status.local(snapshot, stopping))
+        .orElseGet(status::starting)
+        .withAilments(ailments());
+  }
+
+  /**
+   * The monitor calls this every few seconds. Each call notes the cluster's revision, so that an
+   * operator's first question can be judged by an earlier one.
+   */
+  @Override
+  public List<Ailment> ailments() {
+    List<Ailment> judged = engine.ailments().stream().filter(each -> !isHearsay(each)).toList();
+    Optional<ClusterReading> reading = engine.snapshot().flatMap(s -> s.seen().cluster().value());
+    if (reading.isEmpty()) {
+      return judged;
+    }
+    stragglers.note(reading.get().clusterId(), reading.get().revision(), parts.scheduler().nanos());
+    return stragglers.addTo(judged);
+  }
+
+  /**
+   * Wrong data makes this node unready. On plain gossip anybody can claim that, so the node must
+   * have seen a difference itself.
+   */
+  private boolean isHearsay(Ailment ailment) {
+    return ailment.cause() == Ailment.Cause.DATA_DIFFERS
+        && !parts.gossip().state().secured()
+        && engine
+            .snapshot()
+            .filter(s -> s.seen().self().name().equals(ailment.member()))
+            .isPresent()
+        && vitals().comparison().versions().size() < 2;
+  }
+
+  @Override
+  public Vitals vitals() {
+    return parts.vitals().vitals();
   }
 
   private List<MemberView> listed(EngineState snapshot) {
@@ -165,7 +218,9 @@ public final class ApplianceService implements Appliance {
           ErrorCode.NO_QUORUM, "members", "", "no etcd member of this cluster is known yet");
     }
     AdminStates adminStates = adminStates(snapshot.orElseThrow());
-    return members.of(parts.cluster().read(endpoints, READ_DEADLINE), adminStates::of);
+    List<MemberView> listed =
+        members.of(parts.cluster().read(endpoints, READ_DEADLINE), adminStates::of);
+    return MemberReport.withAilments(listed, ailments());
   }
 
   @Override

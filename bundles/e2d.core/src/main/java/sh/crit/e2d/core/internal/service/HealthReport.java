@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.HexId;
@@ -20,6 +22,15 @@ import sh.crit.e2d.spi.notice.Loop;
 /** Checks the node now instead of reporting the last observation. */
 final class HealthReport {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /** The ailments with which a member is not merely slow. */
+  private static final Set<Ailment.Cause> DISABLING =
+      Set.of(
+          Ailment.Cause.DATA_DIFFERS,
+          Ailment.Cause.CRASH_LOOP,
+          Ailment.Cause.DISK_FAILS,
+          Ailment.Cause.DISK_STALLED,
+          Ailment.Cause.HUNG);
 
   private final EngineParts parts;
   private final Supplier<String> clientUrl;
@@ -56,9 +67,24 @@ final class HealthReport {
     checks.add(files());
     checks.add(alarms());
     checks.add(loops());
+    checks.add(ailments(status));
     certificates(status.certificates()).ifPresent(checks::add);
     backups.health().ifPresent(checks::add);
-    return new HealthView(checks.stream().allMatch(HealthView.Check::passed), checks);
+    String sickness =
+        status.ownAilment().filter(own -> own.cause().impairs()).map(Ailment::summary).orElse("");
+    return new HealthView(checks.stream().allMatch(HealthView.Check::passed), checks, sickness);
+  }
+
+  /**
+   * Names all ailments of the cluster. Supervisors restart a node that fails a check, so slowness,
+   * warnings and the ailments of other members pass.
+   */
+  static HealthView.Check ailments(StatusView status) {
+    List<String> all = status.ailments().stream().map(Ailment::summary).toList();
+    return new HealthView.Check(
+        "ailments",
+        status.ownAilment().filter(own -> DISABLING.contains(own.cause())).isEmpty(),
+        all.isEmpty() ? "none" : String.join("; ", all));
   }
 
   private HealthView.Check process() {

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
@@ -18,8 +20,12 @@ final class MemberReport {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private final EtcdCluster cluster;
+  private final Stragglers stragglers;
+  private final LongSupplier nanos;
 
-  MemberReport(EtcdCluster cluster) {
+  MemberReport(EtcdCluster cluster, Stragglers stragglers, LongSupplier nanos) {
+    this.stragglers = stragglers;
+    this.nanos = nanos;
     this.cluster = cluster;
   }
 
@@ -30,9 +36,29 @@ final class MemberReport {
    * @param adminStates the operator's orders for each member's node, where known
    */
   List<MemberView> of(ClusterReading reading, Function<Member, Optional<Stance>> adminStates) {
-    return reading.members().parallelStream()
-        .map(m -> view(m, reading.leaderId(), adminStates.apply(m)))
+    long asked = nanos.getAsLong();
+    List<MemberView> members =
+        reading.members().parallelStream()
+            .map(m -> view(m, reading.leaderId(), adminStates.apply(m)))
+            .toList();
+    stragglers.judge(reading, members, asked, nanos.getAsLong());
+    return members;
+  }
+
+  /** Gives each member its own ailment, or else one that names nobody. */
+  static List<MemberView> withAilments(List<MemberView> members, List<Ailment> ailments) {
+    return members.stream()
+        .map(
+            member ->
+                named(member.name(), ailments)
+                    .or(() -> named("", ailments))
+                    .map(member::with)
+                    .orElse(member))
         .toList();
+  }
+
+  private static Optional<Ailment> named(String name, List<Ailment> ailments) {
+    return ailments.stream().filter(each -> each.member().equals(name)).findFirst();
   }
 
   /**
@@ -42,7 +68,10 @@ final class MemberReport {
   static boolean isMajoritySilent(List<MemberView> members) {
     List<MemberView> voters =
         members.stream().filter(m -> m.role() != MemberView.Role.LEARNER).toList();
-    long silent = voters.stream().filter(m -> m.status() == MemberView.Status.UNREACHABLE).count();
+    long silent =
+        voters.stream()
+            .filter(m -> !m.answers() && m.status() != MemberView.Status.UNSTARTED)
+            .count();
     return voters.size() > 1 && voters.size() - silent < ClusterSpec.quorum(voters.size());
   }
 

@@ -1,5 +1,8 @@
 package sh.crit.e2d.core.internal.service;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +15,8 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.brain.ClusterSpec;
@@ -51,11 +56,24 @@ final class StatusReport {
    *     this node
    */
   StatusView of(EngineState snapshot, List<MemberView> members, boolean cutOff, boolean stopping) {
+    return view(snapshot, members, cutOff, stopping, alarms());
+  }
+
+  /** Asks no etcd. */
+  StatusView local(EngineState snapshot, boolean stopping) {
+    return view(snapshot, List.of(), false, stopping, List.of());
+  }
+
+  private StatusView view(
+      EngineState snapshot,
+      List<MemberView> members,
+      boolean cutOff,
+      boolean stopping,
+      List<String> alarms) {
     Decision decision = snapshot.decision();
     List<String> waitingFor = new ArrayList<>(decision.waitingFor());
     waitingFor.addAll(reconciler.waiting());
     AdminStates adminStates = adminStates(snapshot);
-    List<String> alarms = alarms();
     return new StatusView(
         snapshot.seen().self().name(),
         stopping ? NodeStatus.STOPPING : decision.status(),
@@ -168,8 +186,24 @@ final class StatusReport {
     PeerAddressCheck.problem(snapshot.seen()).ifPresent(warnings::add);
     snapshot.seen().cluster().value().flatMap(this::reducedTolerance).ifPresent(warnings::add);
     unreachable.ifPresent(warnings::add);
+    healedData(engine.explanations(Integer.MAX_VALUE), parts.scheduler().wallClock())
+        .ifPresent(warnings::add);
     warnings.addAll(snapshot.decision().refused());
     return warnings(warnings, alarms);
+  }
+
+  /** A difference is healed within seconds, but its cause remains, so it is shown for a day. */
+  static Optional<String> healedData(List<ExplanationView> decisions, Instant now) {
+    return HealingCause.DATA_DIFFERS
+        .lastIn(decisions)
+        .map(step -> Instant.parse(step.time()).truncatedTo(ChronoUnit.SECONDS))
+        .filter(time -> now.isBefore(time.plus(Duration.ofDays(1))))
+        .map(
+            time ->
+                "at "
+                    + time
+                    + " the majority contradicted the data of this member, so its clients may"
+                    + " have read wrong values: see e2d explain, and check its disk and memory");
   }
 
   /** Warns when the cluster still serves but tolerates fewer failures than configured. */
@@ -192,8 +226,7 @@ final class StatusReport {
   private static Optional<String> unreachable(List<MemberView> members, boolean cutOff) {
     List<MemberView> voters =
         members.stream().filter(m -> m.role() != MemberView.Role.LEARNER).toList();
-    List<MemberView> silent =
-        voters.stream().filter(m -> m.status() != MemberView.Status.HEALTHY).toList();
+    List<MemberView> silent = voters.stream().filter(m -> !m.answers()).toList();
     long answering = (long) voters.size() - silent.size();
     return silent.isEmpty()
         ? Optional.empty()

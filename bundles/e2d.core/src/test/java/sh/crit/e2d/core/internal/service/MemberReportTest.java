@@ -17,7 +17,7 @@ class MemberReportTest {
   private final BenchEtcds etcds = new BenchEtcds();
 
   private List<Status> report(Member... members) {
-    return new MemberReport(etcds)
+    return new MemberReport(etcds, new Stragglers(), () -> 0)
         .of(cluster(members), m -> Optional.empty()).stream().map(MemberView::status).toList();
   }
 

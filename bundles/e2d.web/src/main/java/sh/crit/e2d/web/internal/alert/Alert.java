@@ -5,7 +5,7 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
 /**
  * What is sent to the receivers. Nodes tell each other the last one, so any field may be missing.
  *
- * @param topic {@link #CLUSTER} or {@link #BACKUP}
+ * @param topic {@link #CLUSTER}, {@link #BACKUP} or {@link #HEALING}
  * @param level {@code fine}, which resolves the alert before it, {@code degraded} or {@code
  *     waiting}
  * @param cause the kind of trouble and whom it concerns, without anything that changes while it
@@ -32,6 +32,9 @@ public record Alert(
 
   /** The age of the newest verified backup. */
   public static final String BACKUP = "backup";
+
+  /** What a node has done about a sick member. It is an event, which nothing resolves. */
+  public static final String HEALING = "healing";
 
   static final String TEST = "test";
 
@@ -60,6 +63,7 @@ public record Alert(
   }
 
   String severity() {
-    return level.equals("waiting") || topic.equals(BACKUP) ? "critical" : "warning";
+    boolean endangersData = topic.equals(BACKUP) || cause.startsWith("data-differs");
+    return level.equals("waiting") || endangersData ? "critical" : "warning";
   }
 }

@@ -35,6 +35,12 @@ public final class Alerter {
   /** For how long a node leaves an alert to another that cannot prove who it is. */
   private static final long UNPROVEN = Duration.ofMinutes(10).toNanos();
 
+  /** For how long a deputy leaves an alert that is due to a sick node. */
+  private static final long DEPUTY = Duration.ofSeconds(30).toNanos();
+
+  /** For how long further events with the same cause are not sent. */
+  private static final long QUIET = Duration.ofMinutes(10).toNanos();
+
   private final List<Receiver> receivers;
   private final long after;
   private final SentAlerts sent;
@@ -44,7 +50,12 @@ public final class Alerter {
   private final Map<String, SentAlert> sentFromHere = new HashMap<>();
   private final Map<List<String>, Delivery> deliveries = new HashMap<>();
   private final Map<String, String> problems = new TreeMap<>();
+
+  /** The last event of each cause, for each receiver. */
+  private final Map<List<String>, Delivery> events = new HashMap<>();
+
   private OptionalLong senderSince = OptionalLong.empty();
+  private boolean deputy;
 
   /**
    * A state that is not sent yet.
@@ -89,6 +100,39 @@ public final class Alerter {
   }
 
   /**
+   * Sets whether this node steps in if the one whose turn it is sends nothing. A sick node keeps
+   * its turn, because nodes that disagree on who is sick could otherwise all wait for each other.
+   */
+  public synchronized void deputize(boolean stepsIn) {
+    deputy = stepsIn;
+  }
+
+  /**
+   * Sends an event of this node at once, whoever's turn it is. {@link #sendDue} repeats it until
+   * each receiver has taken it.
+   */
+  public synchronized void announce(Alert event) {
+    long now = nanos.getAsLong();
+    for (Receiver receiver : receivers) {
+      Delivery delivery =
+          events.computeIfAbsent(List.of(event.cause(), receiver.key()), key -> new Delivery());
+      if (!delivery.running && (delivery.what == null || now - delivery.atNanos >= QUIET)) {
+        start(receiver, delivery, new SentAlert(1, event), now);
+      }
+    }
+  }
+
+  private void retryEvents(Receiver receiver, long now) {
+    events.forEach(
+        (key, delivery) -> {
+          boolean failed = !delivery.running && !delivery.taken && now - delivery.atNanos >= RETRY;
+          if (failed && key.get(1).equals(receiver.key())) {
+            start(receiver, delivery, delivery.what, now);
+          }
+        });
+  }
+
+  /**
    * Takes the current state, and sends what is due.
    *
    * @param current one for each topic whose state is known
@@ -102,9 +146,10 @@ public final class Alerter {
     senderSince = sender ? OptionalLong.of(senderSince.orElse(now)) : OptionalLong.empty();
     changes.keySet().retainAll(current.stream().map(Alert::topic).toList());
     boolean inTurn = now - senderSince.orElse(now) >= HANDOVER;
+    receivers.forEach(receiver -> retryEvents(receiver, now));
     Set<String> due = new HashSet<>();
     for (Alert alert : current) {
-      if (hasLasted(alert, now) && (inTurn || (!proven && isLeftToThisNode(alert, now)))) {
+      if (hasLasted(alert, now) && (inTurn || isLeftToThisNode(alert, proven, now))) {
         due.add(alert.topic());
         Optional<SentAlert> last = sent.last(alert.topic());
         receivers.forEach(receiver -> send(receiver, delivery(alert, receiver), alert, last, now));
@@ -115,14 +160,22 @@ public final class Alerter {
         receivers.forEach(
             receiver ->
                 sendAgain(
-                    receiver, delivery(last.alert(), receiver), last, inTurn || !proven, now));
+                    receiver,
+                    delivery(last.alert(), receiver),
+                    last,
+                    inTurn || !proven || (deputy && sentFromHere.containsValue(last)),
+                    now));
       }
     }
   }
 
-  private boolean isLeftToThisNode(Alert alert, long now) {
+  private boolean isLeftToThisNode(Alert alert, boolean proven, long now) {
+    long overdue = now - changes.get(alert.topic()).sinceNanos() - after;
+    if (proven) {
+      return deputy && senderSince.isEmpty() && overdue >= DEPUTY;
+    }
     return sent.last(alert.topic()).filter(last -> last.alert().isFiring()).isPresent()
-        || now - changes.get(alert.topic()).sinceNanos() - after >= UNPROVEN;
+        || overdue >= UNPROVEN;
   }
 
   /**

@@ -16,6 +16,8 @@ public record TimelineEvent(
   public static final String LEADER = "leader";
   public static final String DECISION = "decision";
   public static final String ORDER = "order";
+  public static final String AILMENT = "ailment";
+  public static final String HEALING = "healing";
 
   private static final int LONGEST = 500;
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.MemberUrls;
 import sh.crit.e2d.api.model.NodeInfo;
@@ -199,14 +200,28 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
                                     && isSame(member.peerUrl(), peer.info().peerUrl())))
             .toList();
     ClusterState all = of(sample, own, listed, etcds);
+    List<Ailment> ailments =
+        all.status.ailments().stream()
+            .filter(
+                each ->
+                    each.member().isEmpty()
+                        || !all.where(node -> node.name().equals(each.member())).isEmpty())
+            .map(each -> AilmentWords.withoutWordsOfPeers(each, all.status.node()))
+            .toList();
     return new ClusterState(
-        all.status,
+        all.status.withAilments(ailments),
         all.nodes.stream().map(node -> node.self() ? node : node.withoutWords()).toList(),
         all.term);
   }
 
   List<NodeCard> where(Predicate<NodeCard> condition) {
     return nodes.stream().filter(condition).toList();
+  }
+
+  /** Whether the node's member has an ailment that impairs it. */
+  boolean isSick(NodeCard node) {
+    return status.ailments().stream()
+        .anyMatch(each -> each.member().equals(node.name()) && each.cause().impairs());
   }
 
   Optional<NodeCard> leader() {

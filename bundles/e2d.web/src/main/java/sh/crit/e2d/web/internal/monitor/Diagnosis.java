@@ -7,6 +7,7 @@ import static sh.crit.e2d.web.internal.monitor.Headline.names;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.StandbyView;
@@ -37,6 +38,54 @@ final class Diagnosis {
 
   /** The same for alerts, among which a late backup has one of its own. */
   Headline withoutLateBackup() {
+    Headline other = withoutAilments();
+    if (status.ailments().isEmpty()) {
+      return other;
+    }
+    Ailment first = status.ailments().get(0);
+    Headline sick =
+        Headline.of(DEGRADED, AilmentWords.cause(status.ailments()), List.of(), first.summary())
+            .helpedBy(sentence(first.remedy()) + silenceOfTheSick(), "", List.of());
+    if (other.level().equals(WAITING)) {
+      boolean explains =
+          other.cause().equals("no-quorum")
+              && first.cause().impairs()
+              && about(this::isLostWithoutCause).isEmpty();
+      Headline top =
+          explains
+              ? waiting("no-quorum", "this node sees no quorum")
+                  .helpedBy("", "e2d status", List.of())
+              : other;
+      return top.and(sick, other.cause());
+    }
+    // An ailment may last for weeks, and must not hide what else goes wrong meanwhile.
+    return other.isFine()
+        ? sick.helpedBy(sick.help(), "e2d status", List.of())
+        : sick.and(other, sick.cause() + "; " + other.cause());
+  }
+
+  private boolean isLostWithoutCause(NodeCard node) {
+    return node.isVoter() && !node.answers() && !cluster.isSick(node);
+  }
+
+  /** This is advice and no trouble of its own, because a sick member may answer now and then. */
+  private String silenceOfTheSick() {
+    return about(node -> node.isVoter() && !node.answers() && cluster.isSick(node))
+        .filter(any -> cluster.serves())
+        .map(nodes -> " Without " + names(nodes) + ", " + margin() + ".")
+        .orElse("");
+  }
+
+  private String margin() {
+    long spare = voters.stream().filter(NodeCard::answers).count() - (voters.size() / 2 + 1);
+    return switch (Long.signum(spare)) {
+      case 1 -> spare + " more may fail";
+      case 0 -> "one more failure stops all writes";
+      default -> "the quorum is in doubt";
+    };
+  }
+
+  private Headline withoutAilments() {
     if (!cluster.serves()) {
       return notServing();
     }
@@ -159,17 +208,10 @@ final class Diagnosis {
   }
 
   private Optional<Headline> lostMembers() {
-    List<NodeCard> lost = cluster.where(node -> node.isVoter() && !node.answers());
+    List<NodeCard> lost = cluster.where(this::isLostWithoutCause);
     if (lost.isEmpty()) {
       return Optional.empty();
     }
-    int spare = voters.size() - lost.size() - (voters.size() / 2 + 1);
-    String margin =
-        switch (Integer.signum(spare)) {
-          case 1 -> spare + " more may fail";
-          case 0 -> "one more failure stops all writes";
-          default -> "the quorum is in doubt";
-        };
     Headline headline =
         Headline.of(
             DEGRADED,
@@ -180,12 +222,12 @@ final class Diagnosis {
                 + " not answer; "
                 + leader()
                 + " leads, and "
-                + margin);
+                + margin());
     List<NodeCard> gone = lost.stream().filter(node -> !node.heard()).toList();
     return Optional.of(
         gone.isEmpty()
             ? headline.helpedBy(
-                "e2d restarts an etcd that has ended, but not one that hangs: kill that one. If this lasts, see why.",
+                "e2d restarts an etcd that has ended or, unless healing is switched off, one that hangs. If this lasts, see why.",
                 "e2d explain -n 3",
                 lost)
             : headline.helpedBy(
@@ -335,6 +377,9 @@ final class Diagnosis {
   }
 
   private static String sentence(String line) {
+    if (line.startsWith("e2d") || line.startsWith("etcd")) {
+      return line + ".";
+    }
     return line.isEmpty() ? "" : Character.toUpperCase(line.charAt(0)) + line.substring(1) + ".";
   }
 }

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.history.TimelineStore;
@@ -17,22 +19,32 @@ final class EventRecorder {
   /** More than a node decides between two looks. */
   private static final int DECISIONS = 50;
 
+  /** A healing so shortly before the start may have escaped an earlier monitor. */
+  private static final long OVERLAP_MILLIS = 10_000;
+
   private final TimelineStore timeline;
   private final Consumer<TimelineEvent> shared;
   private Object newest = "";
   private Set<TimelineEvent> known = Set.of();
   private String cause = "";
   private long term;
+  private List<String> ailing = List.of();
+
+  /** The time before which healings are not new. It counts only for the first look. */
+  private long toldUntil;
 
   /**
    * @param shared gets the events that only this node knows of
    */
-  EventRecorder(TimelineStore timeline, Consumer<TimelineEvent> shared) {
+  EventRecorder(TimelineStore timeline, Consumer<TimelineEvent> shared, long now) {
+    this.toldUntil = now - OVERLAP_MILLIS;
     this.timeline = timeline;
     this.shared = shared;
   }
 
-  void record(Appliance appliance, ClusterState cluster, Headline headline, long now) {
+  /** Returns the steps of healings that this node has completed since the last call. */
+  List<ExplanationView> record(
+      Appliance appliance, ClusterState cluster, Headline headline, long now) {
     String node = cluster.status().node();
     if (!headline.cause().equals(cause)) {
       cause = headline.cause();
@@ -44,19 +56,44 @@ final class EventRecorder {
       String leader = cluster.leader().orElseThrow().name();
       timeline.add(new TimelineEvent(now, node, TimelineEvent.LEADER, leader, "term " + term, ""));
     }
+    recordAilments(cluster.status().ailments(), now);
+    return recordActions(appliance, node);
+  }
+
+  private void recordAilments(List<Ailment> ailments, long now) {
+    for (Ailment each : ailments) {
+      if (!ailing.containsAll(AilmentWords.essence(List.of(each)))) {
+        timeline.add(
+            new TimelineEvent(
+                now, each.member(), TimelineEvent.AILMENT, each.summary(), each.remedy(), ""));
+      }
+    }
+    ailing = AilmentWords.essence(ailments);
+  }
+
+  private List<ExplanationView> recordActions(Appliance appliance, String node) {
     List<PastOrderView> orders = appliance.pastOrders();
     Object latest = List.of(appliance.explain(1), orders);
-    if (!latest.equals(newest)) {
-      newest = latest;
-      List<TimelineEvent> all =
-          Stream.concat(
-                  appliance.explain(DECISIONS).stream().map(decision -> event(decision, node)),
-                  orders.stream().map(order -> event(order, node)))
-              .sorted(Comparator.comparingLong(TimelineEvent::time))
-              .toList();
-      all.stream().filter(event -> !known.contains(event)).forEach(shared.andThen(timeline::add));
-      known = Set.copyOf(all);
+    if (latest.equals(newest)) {
+      return List.of();
     }
+    newest = latest;
+    List<ExplanationView> decisions = appliance.explain(DECISIONS);
+    List<ExplanationView> healed =
+        Stream.of(HealingCause.values())
+            .flatMap(healing -> healing.lastIn(decisions).stream())
+            .filter(step -> millis(step.time()) >= toldUntil && !known.contains(event(step, node)))
+            .toList();
+    List<TimelineEvent> all =
+        Stream.concat(
+                decisions.stream().map(decision -> event(decision, node)),
+                orders.stream().map(order -> event(order, node)))
+            .sorted(Comparator.comparingLong(TimelineEvent::time))
+            .toList();
+    all.stream().filter(event -> !known.contains(event)).forEach(shared.andThen(timeline::add));
+    known = Set.copyOf(all);
+    toldUntil = 0;
+    return healed;
   }
 
   private static TimelineEvent event(ExplanationView decision, String node) {
@@ -68,7 +105,7 @@ final class EventRecorder {
     return new TimelineEvent(
         millis(decision.time()),
         node,
-        TimelineEvent.DECISION,
+        HealingCause.of(decision).isPresent() ? TimelineEvent.HEALING : TimelineEvent.DECISION,
         acts ? decision.step() : decision.reason(),
         acts ? decision.reason() : awaited,
         decision.outcome());

@@ -57,6 +57,22 @@ record Headline(
     return new Headline(level, cause, text, advice, run, names(on));
   }
 
+  /** The same, followed by another trouble, with the advice for both. */
+  Headline and(Headline other, String commonCause) {
+    String both =
+        text.substring(0, text.length() - 1)
+            + "; "
+            + other.text.substring(other.text.indexOf(": ") + 2);
+    Headline commanding = command.isEmpty() ? other : this;
+    return new Headline(
+        level,
+        TimelineEvent.cut(commonCause),
+        both,
+        (help + " " + other.help).strip(),
+        commanding.command,
+        commanding.where);
+  }
+
   /** The names of nodes, as in a sentence. */
   static String names(List<NodeCard> nodes) {
     List<String> names = nodes.stream().map(NodeCard::name).toList();

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -23,8 +24,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.files.DaemonThreads;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
@@ -135,7 +140,7 @@ public final class Monitor implements AutoCloseable {
     sampler = new Sampler(sources, calls, timeline, clock);
     peers = new PeerReports(sources, calls, timeline::add);
     backups = new BackupWatch(setup.backupInterval(), calls, clock);
-    events = new EventRecorder(timeline, peers::share);
+    events = new EventRecorder(timeline, peers::share, clock.millis());
     sent = new SentAlerts(setup.files().history().resolve("alerts.json"), writer);
     alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, System::nanoTime);
   }
@@ -193,8 +198,10 @@ public final class Monitor implements AutoCloseable {
   private Optional<Overview.Details> assess(Appliance appliance, boolean watched) {
     List<Peer> others = peers.poll(watched || sampled || alerter.isPending());
 
-    sampled = sampler.poll(appliance, news(appliance, others), isUnsettled(), loop::wake);
-    Optional<Sample> sample = sampler.last();
+    List<Ailment> ailments = appliance.ailments();
+    sampled = sampler.poll(appliance, news(appliance, ailments, others), isUnsettled(), loop::wake);
+    // A sample may be a minute old, and the next one may wait for what is sick.
+    Optional<Sample> sample = sampler.last().map(last -> last.with(ailments));
     if (sample.isEmpty()) {
       return Optional.empty();
     }
@@ -208,23 +215,46 @@ public final class Monitor implements AutoCloseable {
     trusted.forEach(peer -> peer.report().alerts().forEach(sent::hear));
     follow(new Diagnosis(cluster).headline(), trusted);
     peers.offer(report(sample.get()));
-    events.record(appliance, cluster, headline, clock.millis());
+    List<ExplanationView> healed = events.record(appliance, cluster, headline, clock.millis());
     if (alerter.hasReceivers()) {
       ClusterState told =
           proven
               ? cluster
               : ClusterState.withoutWordsOfPeers(
                   sample.get(), report(sample.get()), others, this::etcd);
-      alerter.sendDue(
-          alerts(new Diagnosis(told), told),
-          cluster.isInCharge(node -> node.report().alerting()),
-          proven);
+      send(cluster, told, healed, proven);
     }
-    if (watched && System.nanoTime() - planNanos >= PLAN_NANOS) {
+    return watched ? Optional.of(details(appliance, cluster, others)) : Optional.empty();
+  }
+
+  private void send(
+      ClusterState cluster, ClusterState told, List<ExplanationView> healed, boolean proven) {
+    for (ExplanationView step : healed) {
+      Optional<String> reason = Optional.of(step.reason()).filter(any -> proven);
+      alerter.announce(
+          AilmentWords.of(HealingCause.of(step).orElseThrow(), cluster.status().node(), reason)
+              .alert(Alert.HEALING, Instant.parse(step.time()), cluster.status()));
+    }
+    alerter.deputize(
+        proven && cluster.isInCharge(node -> node.report().alerting() && !cluster.isSick(node)));
+    alerter.sendDue(
+        alerts(new Diagnosis(told), told),
+        cluster.isInCharge(node -> node.report().alerting()),
+        proven);
+  }
+
+  private Overview.Details details(Appliance appliance, ClusterState cluster, List<Peer> others) {
+    if (System.nanoTime() - planNanos >= PLAN_NANOS) {
       plan = appliance.plan();
       planNanos = System.nanoTime();
     }
-    return watched ? Optional.of(Overview.Details.of(cluster, plan, summary)) : Optional.empty();
+    Map<String, Vitals> vitals = new TreeMap<>();
+    others.stream()
+        .filter(Peer::heard)
+        .map(Peer::info)
+        .forEach(info -> info.vitals().ifPresent(its -> vitals.put(info.clientUrl(), its)));
+    vitals.put(cluster.status().clientUrl(), appliance.vitals());
+    return Overview.Details.of(cluster, plan, summary, vitals);
   }
 
   private Optional<MemberStatus> etcd(String clientUrl) {
@@ -232,8 +262,9 @@ public final class Monitor implements AutoCloseable {
   }
 
   /** What is known without asking, and differs when the cluster may have changed. */
-  private static Object news(Appliance appliance, List<Peer> others) {
+  private static Object news(Appliance appliance, List<Ailment> ailments, List<Peer> others) {
     List<Object> news = new ArrayList<>(appliance.explain(1));
+    news.add(AilmentWords.essence(ailments));
     for (Peer peer : others) {
       NodeInfo info = peer.info();
       news.add(

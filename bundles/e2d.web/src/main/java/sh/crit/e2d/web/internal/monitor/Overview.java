@@ -1,7 +1,10 @@
 package sh.crit.e2d.web.internal.monitor;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
@@ -28,6 +31,8 @@ record Overview(
    * @param upgrade the one that is due; empty for none
    * @param backups null if none are configured
    * @param standby null unless the cluster has a standby, is one, or was one
+   * @param sick the names of the members that an ailment impairs
+   * @param vitals by the client URLs of the nodes
    */
   record Details(
       String node,
@@ -39,9 +44,16 @@ record Overview(
       String upgrade,
       PlanView plan,
       BackupWatch.Summary backups,
-      StandbyView standby) {
+      StandbyView standby,
+      List<Ailment> ailments,
+      List<String> sick,
+      Map<String, Vitals> vitals) {
 
-    static Details of(ClusterState cluster, PlanView plan, Optional<BackupWatch.Summary> backups) {
+    static Details of(
+        ClusterState cluster,
+        PlanView plan,
+        Optional<BackupWatch.Summary> backups,
+        Map<String, Vitals> vitals) {
       StatusView status = cluster.status();
       List<String> versions =
           cluster.where(NodeCard::answers).stream().map(node -> node.etcd().version()).toList();
@@ -55,7 +67,10 @@ record Overview(
           dueUpgrade(versions),
           plan,
           backups.orElse(null),
-          status.standby().orElse(null));
+          status.standby().orElse(null),
+          status.ailments(),
+          cluster.where(cluster::isSick).stream().map(NodeCard::name).toList(),
+          vitals);
     }
 
     /**

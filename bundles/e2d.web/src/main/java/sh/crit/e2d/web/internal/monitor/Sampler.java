@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.StatusView;
@@ -55,7 +56,11 @@ final class Sampler {
    *
    * @param members without a quorum, those that were listed last
    */
-  record Sample(StatusView status, List<MemberView> members) {}
+  record Sample(StatusView status, List<MemberView> members) {
+    Sample with(List<Ailment> ailments) {
+      return new Sample(status.withAilments(ailments), members);
+    }
+  }
 
   /** This node's etcd at the last point of the time line. */
   private record Reading(long nanos, long pid, Optional<MemberStatus> own) {}

@@ -244,4 +244,31 @@ class AlerterTest {
 
     assertEquals(List.of(), command.taken);
   }
+
+  @Test
+  void aDeputySendsOnlyWhatASickSenderHasNotSentInTime() {
+    alerter.deputize(true);
+    pass(90, "sick", false);
+    sent.hear(new SentAlert(1, alert("sick", "by the sick node")));
+    pass(100, "sick", false);
+    assertEquals(List.of(), command.taken);
+    pass(500, "worse", false);
+    assertEquals(List.of("worse ends sick"), command.taken);
+  }
+
+  @Test
+  void anEventIsSentAtOnceAndReachesEachReceiverOnce() {
+    Alert event = new Alert(Alert.HEALING, "degraded", "data-differs n1", "", "", "", "", "", "n1");
+    webhook.problem = "is down";
+    alerter.announce(event);
+    assertEquals(List.of("data-differs n1"), command.taken);
+    pass(100, "fine", false);
+    alerter.announce(event);
+    webhook.problem = "";
+    pass(700, "fine", false);
+    assertEquals(List.of("data-differs n1"), command.taken);
+    assertEquals(command.taken, webhook.taken);
+    alerter.announce(event);
+    assertEquals(2, command.taken.size());
+  }
 }

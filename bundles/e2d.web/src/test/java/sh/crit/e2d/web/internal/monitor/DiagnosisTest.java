@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.MemberView;
@@ -166,5 +167,42 @@ class DiagnosisTest {
     assertTrue(cluster.state().isInCharge(node -> true));
     cluster.etcd(3, 3, 6, 10);
     assertFalse(cluster.state().isInCharge(node -> true));
+  }
+
+  private String causeWith(Ailment.Cause cause, String summary) {
+    cluster.ailments = List.of(new Ailment("n3", cause, summary, "mend it"));
+    return new Diagnosis(cluster.state()).headline().cause();
+  }
+
+  @Test
+  void anAilmentReplacesItsConsequencesAndKeepsItsCauseWhileTheyChange() {
+    assertEquals("member-sick n3", causeWith(Ailment.Cause.SLOW_DISK, "n3 takes 800 ms"));
+    cluster.etcds.remove(3);
+    assertEquals("member-sick n3", causeWith(Ailment.Cause.DISK_STALLED, "n3 stands still"));
+    assertHeadline("Degraded: n3 stands still.", "e2d status", "");
+    assertEquals(
+        "Mend it. Without n3, one more failure stops all writes.",
+        new Diagnosis(cluster.state()).headline().help());
+    assertEquals("data-differs n3", causeWith(Ailment.Cause.DATA_DIFFERS, "n3 differs"));
+  }
+
+  @Test
+  void aLastingAilmentHidesNoOtherTrouble() {
+    cluster.etcd(2, 2, 5, 80);
+    assertEquals("member-warning n3; space", causeWith(Ailment.Cause.CLOCK_SKEW, "n3 is early"));
+    assertHeadline("Degraded: n3 is early; the database of n2 is nearly full.", "e2d status", "n2");
+  }
+
+  @Test
+  void aLostQuorumStaysFirstWithItsCause() {
+    cluster.etcds.remove(3);
+    cluster.lose(2);
+    assertEquals("no-quorum", causeWith(Ailment.Cause.HUNG, "n3 hangs"));
+    assertHeadline(
+        "Waiting: this node sees no quorum, because n2 and n3 do not answer; n3 hangs.",
+        "systemctl start e2d",
+        "n2");
+    cluster.members.remove(2);
+    assertHeadline("Waiting: this node sees no quorum; n3 hangs.", "e2d status", "");
   }
 }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -94,14 +95,21 @@ class MonitorTest implements Gossip, Questions {
 
   @Test
   void onPlainGossipAPeerNeitherSilencesAnAlertNorWordsOne() {
+    sources.ailments =
+        List.of(
+            new Ailment("forged", Ailment.Cause.CRASH_LOOP, "forged", "forged"),
+            new Ailment("n3", Ailment.Cause.HUNG, "forged", "forged"));
     List<SentAlert> claims =
-        List.of(claim(Alert.CLUSTER, "member-lost n2"), claim(Alert.BACKUP, "backup-late"));
+        List.of(
+            claim(Alert.CLUSTER, "member-sick n3; member-lost n2"),
+            claim(Alert.BACKUP, "backup-late"));
     start(new NodeReport("", 0, null, null, "forged", "forged", false, true, claims, ""));
 
     await().atMost(LONG).until(() -> received.size() == 2);
 
     assertTrue(received.toString().contains("n2 does not answer"), received.toString());
     assertTrue(received.toString().contains("e2d status on n3"), received.toString());
+    assertTrue(received.toString().contains("n3 has an etcd that hangs"), received.toString());
     assertFalse(received.toString().contains("forged"), received.toString());
   }
 
@@ -110,7 +118,9 @@ class MonitorTest implements Gossip, Questions {
     Path events = Files.createDirectories(new NodeFiles(dir).history()).resolve("events.jsonl");
     assertEquals(0, new ProcessBuilder("mkfifo", events.toString()).start().waitFor());
     outOfMemory.set(true);
+    sources.situation = 26;
     start(NodeReport.NONE);
+    await().atMost(LONG).until(() -> received.toString().contains("n1 replaces its data"));
 
     await().atMost(LONG).until(() -> received.toString().contains("n2 does not answer"));
     await()

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -22,6 +23,7 @@ final class SampleCluster {
   NodeReport own = NodeReport.NONE;
   List<String> alarms = List.of();
   long revision = 10;
+  List<Ailment> ailments = List.of();
 
   SampleCluster() {
     for (int id = 1; id <= 3; id++) {
@@ -102,7 +104,7 @@ final class SampleCluster {
             alarms,
             alarms);
     return ClusterState.of(
-        new Sampler.Sample(status, listed),
+        new Sampler.Sample(status, listed).with(ailments),
         own,
         List.copyOf(peers.values()),
         url -> Optional.ofNullable(etcds.get(url.charAt("http://127.0.0.".length()) - '0')));

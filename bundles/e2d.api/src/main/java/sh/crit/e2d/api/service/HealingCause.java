@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Why a node has acted on a sick member by itself. */
-public enum Healing {
+public enum HealingCause {
   SICK_LEADER(23),
   HUNG_ETCD(24),
   USELESS_MEMBER(25),
@@ -13,12 +13,12 @@ public enum Healing {
 
   private final int situation;
 
-  Healing(int situation) {
+  HealingCause(int situation) {
     this.situation = situation;
   }
 
   /** The healing of which a decision is a step; empty if it is none, or only waits. */
-  public static Optional<Healing> of(ExplanationView decision) {
+  public static Optional<HealingCause> of(ExplanationView decision) {
     return Stream.of(values())
         .filter(each -> each.situation == decision.situation() && !decision.step().isEmpty())
         .findFirst();

@@ -1,0 +1,91 @@
+package sh.crit.e2d.core.internal.service;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.service.MemberView;
+
+/**
+ * Finds members that are far behind by their revisions alone, so also those whose node measures
+ * nothing or is down. The measure is time, because under load a healthy member trails by many
+ * revisions for a moment. Any thread.
+ */
+final class Stragglers {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final long RESOLUTION_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Revisions by the time at which some member was known to have them. */
+  private final NavigableMap<Long, Long> reached = new TreeMap<>();
+
+  private long clusterId;
+  private List<Ailment> found = List.of();
+
+  /** Takes note that a member of the cluster has this revision by now. */
+  synchronized void note(long cluster, long revision, long now) {
+    if (cluster != clusterId) {
+      clusterId = cluster;
+      reached.clear();
+      found = List.of();
+    }
+    if (reached.isEmpty()
+        || (now - reached.lastKey() >= RESOLUTION_NANOS
+            && revision > reached.lastEntry().getValue())) {
+      reached.put(now, revision);
+    }
+    // A question that is under way is judged by a revision from before it began.
+    Long needed = reached.floorKey(now - 2 * PATIENCE.toNanos());
+    if (needed != null) {
+      reached.headMap(needed).clear();
+    }
+  }
+
+  /** Judges the answers to questions that began at {@code asked} and have ended {@code now}. */
+  synchronized void judge(ClusterReading reading, List<MemberView> members, long asked, long now) {
+    long best =
+        members.stream().mapToLong(MemberView::revision).reduce(reading.revision(), Math::max);
+    // A recovered cluster keeps its ID, and may continue from an earlier revision.
+    reached.values().removeIf(revision -> revision > best);
+    note(reading.clusterId(), best, now);
+    Map.Entry<Long, Long> due = reached.floorEntry(asked - PATIENCE.toNanos());
+    found =
+        members.stream()
+            .filter(member -> due != null && member.answers() && member.revision() < due.getValue())
+            .map(member -> behind(member.name(), best - member.revision()))
+            .toList();
+  }
+
+  private static Ailment behind(String name, long revisions) {
+    return new Ailment(
+        name,
+        Ailment.Cause.BEHIND,
+        name
+            + " is more than "
+            + PATIENCE.toSeconds()
+            + " s behind the others, and lacks "
+            + revisions
+            + (revisions == 1 ? " revision" : " revisions"),
+        "check the disk and the network of " + name + ", and that e2d runs there");
+  }
+
+  /** Adds the last findings to other ailments, and keeps the most urgent one of each member. */
+  synchronized List<Ailment> addTo(List<Ailment> others) {
+    if (found.isEmpty()) {
+      return others;
+    }
+    List<Ailment> all = new ArrayList<>(others);
+    all.addAll(found);
+    all.sort(Comparator.comparing(Ailment::cause));
+    Set<String> named = new HashSet<>();
+    return all.stream()
+        .filter(each -> each.member().isEmpty() || named.add(each.member()))
+        .toList();
+  }
+}

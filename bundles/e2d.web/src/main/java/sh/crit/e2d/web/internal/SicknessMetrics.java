@@ -1,0 +1,159 @@
+package sh.crit.e2d.web.internal;
+
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.api.service.HealingCause;
+
+/** The ailments of the cluster, and this node's vitals and healings, as metrics. */
+final class SicknessMetrics {
+  private static final double MILLIS = 1000;
+  private static final double PERCENT = 100;
+
+  private final MetricsText metrics;
+
+  SicknessMetrics(MetricsText metrics) {
+    this.metrics = metrics;
+  }
+
+  void add(List<Ailment> ailments, Vitals vitals, List<ExplanationView> decisions) {
+    ailments(ailments);
+    healings(decisions);
+    disk(vitals.disk());
+    resources(vitals.processor(), vitals.ram());
+    progress(vitals.progress());
+    if (!vitals.equals(Vitals.NONE)) {
+      metrics.gauge(
+          "e2d_etcd_crashes",
+          "Exits of etcd since it last ran well for a while",
+          vitals.crashes().count());
+    }
+    Set<String> peers = new HashSet<>();
+    vitals.links().stream().filter(link -> peers.add(link.peerUrl())).forEach(this::link);
+    if (!vitals.comparison().versions().isEmpty()) {
+      metrics.gauge(
+          "e2d_data_versions",
+          "Versions of the data at the last comparison, 1 if all members agree",
+          vitals.comparison().versions().size());
+    }
+  }
+
+  /** The sentence is no label, because each change of its figures would begin another series. */
+  private void ailments(List<Ailment> ailments) {
+    ailments.stream()
+        .map(each -> Map.entry(each.member(), each.cause()))
+        .distinct()
+        .forEach(
+            each ->
+                metrics.labelled(
+                    "e2d_ailment",
+                    "1 for each ailment of a member",
+                    1,
+                    "member",
+                    each.getKey(),
+                    "cause",
+                    each.getValue().name()));
+  }
+
+  private void healings(List<ExplanationView> decisions) {
+    for (HealingCause healing : HealingCause.values()) {
+      healing
+          .lastIn(decisions)
+          .ifPresent(
+              step ->
+                  metrics.labelled(
+                      "e2d_healing_time_seconds",
+                      "When this node last acted on a sick member",
+                      "cause",
+                      healing.name(),
+                      Instant.parse(step.time()).toEpochMilli() / MILLIS));
+    }
+  }
+
+  private void disk(Vitals.Disk disk) {
+    known("e2d_disk_sync_seconds", "The median time of a sync", disk.syncMillis(), MILLIS);
+    if (!disk.equals(Vitals.Disk.NONE)) {
+      known(
+          "e2d_disk_stalled_seconds",
+          "For how long a write has been waiting",
+          disk.stalledMillis(),
+          MILLIS);
+      metrics.gauge("e2d_disk_failing", "Whether writes fail", disk.failure().isEmpty() ? 0 : 1);
+    }
+  }
+
+  private void resources(Vitals.Processor processor, Vitals.Ram ram) {
+    known(
+        "e2d_etcd_cpu_wait_ratio",
+        "The share of the time in which etcd waits for a processor",
+        processor.waitPercent(),
+        PERCENT);
+    known(
+        "e2d_etcd_cpu_slowdown",
+        "The time that etcd runs or waits, divided by the time that it runs",
+        processor.slowdown(),
+        1);
+    if (processor.waitPercent() != Vitals.UNKNOWN) {
+      metrics.gauge(
+          "e2d_etcd_cpu_throttled",
+          "Whether the limit of its control group makes etcd wait",
+          processor.throttled() ? 1 : 0);
+    }
+    known("e2d_memory_limit_bytes", "The memory that etcd may use", ram.limitBytes(), 1);
+    known(
+        "e2d_memory_used_ratio",
+        "The share of that memory that the kernel cannot reclaim",
+        ram.usedPercent(),
+        PERCENT);
+  }
+
+  private void progress(Vitals.Progress progress) {
+    known(
+        "e2d_etcd_silent_seconds",
+        "For how long etcd has not answered",
+        progress.silentMillis(),
+        MILLIS);
+    known(
+        "e2d_etcd_behind_seconds",
+        "For how long etcd has lacked a revision of another member",
+        progress.behindMillis(),
+        MILLIS);
+    known("e2d_etcd_behind_revisions", "Revisions that etcd lacks", progress.behindRevisions(), 1);
+  }
+
+  private void link(Vitals.Link link) {
+    metrics.labelled(
+        "e2d_peer_unreachable_ports",
+        "Ports of another node that this one cannot reach",
+        "peer",
+        link.peerUrl(),
+        link.unreachable().size());
+    if (link.roundTripMillis() != Vitals.UNKNOWN) {
+      metrics.labelled(
+          "e2d_peer_round_trip_seconds",
+          "The shortest of the last round trips to another node",
+          "peer",
+          link.peerUrl(),
+          link.roundTripMillis() / MILLIS);
+    }
+    if (link.clockAheadMillis() != 0) {
+      metrics.labelled(
+          "e2d_peer_clock_ahead_seconds",
+          "By how much the clock of another node is at least ahead, or behind if negative",
+          "peer",
+          link.peerUrl(),
+          link.clockAheadMillis() / MILLIS);
+    }
+  }
+
+  private void known(String name, String help, long figure, double perUnit) {
+    if (figure != Vitals.UNKNOWN) {
+      metrics.gauge(name, help, figure / perUnit);
+    }
+  }
+}

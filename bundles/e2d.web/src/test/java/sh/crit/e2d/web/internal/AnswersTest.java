@@ -1,0 +1,32 @@
+package sh.crit.e2d.web.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.Ailment;
+
+class AnswersTest {
+  private final FakeSources sources = new FakeSources();
+
+  private boolean isReady(String member, Ailment.Cause cause) {
+    sources.ailments = List.of(new Ailment(member, cause, "its summary", ""));
+    return new Answers(sources, "1", Duration.ZERO).of("/ready").code() == Answer.OK;
+  }
+
+  @Test
+  void ofAllAilmentsOnlyItsOwnWrongDataMakesAMemberUnready() {
+    for (Ailment.Cause cause : Ailment.Cause.values()) {
+      assertEquals(cause != Ailment.Cause.DATA_DIFFERS, isReady("n1", cause), cause.name());
+      assertTrue(isReady("n3", cause) && isReady("", cause), cause.name());
+    }
+  }
+
+  @Test
+  void readinessDoesNotWaitForOtherMembers() {
+    assertTrue(isReady("n3", Ailment.Cause.HUNG));
+    assertEquals(0, sources.statusAsked.get());
+  }
+}
