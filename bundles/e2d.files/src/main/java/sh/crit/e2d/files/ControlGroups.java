@@ -1,7 +1,6 @@
 package sh.crit.e2d.files;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +21,7 @@ public final class ControlGroups {
       List.of("anon", "shmem", "slab_unreclaimable", "kernel_stack", "pagetables", "sock");
 
   private final Path proc;
+  private final KernelFile membership;
   private final List<Path> memory;
   private final List<Path> processor;
 
@@ -35,7 +35,8 @@ public final class ControlGroups {
 
   /** Finds the groups of a process in a directory that has the form of /proc. */
   public ControlGroups(Path proc, long pid) {
-    List<String> groups = ListedDisk.lines(proc.resolve(pid + "/cgroup"));
+    this.membership = KernelFile.read(proc.resolve(pid + "/cgroup"));
+    List<String> groups = membership.text().lines().toList();
     List<MountPoint> mounts = MountPoint.read(proc.resolve("self/mountinfo"));
     this.proc = proc;
     this.memory = directories("memory", groups, mounts);
@@ -44,6 +45,22 @@ public final class ControlGroups {
 
   public static ControlGroups of(long pid) {
     return new ControlGroups(Path.of("/proc"), pid);
+  }
+
+  /** The groups of a process, if it lives and is in others than these. */
+  public Optional<ControlGroups> othersOf(long pid) {
+    KernelFile now = KernelFile.read(proc.resolve(pid + "/cgroup"));
+    if (now.equals(membership)) {
+      return Optional.empty();
+    }
+    ControlGroups others = new ControlGroups(proc, pid);
+    // A process that is ending has no memory any more, and version 1 lists it in the root group.
+    boolean lives = KernelFile.read(proc.resolve(pid + "/statm")).number().orElse(0) > 0;
+    return lives ? Optional.of(others) : Optional.empty();
+  }
+
+  Path proc() {
+    return proc;
   }
 
   /** The directory of the group, and then those of its parents. */
@@ -121,13 +138,32 @@ public final class ControlGroups {
         .findFirst();
   }
 
-  /** For how long limits of processor time have held the group up; zero if that is not known. */
-  public Duration throttled() {
+  /**
+   * How much limits of processor time have held the group up so far.
+   *
+   * @param nanos summed over all processors
+   * @param periodNanos the length of all periods in which that happened
+   */
+  record Throttling(long nanos, long periodNanos) {}
+
+  Throttling throttling() {
     long nanos = 0;
+    long periodMicros = 0;
     for (Path group : processor) {
       KernelFile stat = KernelFile.read(group.resolve("cpu.stat"));
-      nanos += stat.number("throttled_time").orElse(stat.number("throttled_usec").orElse(0) * 1000);
+      long periods = stat.number("nr_throttled").orElse(0);
+      if (periods > 0) {
+        nanos +=
+            stat.number("throttled_time").orElse(stat.number("throttled_usec").orElse(0) * 1000);
+        periodMicros += periods * periodMicros(group);
+      }
     }
-    return Duration.ofNanos(nanos);
+    return new Throttling(nanos, periodMicros * 1000);
+  }
+
+  private static long periodMicros(Path group) {
+    return KernelFile.read(group.resolve("cpu.max"))
+        .secondNumber()
+        .orElseGet(() -> KernelFile.read(group.resolve("cpu.cfs_period_us")).number().orElse(0));
   }
 }

@@ -22,6 +22,12 @@ record KernelFile(String text) {
     return numberAt(0);
   }
 
+  /** The number after the first space. */
+  OptionalLong secondNumber() {
+    int space = text.indexOf(' ');
+    return space < 0 ? OptionalLong.empty() : numberAt(space);
+  }
+
   /** The number in the line that begins with a name and a space. */
   OptionalLong number(String name) {
     int line = ("\n" + text).indexOf("\n" + name + " ");

@@ -79,6 +79,16 @@ public final class ProcessInfo {
     return ofThreads("stat").anyMatch(text -> text.contains(") D "));
   }
 
+  /** Whether one of its threads runs or waits for a processor. */
+  public boolean isRunnable() {
+    return ofThreads("stat").anyMatch(text -> text.contains(") R "));
+  }
+
+  /** Whether a signal has stopped it. A debugger that holds it does not count. */
+  public boolean isSuspended() {
+    return state() == 'T';
+  }
+
   private Stream<String> ofThreads(String file) {
     return Stream.ofNullable(directory.resolve("task").toFile().list())
         .flatMap(Arrays::stream)
@@ -100,9 +110,14 @@ public final class ProcessInfo {
     return counted("io", "wchar");
   }
 
+  /** The bytes that it has read from disks. */
+  public long bytesReadFromDisk() {
+    return counted("io", "read_bytes");
+  }
+
   /** The bytes that it has read from disks, and the most that it has held in memory. */
   public long bytesLoaded() {
-    return counted("io", "read_bytes") + counted("status", "VmHWM") * 1024;
+    return bytesReadFromDisk() + counted("status", "VmHWM") * 1024;
   }
 
   /** The processor time that it has used. */

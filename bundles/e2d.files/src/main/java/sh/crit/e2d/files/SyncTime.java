@@ -28,11 +28,18 @@ public final class SyncTime {
     block.putLong(0, ThreadLocalRandom.current().nextLong());
     try (FileChannel channel = FileChannel.open(file, CREATE, WRITE, NOFOLLOW_LINKS)) {
       long start = System.nanoTime();
+      long waited = waitedForProcessor();
       while (block.hasRemaining()) {
         channel.write(block);
       }
       channel.force(false);
-      return Duration.ofNanos(System.nanoTime() - start);
+      waited = waitedForProcessor() - waited;
+      return Duration.ofNanos(Math.max(1, System.nanoTime() - start - Math.max(0, waited)));
     }
+  }
+
+  /** A busy processor must not look like a slow disk. */
+  private static long waitedForProcessor() {
+    return KernelFile.read(Path.of("/proc/thread-self/schedstat")).secondNumber().orElse(0);
   }
 }

@@ -30,4 +30,22 @@ public interface EtcdStatistics {
    */
   List<String> metrics(String endpoint, List<String> prefixes, Duration silence)
       throws E2dException;
+
+  /**
+   * Finds out whether a member is to blame for a missing status. Asks over a new connection and
+   * without a login, because a login needs a quorum.
+   */
+  default Reaction reaction(String endpoint, Duration deadline) {
+    return Reaction.UNKNOWN;
+  }
+
+  /** What became of a request for a member's status. */
+  enum Reaction {
+    /** It has answered, perhaps with an error. */
+    ANSWER,
+    /** It was connected, this process was ready for its answer, and none came. */
+    SILENCE,
+    /** The network, TLS or this process has failed. */
+    UNKNOWN
+  }
 }

@@ -66,6 +66,11 @@ final class GuardedProcess implements EtcdProcess {
   }
 
   @Override
+  public void abort() throws E2dException {
+    process.abort();
+  }
+
+  @Override
   public synchronized void permitRestart(RestartPermit permit) throws E2dException {
     if (!standby.guardsStart() && !process.isReadOnly()) {
       process.permitRestart(permit);

@@ -1,5 +1,6 @@
 package sh.crit.e2d.vitals.internal;
 
+import java.nio.file.Path;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -7,6 +8,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.Designate;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
@@ -16,6 +18,8 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.vitals.VitalsSource;
 import sh.crit.e2d.vitals.internal.links.LinkWatch;
+import sh.crit.e2d.vitals.internal.local.EtcdAsker;
+import sh.crit.e2d.vitals.internal.local.LocalVitals;
 
 /** Starts the measurements and collects their figures. They begin anew when a service changes. */
 @Component(
@@ -31,16 +35,25 @@ public final class VitalsComponent implements VitalsSource, WarningSource {
   @Reference Questions questions;
 
   private Vitals.Timers timers;
+  private LocalVitals local;
   private LinkWatch links;
 
   @Activate
   void activate(VitalsConfig config) {
     timers = new Vitals.Timers(config.heartbeatMillis(), config.electionMillis());
+    local =
+        new LocalVitals(
+            new NodeFiles(Path.of(config.dataDir())),
+            timers,
+            process,
+            new EtcdAsker(cluster, statistics, config.clientUrl()),
+            gossip);
     links = LinkWatch.start(gossip, questions);
   }
 
   @Deactivate
   void close() {
+    local.close();
     links.close();
   }
 
@@ -53,11 +66,11 @@ public final class VitalsComponent implements VitalsSource, WarningSource {
   public Vitals vitals() {
     return new Vitals(
         timers,
-        Vitals.Disk.NONE,
-        Vitals.Processor.NONE,
-        Vitals.Ram.NONE,
-        Vitals.Progress.NONE,
-        Vitals.Crashes.NONE,
+        local.disk(),
+        local.processor(),
+        local.ram(),
+        local.progress(),
+        local.crashes(),
         links.links(),
         Vitals.Comparison.NONE);
   }

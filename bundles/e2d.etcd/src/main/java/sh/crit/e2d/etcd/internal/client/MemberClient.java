@@ -3,6 +3,8 @@ package sh.crit.e2d.etcd.internal.client;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.StatusRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -14,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +26,7 @@ import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
 
 /**
  * jetcd's client for one member, with its connection. It serves one caller at a time; any thread
@@ -36,6 +40,9 @@ public final class MemberClient implements AutoCloseable {
 
   /** Stands for this member wherever jetcd asks for an endpoint. It has no address. */
   public static final String TARGET = "ip://member/";
+
+  /** A process that is later than this may have missed an answer. */
+  private static final Duration OWN_DELAY = Duration.ofMillis(500);
 
   private final ManagedChannel connection;
   private final Channel channel;
@@ -141,6 +148,34 @@ public final class MemberClient implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw Status.CANCELLED.withCause(e).asRuntimeException();
     }
+  }
+
+  /** Asks for the status without the user's token, and finds out whose fault a failure is. */
+  Reaction reaction(Duration time) {
+    Deadline punctual = Deadline.after(time.plus(OWN_DELAY));
+    try {
+      var unused =
+          MaintenanceGrpc.newBlockingStub(connection)
+              .withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS)
+              .status(StatusRequest.getDefaultInstance());
+      return Reaction.ANSWER;
+    } catch (StatusRuntimeException e) {
+      // The member knows the deadline too, and may end the call itself just before it.
+      if (punctual.leftNanos() > OWN_DELAY.plus(time.dividedBy(10)).toNanos()) {
+        return isConnected() && EtcdErrors.isAnswer(e.getStatus())
+            ? Reaction.ANSWER
+            : Reaction.UNKNOWN;
+      }
+      return isListening() && !punctual.hasPassed() ? Reaction.SILENCE : Reaction.UNKNOWN;
+    }
+  }
+
+  /** Whether the socket is connected, and the thread that reads from it is not held up. */
+  private boolean isListening() {
+    NioSocketChannel open = socket;
+    return open != null
+        && open.isActive()
+        && open.eventLoop().submit(() -> {}).awaitUninterruptibly(OWN_DELAY.toMillis());
   }
 
   boolean isConnected() {

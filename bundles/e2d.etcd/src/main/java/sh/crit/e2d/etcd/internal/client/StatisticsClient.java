@@ -60,6 +60,15 @@ final class StatisticsClient implements EtcdStatistics {
     }
   }
 
+  @Override
+  public Reaction reaction(String endpoint, Duration deadline) {
+    try (MemberClient client = channels.open(endpoint, Deadline.after(deadline))) {
+      return client.reaction(deadline);
+    } catch (E2dException e) {
+      return Reaction.UNKNOWN;
+    }
+  }
+
   private static List<String> select(BufferedReader answer, List<String> prefixes)
       throws IOException {
     String line = answer.readLine();

@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.process;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -110,6 +111,30 @@ final class ChildProcess {
     }
     kill();
     return awaitEnd(killTimeout);
+  }
+
+  /**
+   * Sends SIGQUIT, at which etcd prints its stacks and ends, and SIGCONT in case it is suspended.
+   * Java cannot send these itself. Returns whether they may have been sent.
+   */
+  boolean quit() throws InterruptedException {
+    if (!alive()) {
+      return false;
+    }
+    try {
+      Process shell =
+          new ProcessBuilder("/bin/sh", "-c", "kill -s QUIT " + pid() + "; kill -s CONT " + pid())
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      try {
+        return shell.waitFor(KILL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      } finally {
+        shell.destroyForcibly();
+      }
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Sends SIGKILL; returns whether that was possible. */

@@ -124,16 +124,46 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
         if (!timeout.isZero()) {
           LOGGER.atWarn().addKeyValue("pid", state.pid()).log("etcd does not stop: killing it");
         }
-        current.process().kill();
-        if (!current.awaitEnd(ChildProcess.KILL_TIMEOUT)) {
-          throw failed(current, "etcd, process " + current.process().pid() + ", cannot be stopped");
-        }
+        kill(current);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw failed(monitor, "interrupted while waiting for etcd to end");
     } finally {
       order.unlock();
+    }
+  }
+
+  @Override
+  public void abort() throws E2dException {
+    order.lock();
+    try {
+      ProcessMonitor current = monitor;
+      if (current == null || !state.running()) {
+        return;
+      }
+      current.markAborting();
+      StackDump dump = new StackDump(logs.current());
+      try {
+        if (!current.process().quit() || !current.awaitEnd(StackDump.TIMEOUT)) {
+          kill(current);
+        }
+      } finally {
+        dump.keep();
+      }
+    } catch (InterruptedException e) {
+      monitor.process().kill();
+      Thread.currentThread().interrupt();
+      throw failed(monitor, "interrupted while waiting for etcd to end");
+    } finally {
+      order.unlock();
+    }
+  }
+
+  private static void kill(ProcessMonitor current) throws E2dException, InterruptedException {
+    current.process().kill();
+    if (!current.awaitEnd(ChildProcess.KILL_TIMEOUT)) {
+      throw failed(current, "etcd, process " + current.process().pid() + ", cannot be stopped");
     }
   }
 

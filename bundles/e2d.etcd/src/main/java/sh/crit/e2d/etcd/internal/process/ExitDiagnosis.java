@@ -88,6 +88,7 @@ public final class ExitDiagnosis {
   private String lastFatal = "";
   private String lastSignal = "";
   private String lastLine = "";
+  private boolean quit;
 
   /**
    * Explains the end of an etcd that was not monitored.
@@ -106,7 +107,9 @@ public final class ExitDiagnosis {
 
   /** Evaluates a line. */
   void accept(LogLine line) {
-    if (line.message().isBlank()) {
+    // The stack dump that follows is no reason, whatever words it contains.
+    quit |= line.level() == LogLine.Level.RAW && line.message().startsWith("SIGQUIT: ");
+    if (quit || line.message().isBlank()) {
       return;
     }
     lastLine = line.summary();
@@ -171,6 +174,9 @@ public final class ExitDiagnosis {
     }
     if (bestRule != Integer.MAX_VALUE) {
       return explained(code, fullDisk);
+    }
+    if (quit) {
+      return new EtcdExit(Reason.KILLED, code, "received signal quit");
     }
     // When etcd ends by itself, it logs a panic or a fatal entry.
     boolean silent = lastFatal.isEmpty() && (code > SIGNALLED || code == -1);

@@ -48,6 +48,7 @@ final class ProcessMonitor {
   private volatile boolean exited;
   private final AtomicLong lines = new AtomicLong();
   private volatile boolean stopping;
+  private volatile boolean aborting;
   private volatile boolean abandoned;
   private boolean replaying;
 
@@ -93,6 +94,12 @@ final class ProcessMonitor {
   /** Marks a later end of the process as requested. */
   void markStopping() {
     stopping = true;
+  }
+
+  /** The same, and leaves the stack dump that follows in the log file, without forwarding it. */
+  void markAborting() {
+    stopping = true;
+    aborting = true;
   }
 
   /** Waits until the end was noticed and reported; returns whether it was. */
@@ -187,7 +194,7 @@ final class ProcessMonitor {
   private void drainAndRotate() {
     try {
       drain();
-      if (ended.getCount() > 0) {
+      if (ended.getCount() > 0 && !aborting) {
         files.bound(tail, this::drain);
       }
     } catch (IOException e) {
@@ -218,7 +225,7 @@ final class ProcessMonitor {
     }
     lines.incrementAndGet();
     reading.progress();
-    if (!replaying) {
+    if (!replaying && !(aborting && line.level() == LogLine.Level.RAW)) {
       forward(line);
     }
   }

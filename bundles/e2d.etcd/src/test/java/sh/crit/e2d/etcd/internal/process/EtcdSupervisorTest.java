@@ -109,6 +109,22 @@ class EtcdSupervisorTest {
   }
 
   @Test
+  void keepsTheStacksOfASuspendedEtcdThatItAborts() throws Exception {
+    EtcdSupervisor supervisor = node.serving();
+    Path stacks = Files.writeString(node.files.logs().resolve("etcd.stacks"), "earlier");
+    signal("STOP", supervisor.state().pid());
+
+    supervisor.abort();
+    supervisor.abort();
+
+    assertEquals(Reason.STOPPED, supervisor.state().lastExit().orElseThrow().reason());
+    assertTrue(Files.readString(stacks).contains("(*EtcdServer).run"));
+    assertEquals("earlier", Files.readString(stacks.resolveSibling("etcd.stacks.1")));
+    Files.writeString(stacks, Files.readString(stacks) + "crc mismatch\n");
+    assertEquals(Reason.KILLED, ExitDiagnosis.explain(stacks, 2).reason());
+  }
+
+  @Test
   void noticesAForeignKill() throws Exception {
     EtcdSupervisor supervisor = node.serving();
     CountDownLatch told = new CountDownLatch(1);

@@ -1,0 +1,31 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * A clock that leaves out the times in which this process did not run. It takes every long gap
+ * between two readings for such a time, so a loop that never blocks has to read it. Any thread.
+ */
+final class AwakeClock {
+  private static final long LONGEST_GAP_NANOS = Duration.ofSeconds(4).toNanos();
+
+  private final LongSupplier nanos;
+  private long last;
+  private long awake;
+
+  AwakeClock(LongSupplier nanos) {
+    this.nanos = nanos;
+    this.last = nanos.getAsLong();
+  }
+
+  synchronized long millis() {
+    long now = nanos.getAsLong();
+    if (now - last <= LONGEST_GAP_NANOS) {
+      awake += now - last;
+    }
+    last = now;
+    return TimeUnit.NANOSECONDS.toMillis(awake);
+  }
+}

@@ -1,0 +1,82 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.util.Optional;
+import sh.crit.e2d.api.model.EtcdExit;
+import sh.crit.e2d.api.model.EtcdExit.Reason;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.api.model.Vitals.Crashes;
+import sh.crit.e2d.api.model.Vitals.Progress;
+
+/** Counts and explains the exits of etcd that nobody asked for. One thread at a time. */
+final class CrashCounter {
+  private static final long WELL_MILLIS = 60_000;
+
+  /** An etcd that has not been started for so long is in no loop. */
+  private static final long GIVEN_UP_MILLIS = 600_000;
+
+  /** The kernel counts a kill before the process has ended and its log was read. */
+  private static final long KILL_TO_EXIT_MILLIS = 15_000;
+
+  private static final int LONGEST_LINE = 200;
+
+  private Optional<EtcdProcessState> last = Optional.empty();
+  private Crashes crashes = Crashes.NONE;
+  private long changedAt;
+  private long unwellAt;
+  private long memoryBlamedUntil;
+
+  /** Notes that the kernel has killed a process of etcd's control group for lack of memory. */
+  void killedForMemory(long now) {
+    memoryBlamedUntil = now + KILL_TO_EXIT_MILLIS;
+  }
+
+  /** Takes the state of etcd, regularly and at each change. */
+  Crashes next(long now, EtcdProcessState state, Progress progress) {
+    if (!last.equals(Optional.of(state))) {
+      if (!state.running() || last.map(EtcdProcessState::running).orElse(true)) {
+        state.lastExit().ifPresent(exit -> count(now, exit));
+      }
+      last = Optional.of(state);
+      changedAt = now;
+      unwellAt = now;
+    }
+    boolean serves = progress.served() && progress.silentMillis() <= 0;
+    boolean awaitsQuorum =
+        !progress.served() && progress.answersPeers() && progress.idleMillis() > 0;
+    if (!serves && !awaitsQuorum) {
+      unwellAt = now;
+    }
+    if (state.running() ? now - unwellAt >= WELL_MILLIS : now - changedAt >= GIVEN_UP_MILLIS) {
+      crashes = Crashes.NONE;
+    }
+    return crashes;
+  }
+
+  private void count(long now, EtcdExit exit) {
+    if (exit.reason() == Reason.REMOVED) {
+      crashes = Crashes.NONE;
+    } else if (exit.reason() != Reason.STOPPED) {
+      boolean forMemory =
+          exit.reason() == Reason.KILLED && exit.detail().isEmpty() && now < memoryBlamedUntil;
+      crashes = new Crashes(crashes.count() + 1, forMemory, forMemory ? "" : cause(exit));
+    }
+    memoryBlamedUntil = 0;
+  }
+
+  private static String cause(EtcdExit exit) {
+    if (exit.detail().contains("read-only file system")) {
+      return "its disk is read-only";
+    }
+    String line = exit.detail().replaceAll("\\p{Cntrl}", " ");
+    return switch (exit.reason()) {
+      case DISK_FULL -> "its disk is full";
+      case KILLED -> "a signal ended it";
+      default ->
+          line.isBlank()
+              ? "it ended without a message"
+              : "it ended with \""
+                  + line.substring(0, Math.min(line.length(), LONGEST_LINE))
+                  + "\"";
+    };
+  }
+}

@@ -1,0 +1,101 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.model.Vitals.Disk;
+import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.files.SyncTime;
+
+/**
+ * Writes to the disk of the data directory. {@link #measure} blocks with the disk, and so has a
+ * thread of its own. The figures can be read from any thread meanwhile.
+ */
+final class DiskProbe {
+  /** etcd ignores files with this ending in the directory of its log. */
+  private static final String FILE = "sync-probe.tmp";
+
+  /** Other failures, such as a lack of file descriptors, say nothing about the disk. */
+  private static final Pattern OF_DISK =
+      Pattern.compile(
+          "No space|[Qq]uota|Read-only|Input/output|I/O error|needs cleaning|Stale|not connected");
+
+  private static final long NOT_WRITING = Long.MAX_VALUE;
+
+  private final NodeFiles files;
+  private final LongSupplier clock;
+  private final RecentSyncs syncs;
+  private String lastFailure = "";
+  private volatile String failure = "";
+  private volatile long writingSince = NOT_WRITING;
+  private volatile long databaseBytes = Vitals.UNKNOWN;
+
+  DiskProbe(NodeFiles files, Timers timers, LongSupplier clock) {
+    this.files = files;
+    this.clock = clock;
+    this.syncs = new RecentSyncs(timers);
+  }
+
+  /**
+   * Writes once.
+   *
+   * @param serving whether etcd serves; at other times its directories may be on the move
+   */
+  void measure(boolean serving) {
+    String reason = "";
+    writingSince = clock.getAsLong();
+    try {
+      long size = files.database().toFile().length();
+      databaseBytes = size > 0 ? size : Vitals.UNKNOWN;
+      Path wal = files.member().resolve("wal");
+      Duration own = sync(files.home());
+      syncs.add(serving && isOnAnotherDisk(wal) ? sync(wal) : own);
+    } catch (IOException e) {
+      syncs.clear();
+      reason = OF_DISK.matcher(FileErrors.reason(e)).find() ? FileErrors.reason(e) : "";
+    } finally {
+      writingSince = NOT_WRITING;
+    }
+    failure = lastFailure.isEmpty() ? "" : reason;
+    lastFailure = reason;
+  }
+
+  private static Duration sync(Path directory) throws IOException {
+    if (directory.toFile().getUsableSpace() > 0) {
+      return SyncTime.measure(directory.resolve(FILE));
+    }
+    // A full disk still lets a block be overwritten, so only a new file tells.
+    Path fresh = directory.resolve("new-" + FILE);
+    try {
+      return SyncTime.measure(fresh);
+    } finally {
+      Files.deleteIfExists(fresh);
+    }
+  }
+
+  private boolean isOnAnotherDisk(Path directory) throws IOException {
+    return Files.isDirectory(directory)
+        && !Files.getAttribute(directory, "unix:dev")
+            .equals(Files.getAttribute(files.home(), "unix:dev"));
+  }
+
+  boolean isSuspect() {
+    return syncs.areSuspect();
+  }
+
+  /** The figures, with the time of a stall in whole seconds. */
+  Disk disk() {
+    long now = clock.getAsLong();
+    return new Disk(syncs.median(), Math.max(0, now - writingSince) / 1000 * 1000, failure);
+  }
+
+  long databaseBytes() {
+    return databaseBytes;
+  }
+}

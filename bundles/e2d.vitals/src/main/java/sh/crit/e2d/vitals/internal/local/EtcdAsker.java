@@ -1,0 +1,41 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
+
+/**
+ * The questions to this node's etcd. On a standby, the client sends them past the read-only proxy.
+ */
+public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String clientUrl)
+    implements ProgressMeter.Asker {
+  private static final Duration USUAL = Duration.ofSeconds(2);
+  private static final Duration PATIENT = Duration.ofSeconds(3);
+
+  @Override
+  public Optional<MemberStatus> status() {
+    try {
+      return Optional.of(cluster.status(clientUrl, USUAL));
+    } catch (E2dException e) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public Reaction reaction() {
+    return statistics.reaction(clientUrl, PATIENT);
+  }
+
+  List<String> syncMetrics() {
+    try {
+      return statistics.metrics(clientUrl, WalSyncs.METRICS, USUAL);
+    } catch (E2dException e) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.api.model.Vitals.Crashes;
+import sh.crit.e2d.api.model.Vitals.Processor;
+import sh.crit.e2d.api.model.Vitals.Progress;
+import sh.crit.e2d.api.model.Vitals.Ram;
+import sh.crit.e2d.files.ControlGroups;
+import sh.crit.e2d.files.ProcessorUse;
+
+/**
+ * What the kernel counts about etcd, from one process to the next and in between. Any thread;
+ * nothing here waits for a disk or for etcd.
+ */
+final class KernelMeters {
+  private final RamMeter ramMeter = new RamMeter();
+  private final CrashCounter crashCounter = new CrashCounter();
+  private ProcessorMeter processorMeter = new ProcessorMeter();
+  private ControlGroups groups;
+  private OptionalLong kills;
+  private long pid;
+  private volatile Processor processor = Processor.NONE;
+  private volatile Ram ram = Ram.NONE;
+  private volatile Crashes crashes = Crashes.NONE;
+
+  /** Begins with the groups in which a new etcd would start. */
+  KernelMeters(ControlGroups groups) {
+    this.groups = groups;
+    this.kills = groups.killsForMemory();
+  }
+
+  synchronized void measure(
+      long now, EtcdProcessState state, Progress progress, long databaseBytes) {
+    OptionalLong before = kills;
+    kills = groups.killsForMemory();
+    if (kills.orElse(0) > before.orElse(Long.MAX_VALUE)) {
+      crashCounter.killedForMemory(now);
+    }
+    crashes = crashCounter.next(now, state, progress);
+    Optional<ControlGroups> others =
+        state.running() ? groups.othersOf(state.pid()) : Optional.empty();
+    if (others.isPresent()) {
+      groups = others.get();
+      kills = groups.killsForMemory();
+    }
+    if (others.isPresent() || pid != state.pid()) {
+      pid = state.pid();
+      processorMeter = new ProcessorMeter();
+    }
+    processor =
+        state.running() ? processorMeter.next(now, new ProcessorUse(pid, groups)) : Processor.NONE;
+    ram = ramMeter.next(groups.memory(), databaseBytes);
+  }
+
+  Processor processor() {
+    return processor;
+  }
+
+  Ram ram() {
+    return ram;
+  }
+
+  Crashes crashes() {
+    return crashes;
+  }
+}

@@ -1,0 +1,163 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.Vitals.Crashes;
+import sh.crit.e2d.api.model.Vitals.Disk;
+import sh.crit.e2d.api.model.Vitals.Processor;
+import sh.crit.e2d.api.model.Vitals.Progress;
+import sh.crit.e2d.api.model.Vitals.Ram;
+import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.files.ControlGroups;
+import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.notice.Loop;
+
+/**
+ * Measures this machine and its etcd. Whatever can block has a loop of its own, so that the other
+ * figures stay current. They can be read at once from any thread.
+ */
+public final class LocalVitals implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalVitals.class);
+  private static final Duration SOON = Duration.ofSeconds(1);
+  private static final Duration USUAL = Duration.ofMillis(2_500);
+  private static final Duration SELDOM = Duration.ofSeconds(5);
+  private static final Duration SIGHTING_LIFETIME = Duration.ofSeconds(30);
+
+  /** An etcd that waits so much for a processor measures that wait in its syncs too. */
+  private static final long STARVED_PERCENT = 50;
+
+  // A disk that stands still is a finding, and no failure of the loop that waits for it.
+  private final Loop diskLoop = new Loop("the measuring of the disk", Loop.UNLIMITED, LOG::error);
+  private final Loop walLoop = new Loop("the measuring of etcd's syncs", Loop.BRIEF, LOG::error);
+  private final Loop kernelLoop =
+      new Loop("the measuring of processor and memory", Loop.BRIEF, LOG::error);
+  private final Loop progressLoop =
+      new Loop("the measuring of etcd's progress", Loop.BRIEF, LOG::error);
+  private final AwakeClock clock = new AwakeClock(System::nanoTime);
+  private final KernelMeters kernel =
+      new KernelMeters(ControlGroups.of(ProcessHandle.current().pid()));
+  private final SteadyFigure syncMillis = new SteadyFigure();
+  private final NodeFiles files;
+  private final Timers timers;
+  private final EtcdProcess process;
+  private final EtcdAsker asker;
+  private final Gossip gossip;
+  private final DiskProbe probe;
+  private final WalSyncs wal;
+  private final EtcdProcess.Subscription changes;
+  private volatile Optional<ProgressMeter> meter = Optional.empty();
+
+  /** Begins to measure. */
+  public LocalVitals(
+      NodeFiles files, Timers timers, EtcdProcess process, EtcdAsker asker, Gossip gossip) {
+    this.files = files;
+    this.timers = timers;
+    this.process = process;
+    this.asker = asker;
+    this.gossip = gossip;
+    this.probe = new DiskProbe(files, timers, clock::millis);
+    this.wal = new WalSyncs(timers, clock::millis);
+    this.changes =
+        process.onChange(
+            () -> {
+              kernelLoop.wake();
+              progressLoop.wake();
+            });
+    diskLoop.start(
+        "e2d-vitals-disk",
+        Duration.ZERO,
+        () -> probe.isSuspect() ? SOON : USUAL,
+        () -> probe.measure(progress().served()));
+    walLoop.start("e2d-vitals-wal", USUAL, () -> wal.isSuspect() ? SOON : USUAL, this::measureWal);
+    kernelLoop.start(
+        "e2d-vitals-kernel",
+        Duration.ZERO,
+        USUAL,
+        () -> kernel.measure(clock.millis(), process.state(), progress(), probe.databaseBytes()));
+    progressLoop.start(
+        "e2d-vitals-progress",
+        Duration.ZERO,
+        () -> meter.filter(ProgressMeter::isSuspect).isPresent() ? SOON : SELDOM,
+        this::measureProgress);
+  }
+
+  private void measureWal() {
+    Optional<ProgressMeter> etcd = current().filter(of -> of.progress().served());
+    if (etcd.isEmpty() || processor().waitPercent() >= STARVED_PERCENT) {
+      wal.forget();
+    } else {
+      wal.measure(
+          etcd.get().index(),
+          ProcessInfo.of(etcd.get().handle())::waitsForDisk,
+          asker::syncMetrics);
+    }
+  }
+
+  private void measureProgress() {
+    EtcdProcessState state = process.state();
+    if (!state.running()) {
+      meter = Optional.empty();
+    } else if (current().isEmpty()) {
+      meter =
+          ProcessHandle.of(state.pid())
+              .map(
+                  handle ->
+                      new ProgressMeter(
+                          handle, files.database().getParent(), asker, clock::millis));
+    }
+    meter.ifPresent(of -> of.measure(dataOfOthers()));
+  }
+
+  private List<DataDescriptor> dataOfOthers() {
+    return gossip.sightings().stream()
+        .filter(peer -> System.nanoTime() - peer.heardNanos() < SIGHTING_LIFETIME.toNanos())
+        .map(PeerSighting::info)
+        .filter(NodeInfo::etcdRunning)
+        .map(NodeInfo::data)
+        .toList();
+  }
+
+  /** The figures of one process must never be taken for those of the next. */
+  private Optional<ProgressMeter> current() {
+    return meter.filter(of -> of.handle().pid() == process.state().pid());
+  }
+
+  public synchronized Disk disk() {
+    Disk own = probe.disk();
+    long millis = Math.max(own.syncMillis(), wal.medianMillis());
+    long tolerance = Math.max(timers.heartbeatMillis() / 12, millis / 5);
+    return new Disk(syncMillis.follow(millis, tolerance), own.stalledMillis(), own.failure());
+  }
+
+  public Processor processor() {
+    return kernel.processor();
+  }
+
+  public Ram ram() {
+    return kernel.ram();
+  }
+
+  public Progress progress() {
+    return current().map(ProgressMeter::progress).orElse(Progress.NONE);
+  }
+
+  public Crashes crashes() {
+    return kernel.crashes();
+  }
+
+  @Override
+  public void close() {
+    changes.close();
+    List.of(diskLoop, walLoop, kernelLoop, progressLoop).forEach(Loop::close);
+  }
+}

@@ -1,0 +1,25 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.util.Optional;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.model.Vitals.Ram;
+import sh.crit.e2d.files.ControlGroups.MemoryLimit;
+
+/** Rounds the figures of memory, and the finer the less is left. One thread. */
+final class RamMeter {
+  private static final long TIGHT_PERCENT = 80;
+
+  private final SteadyFigure used = new SteadyFigure();
+  private final SteadyFigure database = new SteadyFigure();
+
+  Ram next(Optional<MemoryLimit> limit, long databaseBytes) {
+    long percent =
+        limit
+            .map(of -> Math.min(100, 100 * of.usedBytes() / of.limitBytes()))
+            .orElse((long) Vitals.UNKNOWN);
+    return new Ram(
+        limit.map(MemoryLimit::limitBytes).orElse((long) Vitals.UNKNOWN),
+        used.follow(percent, percent < TIGHT_PERCENT ? 5 : 1),
+        database.follow(databaseBytes, Math.max(1 << 20, databaseBytes / 20)));
+  }
+}

@@ -1,0 +1,42 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.model.Vitals.Timers;
+
+/** The last five times that a sync took. Any thread. */
+final class RecentSyncs {
+  private static final int KEPT = 5;
+  private static final int FEWEST = 3;
+
+  private final Deque<Long> millis = new ArrayDeque<>();
+  private final long suspectMillis;
+
+  RecentSyncs(Timers timers) {
+    this.suspectMillis = timers.heartbeatMillis() / 4;
+  }
+
+  synchronized void add(Duration time) {
+    millis.addLast(Math.max(1, time.toMillis()));
+    if (millis.size() > KEPT) {
+      millis.removeFirst();
+    }
+  }
+
+  synchronized void clear() {
+    millis.clear();
+  }
+
+  /** The time that at least three of them took, which is the median once there are five. */
+  synchronized long median() {
+    long[] sorted = millis.stream().mapToLong(Long::longValue).sorted().toArray();
+    return sorted.length < FEWEST ? Vitals.UNKNOWN : sorted[sorted.length - FEWEST];
+  }
+
+  /** Whether the next sync should be measured soon. */
+  synchronized boolean areSuspect() {
+    return !millis.isEmpty() && Math.max(millis.getLast(), median()) > suspectMillis;
+  }
+}

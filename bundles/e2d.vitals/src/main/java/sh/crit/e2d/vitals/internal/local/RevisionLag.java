@@ -1,0 +1,66 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.model.Vitals.Progress;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+
+/**
+ * For how long a member has lacked a revision that others had. A member that trails under load
+ * reaches each of them a moment later, so its time does not add up. One thread.
+ */
+final class RevisionLag {
+  private static final long MOMENT_MILLIS = 3_000;
+  private static final int MOST_MARKS = 1_000;
+
+  /** A revision that the member lacks, and when others were first seen to have it. */
+  private record Mark(long revision, long millis) {}
+
+  /** The figures for {@link Progress}. */
+  record Behind(long millis, long revisions) {
+    static final Behind NOT = new Behind(0, 0);
+    static final Behind UNKNOWN = new Behind(Vitals.UNKNOWN, Vitals.UNKNOWN);
+  }
+
+  private final Deque<Mark> marks = new ArrayDeque<>();
+
+  /** Compares the member's status with what the others said before it was asked. */
+  Behind next(long now, MemberStatus own, List<DataDescriptor> others) {
+    long goal = goal(own, others);
+    marks.removeIf(mark -> mark.revision() <= own.revision() || mark.revision() > goal);
+    if (goal > (marks.isEmpty() ? own.revision() : marks.getLast().revision())
+        && marks.size() < MOST_MARKS) {
+      marks.addLast(new Mark(goal, now));
+    }
+    long millis = marks.isEmpty() ? 0 : now - marks.getFirst().millis();
+    return millis < MOMENT_MILLIS
+        ? Behind.NOT
+        : new Behind(millis / 1000 * 1000, goal - own.revision());
+  }
+
+  /**
+   * The revision to reach. One member with damaged data must not make all others seem behind, so a
+   * revision counts only if it comes with a longer log, or if most of the others have it. Members
+   * in an earlier term do not count: they may be on the side that a recovery has given up.
+   */
+  private static long goal(MemberStatus own, List<DataDescriptor> others) {
+    List<DataDescriptor> peers =
+        others.stream()
+            .filter(data -> data.isOf(own.clusterId()) && data.memberId() != own.memberId())
+            .filter(data -> data.term() >= own.term())
+            .toList();
+    long[] revisions = peers.stream().mapToLong(DataDescriptor::revision).sorted().toArray();
+    long ofMost = peers.isEmpty() ? 0 : revisions[(revisions.length - 1) / 2];
+    return peers.stream()
+        .filter(data -> data.index() > own.index())
+        .mapToLong(DataDescriptor::revision)
+        .reduce(ofMost, Math::max);
+  }
+
+  boolean isSuspect() {
+    return !marks.isEmpty();
+  }
+}

@@ -1,0 +1,27 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import sh.crit.e2d.api.model.Vitals;
+
+/** A figure that follows a large change at once, and a small one only if it lasts. One thread. */
+final class SteadyFigure {
+  private static final int LASTING_READINGS = 30;
+
+  private long shown = Vitals.UNKNOWN;
+  private int side;
+  private int readings;
+
+  /** Takes a reading, and returns the figure to show. */
+  long follow(long reading, long tolerance) {
+    int now = Long.signum(reading - shown);
+    readings = now != 0 && now == side ? readings + 1 : 1;
+    side = now;
+    if (reading < 0
+        || shown < 0
+        || Math.abs(reading - shown) > tolerance
+        || readings >= LASTING_READINGS) {
+      shown = reading;
+      readings = 0;
+    }
+    return shown;
+  }
+}

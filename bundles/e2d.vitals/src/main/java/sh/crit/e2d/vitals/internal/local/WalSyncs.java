@@ -1,0 +1,101 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.model.Vitals.Timers;
+
+/**
+ * The syncs of etcd's own log, which may be slow although those of this process are not. Each
+ * reading of etcd's histogram gives the mean time since the one before.
+ *
+ * <p>etcd's page of metrics is long. So it is read only when etcd writes: now and then, when etcd
+ * is seen to wait for its disk, and while its syncs are slow. One thread measures, and any may
+ * read.
+ */
+final class WalSyncs {
+  private static final String SUM = "etcd_disk_wal_fsync_duration_seconds_sum ";
+  private static final String COUNT = "etcd_disk_wal_fsync_duration_seconds_count ";
+  static final List<String> METRICS = List.of(SUM, COUNT);
+
+  private static final long USUAL_MILLIS = 30_000;
+  private static final long LIFETIME_MILLIS = 10_000;
+
+  private final RecentSyncs syncs;
+  private final LongSupplier clock;
+  private double seconds = Double.NaN;
+  private double count = Double.NaN;
+  private long readAt = -USUAL_MILLIS;
+  private long readIndex;
+  private volatile long syncedAt;
+
+  WalSyncs(Timers timers, LongSupplier clock) {
+    this.syncs = new RecentSyncs(timers);
+    this.clock = clock;
+  }
+
+  /**
+   * Reads the metrics if there is a reason.
+   *
+   * @param index the end of etcd's log, as last heard
+   */
+  void measure(long index, BooleanSupplier waitsForDisk, Supplier<List<String>> metrics) {
+    long now = clock.getAsLong();
+    if (isSuspect()
+        || (index != readIndex && now - readAt >= USUAL_MILLIS)
+        || waitsForDisk.getAsBoolean()) {
+      readAt = now;
+      readIndex = index;
+      take(metrics.get());
+    }
+  }
+
+  private void take(List<String> lines) {
+    double nextSeconds = value(lines, SUM);
+    double nextCount = value(lines, COUNT);
+    if (nextCount > count && nextSeconds >= seconds) {
+      if (!isCurrent()) {
+        syncs.clear();
+      }
+      syncs.add(
+          Duration.ofMillis(Math.round(1000 * (nextSeconds - seconds) / (nextCount - count))));
+      syncedAt = clock.getAsLong();
+    }
+    seconds = nextSeconds;
+    count = nextCount;
+  }
+
+  private static double value(List<String> lines, String name) {
+    try {
+      return lines.stream()
+          .filter(line -> line.startsWith(name))
+          .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+          .findFirst()
+          .orElse(Double.NaN);
+    } catch (NumberFormatException e) {
+      return Double.NaN;
+    }
+  }
+
+  /** Drops what was measured, and what etcd measures until the next reading. */
+  void forget() {
+    syncs.clear();
+    count = Double.NaN;
+    readAt = -USUAL_MILLIS;
+  }
+
+  private boolean isCurrent() {
+    return clock.getAsLong() - syncedAt < LIFETIME_MILLIS;
+  }
+
+  boolean isSuspect() {
+    return isCurrent() && syncs.areSuspect();
+  }
+
+  long medianMillis() {
+    return isCurrent() ? syncs.median() : Vitals.UNKNOWN;
+  }
+}
