@@ -11,4 +11,8 @@
   <artifactId>e2d.commands</artifactId>
   <name>e2d.commands</name>
   <description>The table of commands and the control protocol; embedded in e2d.launcher and e2d.shell</description>
+
+  <dependencies>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
+  </dependencies>
 </project>

@@ -37,6 +37,13 @@ public enum Command {
       "checks the node and its view of the cluster, or another node, or all",
       "[NODE]",
       Flag.ALL),
+  DOCTOR(
+      Group.QUESTION,
+      "doctor",
+      "checks disks, ports, clocks and limits of all nodes, also before the first start",
+      "",
+      Flag.PEERS,
+      Flag.WAIT),
   DISCOVER(
       Group.QUESTION,
       "discover",
@@ -311,6 +318,7 @@ public enum Command {
     return flags.stream()
         .filter(flag -> flag != Flag.TIMEOUT && (flag != Flag.CONFIG || confirmed))
         .filter(flag -> this != RESTORE || !flag.ofBundleRestore())
+        .filter(flag -> this != DOCTOR || (flag != Flag.PEERS && flag != Flag.WAIT))
         .toList();
   }
 

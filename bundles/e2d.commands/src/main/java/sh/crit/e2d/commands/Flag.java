@@ -24,7 +24,13 @@ public enum Flag {
       "", "--bundle", "FILE", "sets an empty machine up from this recovery bundle; -c is created"),
   PASSPHRASE_FILE("", "--passphrase-file", "FILE", "the file with the passphrase of the bundle"),
   HOST("", "--host", "HOST", "with --bundle: the address of this machine (detected)"),
-  PEERS("", "--peers", "HOST,...", "with --bundle: the addresses of all new machines"),
+  PEERS(
+      "", "--peers", "HOST,...", "with --bundle, or for doctor: the addresses of all new machines"),
+  WAIT(
+      "",
+      "--wait",
+      "SECONDS",
+      "without a running node: how long to listen for the other machines (60; 0 if it has data)"),
   DATA_DIR(
       "", "--data-dir", "DIR", "with --bundle: the data directory (as installed, or as before)"),
   KEEP_STORE(
@@ -101,6 +107,7 @@ public enum Flag {
     return switch (this) {
       case OUTPUT -> text.equals("text") || text.equals("json");
       case KEYS -> text.equals("ecdsa") || text.equals("rsa");
+      case WAIT -> text.matches("[0-9]{1,4}");
       case LIMIT -> text.matches("[1-9][0-9]{0,5}");
       case TIMEOUT, DAYS, CA_DAYS -> text.matches("[1-9][0-9]{0,4}");
       // "-" is standard input.

@@ -10,7 +10,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.config.internal.machine.DatabaseQuota;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+import sh.crit.e2d.config.internal.values.EtcdFlags;
 
 /**
  * A node's configuration, with every default and address resolved and every path absolute. It may
@@ -49,6 +52,16 @@ public record Configuration(Map<Key<?>, Object> values) {
 
   public int requiredClusterSize() {
     return get(Keys.CLUSTER_SIZE);
+  }
+
+  /** The timers of etcd, as its flags set them. */
+  public Timers timers() {
+    return EtcdFlags.timers(get(Keys.ETCD_FLAGS));
+  }
+
+  /** The quota of etcd's database; {@link Long#MAX_VALUE} for none. */
+  public long quotaBytes() {
+    return DatabaseQuota.of(this);
   }
 
   public Network network() {

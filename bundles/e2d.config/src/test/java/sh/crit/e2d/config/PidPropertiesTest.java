@@ -21,6 +21,7 @@ class PidPropertiesTest {
             "clientUrl",
             "peerUrl",
             "requiredClusterSize",
+            "quotaBytes",
             "heartbeatMillis",
             "electionMillis"),
         pids.remove("sh.crit.e2d.vitals").keySet());

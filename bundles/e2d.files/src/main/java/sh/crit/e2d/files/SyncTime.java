@@ -23,19 +23,25 @@ public final class SyncTime {
    * @param file is created if it is missing, but its directory is not; the caller deletes it
    */
   public static Duration measure(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, CREATE, WRITE, NOFOLLOW_LINKS)) {
+      return measure(channel);
+    }
+  }
+
+  /** The same at the position of an open file. */
+  public static Duration measure(FileChannel channel) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     // Some file systems skip a block of zeros, or one that has not changed.
     block.putLong(0, ThreadLocalRandom.current().nextLong());
-    try (FileChannel channel = FileChannel.open(file, CREATE, WRITE, NOFOLLOW_LINKS)) {
-      long start = System.nanoTime();
-      long waited = waitedForProcessor();
-      while (block.hasRemaining()) {
-        channel.write(block);
-      }
-      channel.force(false);
-      waited = waitedForProcessor() - waited;
-      return Duration.ofNanos(Math.max(1, System.nanoTime() - start - Math.max(0, waited)));
+
+    long start = System.nanoTime();
+    long waited = waitedForProcessor();
+    while (block.hasRemaining()) {
+      channel.write(block);
     }
+    channel.force(false);
+    waited = waitedForProcessor() - waited;
+    return Duration.ofNanos(Math.max(1, System.nanoTime() - start - Math.max(0, waited)));
   }
 
   /** A busy processor must not look like a slow disk. */

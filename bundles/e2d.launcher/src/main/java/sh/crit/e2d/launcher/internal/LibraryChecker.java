@@ -153,6 +153,11 @@ final class LibraryChecker implements ConfigurationChecker {
       List<ConfigurationProblem> missing)
       implements Checked {
     @Override
+    public Configuration configuration() {
+      return loaded.configuration();
+    }
+
+    @Override
     public Optional<InetSocketAddress> plainClient() {
       Configuration.Listener client = loaded.configuration().network().client();
       return client.tls()

@@ -18,6 +18,7 @@ import sh.crit.e2d.launcher.internal.node.LaunchLogging;
 public final class Program {
 
   private final ProcessEnvironment around;
+  private final ConfigurationChecker checker;
   private final ProgramContext context;
   private final LifecycleCommands lifecycle;
   private final SetupCommands setup;
@@ -34,6 +35,7 @@ public final class Program {
   Program(
       ProcessEnvironment around, ConfigurationChecker checker, Supplier<PrintStream> errorsOfNode) {
     this.around = around;
+    this.checker = checker;
     this.context = new ProgramContext(around, errorsOfNode);
     this.lifecycle = new LifecycleCommands(around, checker, context);
     this.setup = new SetupCommands(around, checker, context);
@@ -78,6 +80,7 @@ public final class Program {
       case DETACH -> lifecycle.detach(call);
       case SHELL -> remote.shell(call);
       case RESTORE -> call.has(Flag.BUNDLE) ? setup.restoreBundle(call) : remote.ask(call);
+      case DOCTOR -> new DoctorCommand(checker, context, remote).run(call);
       case TRAIN -> lifecycle.train();
       default -> remote.ask(call);
     };

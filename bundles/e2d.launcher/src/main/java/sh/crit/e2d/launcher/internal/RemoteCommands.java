@@ -41,7 +41,10 @@ final class RemoteCommands {
     if (call.command().group() == Group.PROGRAM) {
       throw new IllegalStateException(call.command() + " has no case in Program");
     }
-    NodeFiles files = checker.files(context.choice(call));
+    return ask(call, checker.files(context.choice(call)));
+  }
+
+  int ask(Invocation call, NodeFiles files) throws E2dException {
     try {
       return client(call, files)
           .call(call.words(around::resolve), call.json(), around.out(), around.err());

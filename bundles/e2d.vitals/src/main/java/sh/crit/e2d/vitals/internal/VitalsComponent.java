@@ -10,6 +10,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.Designate;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.service.Doctor;
+import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
@@ -17,6 +19,7 @@ import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.vitals.VitalsSource;
+import sh.crit.e2d.vitals.internal.links.ClusterDoctor;
 import sh.crit.e2d.vitals.internal.links.LinkWatch;
 import sh.crit.e2d.vitals.internal.local.EtcdAsker;
 import sh.crit.e2d.vitals.internal.local.LocalVitals;
@@ -27,7 +30,7 @@ import sh.crit.e2d.vitals.internal.local.LocalVitals;
     configurationPid = "sh.crit.e2d.vitals",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = VitalsConfig.class)
-public final class VitalsComponent implements VitalsSource, WarningSource {
+public final class VitalsComponent implements VitalsSource, WarningSource, Doctor {
   @Reference EtcdProcess process;
   @Reference EtcdCluster cluster;
   @Reference EtcdStatistics statistics;
@@ -37,6 +40,7 @@ public final class VitalsComponent implements VitalsSource, WarningSource {
   private Vitals.Timers timers;
   private LocalVitals local;
   private LinkWatch links;
+  private ClusterDoctor doctor;
 
   @Activate
   void activate(VitalsConfig config) {
@@ -49,12 +53,25 @@ public final class VitalsComponent implements VitalsSource, WarningSource {
             new EtcdAsker(cluster, statistics, config.clientUrl()),
             gossip);
     links = LinkWatch.start(gossip, questions);
+    doctor =
+        new ClusterDoctor(
+            gossip,
+            questions,
+            new ClusterDoctor.Settings(
+                new NodeFiles(Path.of(config.dataDir())), timers, config.quotaBytes()),
+            () -> process.state().pid());
   }
 
   @Deactivate
   void close() {
     local.close();
     links.close();
+    doctor.close();
+  }
+
+  @Override
+  public DoctorView examine() {
+    return doctor.examine();
   }
 
   @Override

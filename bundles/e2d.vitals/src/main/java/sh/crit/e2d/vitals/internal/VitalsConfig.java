@@ -23,4 +23,7 @@ public @interface VitalsConfig {
 
   @AttributeDefinition(description = "etcd's election timeout")
   long electionMillis();
+
+  @AttributeDefinition(description = "the quota of etcd's database")
+  long quotaBytes();
 }

@@ -39,7 +39,7 @@ final class LayerTable {
               Map.entry("standby", PROVIDER),
               Map.entry("contracts", PROVIDER),
               Map.entry("client", Set.of("files")),
-              Map.entry("commands", Set.of()),
+              Map.entry("commands", Set.of("api")),
               Map.entry("etcd", PROVIDER_WITH_CLIENT),
               Map.entry("gossip", PROVIDER),
               Map.entry("crypto", PROVIDER_WITH_CLIENT),
@@ -54,7 +54,9 @@ final class LayerTable {
               Map.entry("db", Set.of("client")),
               Map.entry("db.service", Set.of("api", "db")),
               Map.entry("db.test", Set.of("db")),
-              Map.entry("launcher", Set.of("api", "spi", "files", "client", "config", "commands")),
+              Map.entry(
+                  "launcher",
+                  Set.of("api", "spi", "files", "client", "config", "commands", "probes")),
               Map.entry("testkit", Set.of("api", "spi", "brain", "core"))));
 
   /** Bundles that only use Java, so that everything else can be built on them. */

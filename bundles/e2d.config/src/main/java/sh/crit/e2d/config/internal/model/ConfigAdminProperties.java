@@ -17,7 +17,6 @@ import sh.crit.e2d.config.Configuration.WebAddresses;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.schema.Pid;
-import sh.crit.e2d.config.internal.values.EtcdFlags;
 
 /**
  * Converts the configuration to properties for Config Admin. Every property is always present, and
@@ -53,7 +52,8 @@ public final class ConfigAdminProperties {
     putEtcdUrls(from.get(Keys.LISTEN_CLIENT), from.get(Keys.LISTEN_PEER));
     putGossip(from.get(Keys.LISTEN_GOSSIP));
     putWeb(from.get(Keys.LISTEN_WEB));
-    Timers timers = EtcdFlags.timers(from.get(Keys.ETCD_FLAGS));
+    Timers timers = from.timers();
+    put(Pid.VITALS, "quotaBytes", from.quotaBytes());
     put(Pid.VITALS, "heartbeatMillis", timers.heartbeatMillis());
     put(Pid.VITALS, "electionMillis", timers.electionMillis());
     put(Pid.ETCD, "certificatesIssued", from.certificates().issued());

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.config.Configuration;
 
 /** Checks configurations before anything is started or changed. */
 public interface ConfigurationChecker {
@@ -50,6 +51,9 @@ public interface ConfigurationChecker {
   interface Checked {
     /** The data directory. */
     NodeFiles files();
+
+    /** All values, with their types. */
+    Configuration configuration();
 
     /** The client address of etcd; empty if it uses TLS. */
     Optional<InetSocketAddress> plainClient();

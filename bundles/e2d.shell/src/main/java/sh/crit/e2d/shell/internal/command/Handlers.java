@@ -7,6 +7,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.DiscoveryView;
+import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.PageView;
@@ -18,6 +19,7 @@ import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.shell.internal.format.BackupText;
 import sh.crit.e2d.shell.internal.format.DiscoveryText;
+import sh.crit.e2d.shell.internal.format.DoctorText;
 import sh.crit.e2d.shell.internal.format.ExplainText;
 import sh.crit.e2d.shell.internal.format.MembersText;
 import sh.crit.e2d.shell.internal.format.MonitoringText;
@@ -103,6 +105,12 @@ public final class Handlers {
 
   private static List<Handler<?>> monitoring() {
     return List.of(
+        Handler.one(
+            Command.DOCTOR,
+            DoctorView.class,
+            (services, call, progress) -> services.requireDoctor().examine(),
+            DoctorView::passed,
+            DoctorText::of),
         Handler.one(
             Command.PAGE,
             PageView.class,

@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.command;
 
 import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
@@ -30,6 +31,9 @@ public interface Services {
 
   /** The status page and alerts, while e2d.web is active. */
   Optional<Monitoring> monitoring();
+
+  /** The checks of machines and network, while e2d.vitals is active. */
+  Optional<Doctor> doctor();
 
   /**
    * The appliance.
@@ -88,6 +92,20 @@ public interface Services {
             () ->
                 CommandFailure.unavailable(
                     "the status page and alerts are not available: e2d.web has not started yet or is stopping;"
+                        + " try again soon"));
+  }
+
+  /**
+   * The checks of machines and network.
+   *
+   * @throws CommandFailure if e2d.vitals is not active, for example at the start
+   */
+  default Doctor requireDoctor() throws CommandFailure {
+    return doctor()
+        .orElseThrow(
+            () ->
+                CommandFailure.unavailable(
+                    "the checks are not available: e2d.vitals has not started yet or is stopping;"
                         + " try again soon"));
   }
 

@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
@@ -38,6 +39,7 @@ public final class ServicesRef implements Services {
   private final AtomicReference<Plugins> plugins = new AtomicReference<>();
   private final AtomicReference<Monitoring> monitoring = new AtomicReference<>();
   private final AtomicReference<Nodes> nodes = new AtomicReference<>();
+  private final AtomicReference<Doctor> doctor = new AtomicReference<>();
 
   /** {@inheritDoc} Waits for one that is being replaced. */
   @Override
@@ -87,6 +89,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<Nodes> nodes() {
     return Optional.ofNullable(nodes.get());
+  }
+
+  @Override
+  public Optional<Doctor> doctor() {
+    return Optional.ofNullable(doctor.get());
   }
 
   @Reference(
@@ -167,5 +174,18 @@ public final class ServicesRef implements Services {
   /** Removes the service, unless another one has replaced it already. */
   public void unbindMonitoring(Monitoring service) {
     monitoring.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY)
+  public void bindDoctor(Doctor service) {
+    doctor.set(service);
+  }
+
+  /** Removes the service, unless another one has replaced it already. */
+  public void unbindDoctor(Doctor service) {
+    doctor.compareAndSet(service, null);
   }
 }

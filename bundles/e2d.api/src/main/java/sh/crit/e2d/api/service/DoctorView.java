@@ -1,0 +1,52 @@
+package sh.crit.e2d.api.service;
+
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What {@code e2d doctor} has found.
+ *
+ * @param running whether a running node answered; otherwise the checks followed the configuration
+ */
+public record DoctorView(boolean running, List<Finding> findings) {
+  public DoctorView {
+    findings = List.copyOf(findings);
+  }
+
+  /**
+   * The result of one check.
+   *
+   * @param node the node that has made the check, or should have
+   * @param check a stable name
+   * @param remedy what the operator can do; empty if the check has passed
+   */
+  public record Finding(String node, String check, Result result, String detail, String remedy) {
+    public Finding {
+      Objects.requireNonNull(node, "node");
+      Objects.requireNonNull(check, "check");
+      Objects.requireNonNull(detail, "detail");
+      Objects.requireNonNull(result, "result");
+      remedy = result == Result.PASSED ? "" : Objects.requireNonNull(remedy, "remedy");
+    }
+  }
+
+  /** How a check has ended. */
+  public enum Result {
+    PASSED,
+    /** A cluster works like this, but with little reserve. */
+    WARNING,
+    FAILED,
+    /** The check could not be made, which says nothing about its subject. */
+    UNCHECKED
+  }
+
+  /** The number of findings with this result. */
+  public long count(Result result) {
+    return findings.stream().filter(finding -> finding.result() == result).count();
+  }
+
+  /** Whether no check has failed. */
+  public boolean passed() {
+    return count(Result.FAILED) == 0;
+  }
+}

@@ -1,0 +1,158 @@
+package sh.crit.e2d.launcher.internal.doctor;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Vitals.Port;
+import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.api.service.DoctorView.Finding;
+import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.files.DaemonThreads;
+
+/** Checks the network together with the runs of {@code e2d doctor} on the other machines. */
+public final class Rendezvous {
+  /** For a run that was met at the last moment, and whose probes have to time out. */
+  private static final Duration GRACE = Duration.ofSeconds(15);
+
+  private final Configuration.Network network;
+  private final Timers timers;
+  private final int size;
+  private final Greeting self;
+
+  public Rendezvous(String node, Configuration configuration) {
+    this.network = configuration.network();
+    this.timers = configuration.timers();
+    this.size = configuration.requiredClusterSize();
+    this.self =
+        new Greeting(
+            UUID.randomUUID().toString(),
+            node,
+            network.peer().advertised(),
+            network.client().advertised(),
+            0,
+            Optional.empty());
+  }
+
+  /**
+   * Returns as soon as all ways from and to this machine have been checked.
+   *
+   * @param peers gossip addresses, which may include this node's
+   * @param wait for the other runs; zero to open no port
+   */
+  public List<Finding> run(List<HostPort> peers, Duration wait) throws InterruptedException {
+    long deadline = System.nanoTime() + wait.toNanos();
+    List<Finding> findings = new ArrayList<>();
+    try (StandIn standIn = new StandIn(self)) {
+      if (!wait.isZero()) {
+        findings.addAll(
+            standIn.listen(List.of(network.peer(), network.client(), network.gossip())));
+      }
+      List<Visit.Report> reports = visit(peers, deadline);
+      reports.forEach(report -> findings.addAll(report.findings()));
+      findings.addAll(waysBack(standIn, reports, deadline));
+      if (reports.size() + 1 < size) {
+        findings.add(
+            new Finding(
+                self.name(),
+                "nodes",
+                Result.UNCHECKED,
+                "knows only %d of %d nodes; discovery is asked only by a running node"
+                    .formatted(reports.size() + 1, size),
+                "name all machines with --peers HOST,..."));
+      }
+    }
+    return findings;
+  }
+
+  private List<Visit.Report> visit(List<HostPort> peers, long deadline)
+      throws InterruptedException {
+    List<FutureTask<Visit.Report>> visits =
+        peers.stream()
+            .distinct()
+            .filter(peer -> !isOwn(peer))
+            .map(
+                peer ->
+                    new FutureTask<>(
+                        () -> new Visit(self, timers, presumedPorts(peer)).until(deadline)))
+            .toList();
+    visits.forEach(visit -> DaemonThreads.named("e2d-doctor").newThread(visit).start());
+    List<Visit.Report> reports = new ArrayList<>();
+    try {
+      for (FutureTask<Visit.Report> visit : visits) {
+        reports.add(visit.get());
+      }
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("another machine cannot be checked", e.getCause());
+    }
+    // A visit without findings has met this run under another address.
+    return reports.stream().filter(report -> !report.findings().isEmpty()).toList();
+  }
+
+  private boolean isOwn(HostPort peer) {
+    HostPort own = network.gossip().advertised();
+    return new InetSocketAddress(peer.host(), peer.port())
+        .equals(new InetSocketAddress(own.host(), own.port()));
+  }
+
+  /** A machine with the same gossip port is presumed to have the same other ports too. */
+  private Map<Port, HostPort> presumedPorts(HostPort gossip) {
+    return gossip.port() == network.gossip().port()
+        ? Map.of(
+            Port.GOSSIP,
+            gossip,
+            Port.PEER,
+            new HostPort(gossip.host(), network.peer().port()),
+            Port.CLIENT,
+            new HostPort(gossip.host(), network.client().port()))
+        : Map.of(Port.GOSSIP, gossip);
+  }
+
+  private List<Finding> waysBack(StandIn standIn, List<Visit.Report> reports, long deadline)
+      throws InterruptedException {
+    Map<String, Greeting> others = new HashMap<>();
+    reports.forEach(report -> report.met().ifPresent(other -> others.put(other.run(), other)));
+    // Machines that this one does not know may know it.
+    int expected = others.size() + size - 1 - reports.size();
+    others.putAll(
+        standIn.verdicts(
+            runs -> runs.containsAll(others.keySet()), System.nanoTime() + GRACE.toNanos()));
+    if (reports.size() + 1 < size) {
+      others.putAll(standIn.verdicts(runs -> runs.size() >= expected, deadline));
+    }
+    return others.values().stream()
+        .sorted(Comparator.comparing(Greeting::name))
+        .map(this::wayBack)
+        .toList();
+  }
+
+  private Finding wayBack(Greeting other) {
+    String remedy = "see what e2d doctor says on " + other.name();
+    if (other.verdict().isEmpty()) {
+      return new Finding(
+          self.name(),
+          "way-back",
+          Result.UNCHECKED,
+          other.name() + " does not know this machine, or reaches none of its ports",
+          remedy);
+    }
+    return other.verdict().get().isEmpty()
+        ? new Finding(
+            self.name(), "way-back", Result.PASSED, other.name() + " reaches this machine", "")
+        : new Finding(
+            self.name(),
+            "way-back",
+            Result.FAILED,
+            other.name() + " reports: " + other.verdict().get(),
+            remedy);
+  }
+}

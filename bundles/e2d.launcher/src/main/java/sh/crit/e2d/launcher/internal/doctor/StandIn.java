@@ -1,0 +1,108 @@
+package sh.crit.e2d.launcher.internal.doctor;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.service.DoctorView.Finding;
+import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.files.DaemonThreads;
+
+/**
+ * Listens on the ports of a node that does not run, and answers other runs of {@code e2d doctor}.
+ */
+final class StandIn implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
+
+  /** For each port, so that a silent connection does not hold up the others. */
+  private static final int THREADS = 8;
+
+  private static final int MOST_VERDICTS = 64;
+
+  private final Greeting self;
+  private final List<ServerSocket> sockets = new ArrayList<>();
+  private final Map<String, Greeting> verdicts = new HashMap<>();
+
+  StandIn(Greeting self) {
+    this.self = self;
+  }
+
+  /** Returns a finding for each port that cannot be used. */
+  List<Finding> listen(List<Configuration.Listener> listeners) {
+    List<Finding> findings = new ArrayList<>();
+    for (Configuration.Listener listener : listeners) {
+      try {
+        sockets.add(
+            new ServerSocket(listener.port(), 0, InetAddress.getByName(listener.bindHost())));
+      } catch (IOException e) {
+        findings.add(
+            new Finding(
+                self.name(),
+                "ports",
+                Result.FAILED,
+                "cannot listen on %s: %s"
+                    .formatted(new HostPort(listener.bindHost(), listener.port()), e.getMessage()),
+                "stop the program that uses the port, or write another address under listen"));
+      }
+    }
+    // Whoever gets an answer at one port may expect the others to be open.
+    for (ServerSocket socket : sockets) {
+      for (int i = 0; i < THREADS; i++) {
+        DaemonThreads.named("e2d-doctor-port").newThread(() -> serve(socket)).start();
+      }
+    }
+    return findings;
+  }
+
+  private void serve(ServerSocket listener) {
+    while (!listener.isClosed()) {
+      try (Socket socket = listener.accept()) {
+        Greeting other = Greeting.read(socket);
+        // The last verdict ends this process, so the answer goes first.
+        self.now(Optional.empty()).write(socket);
+        note(other);
+      } catch (IOException e) {
+        LOG.debug("a connection brought no greeting", e);
+      }
+    }
+  }
+
+  private synchronized void note(Greeting other) {
+    if (other.verdict().isPresent() && verdicts.size() < MOST_VERDICTS) {
+      verdicts.put(other.run(), other);
+      notifyAll();
+    }
+  }
+
+  /** The greetings with a verdict by their run, as soon as there are enough, or at the deadline. */
+  synchronized Map<String, Greeting> verdicts(Predicate<Set<String>> enough, long deadlineNanos)
+      throws InterruptedException {
+    while (!enough.test(verdicts.keySet()) && deadlineNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+    }
+    return Map.copyOf(verdicts);
+  }
+
+  @Override
+  public void close() {
+    for (ServerSocket socket : sockets) {
+      try {
+        socket.close();
+      } catch (IOException e) {
+        LOG.debug("a port stays open until the process ends", e);
+      }
+    }
+  }
+}

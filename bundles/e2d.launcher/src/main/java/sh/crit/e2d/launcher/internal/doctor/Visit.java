@@ -1,0 +1,122 @@
+package sh.crit.e2d.launcher.internal.doctor;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Vitals.Port;
+import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.api.service.DoctorView.Finding;
+import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.probes.ClockOffset;
+import sh.crit.e2d.probes.LinkChecks;
+
+/**
+ * Waits until {@code e2d doctor} runs on another machine, checks the way there, and tells it the
+ * result.
+ */
+final class Visit {
+  private static final long PAUSE_MILLIS = 300;
+
+  private final Greeting self;
+  private final Timers timers;
+  private final Map<Port, HostPort> presumed;
+
+  /** Whether another program has answered, such as a running node. No doctor will listen there. */
+  private boolean occupied;
+
+  /** The findings, and the greeting of the other run if there was one. */
+  record Report(List<Finding> findings, Optional<Greeting> met) {}
+
+  /**
+   * The presumed ports count until the other machine tells its own. They include that of gossip.
+   */
+  Visit(Greeting self, Timers timers, Map<Port, HostPort> presumed) {
+    this.self = self;
+    this.timers = timers;
+    this.presumed = presumed;
+  }
+
+  Report until(long deadlineNanos) throws InterruptedException {
+    while (!occupied && deadlineNanos - System.nanoTime() > 0) {
+      // Any of the ports may be the one that is blocked.
+      for (Port port : List.of(Port.GOSSIP, Port.PEER, Port.CLIENT)) {
+        Optional<Report> report =
+            occupied
+                ? Optional.empty()
+                : Optional.ofNullable(presumed.get(port)).flatMap(this::meet);
+        if (report.isPresent()) {
+          return report.get();
+        }
+      }
+      Thread.sleep(PAUSE_MILLIS);
+    }
+    LinkChecks checks = new LinkChecks(self.name(), timers, "", presumed);
+    List<Finding> findings = new ArrayList<>(checks.network(port -> false));
+    findings.add(
+        new Finding(
+            self.name(),
+            "nodes",
+            Result.UNCHECKED,
+            "met no e2d doctor at %s, so %sits clock and the way back were not checked"
+                .formatted(checks.label(), presumed.size() == 1 ? "its other ports, " : ""),
+            "run e2d doctor --wait 60 on all machines at once, or e2d doctor when all nodes run"));
+    return new Report(findings, Optional.empty());
+  }
+
+  private Optional<Report> meet(HostPort door) {
+    Optional<Greeting> met = greet(door, Optional.empty());
+    if (met.isEmpty()) {
+      return Optional.empty();
+    }
+    Greeting other = met.get();
+    if (other.run().equals(self.run())) {
+      return Optional.of(new Report(List.of(), Optional.empty()));
+    }
+    LinkChecks checks =
+        new LinkChecks(
+            self.name(),
+            timers,
+            other.name(),
+            Map.of(
+                Port.PEER,
+                other.peer(),
+                Port.CLIENT,
+                other.client(),
+                Port.GOSSIP,
+                presumed.get(Port.GOSSIP)));
+    List<Finding> findings = new ArrayList<>(checks.network(port -> true));
+    String verdict =
+        findings.stream()
+            .filter(each -> each.result() == Result.FAILED)
+            .map(Finding::detail)
+            .collect(Collectors.joining("; "));
+    findings.add(checks.clock(() -> compareClocks(door)));
+    // If the other run has ended meanwhile, its closed ports prove nothing.
+    return greet(door, Optional.of(verdict)).map(still -> new Report(findings, met));
+  }
+
+  private Optional<ClockOffset> compareClocks(HostPort door) {
+    long asked = System.nanoTime();
+    return greet(door, Optional.empty()).map(other -> ClockOffset.of(other.timeMillis(), asked));
+  }
+
+  private Optional<Greeting> greet(HostPort door, Optional<String> verdict) {
+    Socket socket = new Socket(Proxy.NO_PROXY);
+    try (socket) {
+      socket.connect(new InetSocketAddress(door.host(), door.port()), Greeting.TIMEOUT_MILLIS);
+      self.now(verdict).write(socket);
+      return Optional.of(Greeting.read(socket));
+    } catch (IOException e) {
+      occupied = socket.isConnected() && !(e instanceof SocketTimeoutException);
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package sh.crit.e2d.vitals.internal.links;
+
+import com.google.gson.Gson;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Vitals.Port;
+import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.api.service.Doctor;
+import sh.crit.e2d.api.service.DoctorView;
+import sh.crit.e2d.api.service.DoctorView.Finding;
+import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.probes.DiskCheck;
+import sh.crit.e2d.probes.LimitChecks;
+import sh.crit.e2d.probes.LinkChecks;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+
+/** Checks this running node when it is asked to, and gathers the findings of the others. */
+public final class ClusterDoctor implements Doctor, AutoCloseable {
+  static final String TOPIC = "doctor";
+  private static final Duration TIMEOUT = Duration.ofSeconds(25);
+  private static final Gson GSON = new Gson();
+
+  private final Gossip gossip;
+  private final Questions questions;
+  private final Settings settings;
+  private final LongSupplier etcdPid;
+  private final DiskCheck disk;
+  private final Gossip.Subscription answering;
+
+  /** What the checks need of the configuration. */
+  public record Settings(NodeFiles files, Timers timers, long quotaBytes) {}
+
+  /** Starts to answer other nodes. The process ID is 0 while no etcd runs. */
+  public ClusterDoctor(
+      Gossip gossip, Questions questions, Settings settings, LongSupplier etcdPid) {
+    this.gossip = gossip;
+    this.questions = questions;
+    this.settings = settings;
+    this.etcdPid = etcdPid;
+    this.disk = new DiskCheck(settings.files().home(), settings.timers());
+    this.answering = questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> GSON.toJson(own()));
+  }
+
+  @Override
+  public DoctorView examine() {
+    List<CompletableFuture<List<Finding>>> parts = new ArrayList<>(List.of(begin(this::own)));
+    for (OtherNode other : OtherNode.all(gossip)) {
+      if (!other.name().isEmpty()) {
+        parts.add(begin(() -> ask(other)));
+      }
+    }
+    return new DoctorView(true, join(parts));
+  }
+
+  private List<Finding> ask(OtherNode other) {
+    Questions.Reply reply =
+        other
+            .info()
+            .map(info -> questions.ask(info, TOPIC, "", TIMEOUT).join())
+            .orElse(new Questions.Reply(Questions.Outcome.SILENT, "has not been heard"));
+    return switch (reply.outcome()) {
+      case ANSWERED -> parse(other, reply.text());
+      case SILENT -> missing(other, Result.FAILED, reply.text(), "run e2d doctor there");
+      case REFUSED -> missing(other, Result.UNCHECKED, reply.text(), "run e2d doctor there");
+      case UNKNOWN ->
+          missing(
+              other,
+              Result.UNCHECKED,
+              reply.text(),
+              "upgrade e2d there, or try again if it has just started");
+    };
+  }
+
+  private static List<Finding> parse(OtherNode other, String answer) {
+    try {
+      return List.of(GSON.fromJson(answer, Finding[].class));
+    } catch (RuntimeException e) {
+      // The parser also passes on exceptions from the record's constructor.
+      return missing(other, Result.UNCHECKED, "gave an unreadable answer", "run e2d doctor there");
+    }
+  }
+
+  private static List<Finding> missing(OtherNode other, Result result, String why, String remedy) {
+    return List.of(
+        new Finding(
+            other.name(),
+            "nodes",
+            result,
+            other.name() + " " + why + ", so its machine and the ways from it were not checked",
+            remedy));
+  }
+
+  private List<Finding> own() {
+    String node = gossip.published().map(NodeInfo::name).orElse("this node");
+    long pid = etcdPid.getAsLong();
+    LimitChecks limits =
+        pid == 0
+            ? new LimitChecks(node, ProcessHandle.current().pid(), "e2d")
+            : new LimitChecks(node, pid, "etcd");
+    List<CompletableFuture<List<Finding>>> parts = new ArrayList<>();
+    parts.add(
+        begin(() -> List.of(disk.run(node), limits.memory(settings.quotaBytes()), limits.files())));
+    List<OtherNode> others =
+        OtherNode.all(gossip).stream().filter(other -> !other.ports().isEmpty()).toList();
+    others.forEach(other -> parts.add(begin(() -> link(node, other))));
+    List<Finding> findings = new ArrayList<>(join(parts));
+    int size = gossip.published().map(NodeInfo::requiredClusterSize).orElse(1);
+    if (others.size() + 1 < size) {
+      findings.add(
+          new Finding(
+              node,
+              "nodes",
+              Result.UNCHECKED,
+              "knows only %d of %d nodes".formatted(others.size() + 1, size),
+              "start the others, and see whom e2d discover finds"));
+    }
+    return findings;
+  }
+
+  private List<Finding> link(String node, OtherNode other) {
+    LinkChecks checks = new LinkChecks(node, settings.timers(), other.name(), other.ports());
+    List<Finding> findings =
+        new ArrayList<>(checks.network(port -> port == Port.GOSSIP || !other.mayRefuse()));
+    if (other.info().isEmpty()) {
+      return unheard(checks, findings);
+    }
+    if (!other.info().get().etcdRunning()) {
+      findings.add(
+          new Finding(
+              node,
+              "ports",
+              Result.UNCHECKED,
+              "the peer and client ports of "
+                  + other.name()
+                  + " were not tried, because its etcd does not run",
+              "see e2d status there, and try again when etcd runs"));
+    }
+    findings.add(checks.clock(() -> ClockQuestion.ask(questions, other)));
+    return findings;
+  }
+
+  /**
+   * Lists of peers often keep a machine that was replaced, which does not harm a cluster that
+   * serves.
+   */
+  private List<Finding> unheard(LinkChecks checks, List<Finding> network) {
+    if (!checks.ports().containsKey(Port.GOSSIP)) {
+      return network;
+    }
+    boolean serves =
+        gossip.published().filter(self -> self.status() == NodeStatus.RUNNING).isPresent();
+    Finding silence =
+        new Finding(
+            checks.node(),
+            "nodes",
+            Result.FAILED,
+            "discovery finds " + checks.label() + ", but no node is heard there",
+            "run e2d doctor and e2d status there, or remove it from discovery if it is gone");
+    return Stream.concat(network.stream(), Stream.of(silence))
+        .map(
+            each ->
+                serves && each.result() == Result.FAILED
+                    ? new Finding(
+                        each.node(), each.check(), Result.WARNING, each.detail(), each.remedy())
+                    : each)
+        .toList();
+  }
+
+  private static CompletableFuture<List<Finding>> begin(Supplier<List<Finding>> checks) {
+    return CompletableFuture.supplyAsync(
+        checks, task -> DaemonThreads.named("e2d-doctor").newThread(task).start());
+  }
+
+  private static List<Finding> join(List<CompletableFuture<List<Finding>>> parts) {
+    return parts.stream().flatMap(part -> part.join().stream()).toList();
+  }
+
+  @Override
+  public void close() {
+    answering.close();
+  }
+}
