@@ -31,6 +31,9 @@ public final class Brain {
 
   /** What is wrong with the nodes that are present, the most urgent first. */
   public static List<Ailment> ailments(ClusterSpec spec, Observation seen, long nowNanos) {
+    if (!seen.hasVitals()) {
+      return List.of();
+    }
     return new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos).checkup().ailments();
   }
 

@@ -35,6 +35,17 @@ public record Observation(
     Fact<BackupState> backup,
     Optional<StepReport> lastStep,
     long wallMillis) {
+
+  /** Whether this node or any other has measured anything. */
+  public boolean hasVitals() {
+    for (PeerSighting peer : peers.sightings()) {
+      if (!peer.info().vitals().orElse(Vitals.NONE).equals(Vitals.NONE)) {
+        return true;
+      }
+    }
+    return !etcd.vitals().equals(Vitals.NONE);
+  }
+
   /** Only failures that a user of etcd for this node would mend name this key. */
   private static final String USER_KEY = "etcd.user";
 

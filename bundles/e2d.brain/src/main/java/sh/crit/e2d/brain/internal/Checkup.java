@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Ailment.Cause;
 import sh.crit.e2d.api.model.ClusterReading;
@@ -37,6 +38,12 @@ public final class Checkup {
             context.cluster().map(ClusterReading::clusterId).orElse(context.data().clusterId()),
             members);
     slowness = new Slowness(nodes, quorum());
+    if (context.seen().hasVitals()) {
+      judge();
+    }
+  }
+
+  private void judge() {
     Reachability links = new Reachability(nodes);
     for (MeasuredNode node : nodes) {
       versions
@@ -99,9 +106,18 @@ public final class Checkup {
     return ClusterSpec.quorum(voters());
   }
 
-  /** Whether the other voters are a quorum that can be relied on. */
-  boolean hasQuorumWithout(MeasuredNode node) {
-    return nodes.stream().filter(n -> !n.is(node) && n.votes()).count() >= quorum();
+  /** Whether a node reaches a quorum that can be relied on, counting only some of the voters. */
+  boolean reachesQuorum(MeasuredNode from, Predicate<MeasuredNode> counts) {
+    return nodes.stream()
+            .filter(
+                n -> counts.test(n) && n.votes() && !Reachability.isCut(from, n, Vitals.Port.PEER))
+            .count()
+        >= quorum();
+  }
+
+  /** Whether a new member would copy data that other members contradict. */
+  boolean isLeaderDisputed(ClusterReading cluster) {
+    return versions.isDisputed(cluster.leaderId(), nodes);
   }
 
   /**
@@ -125,7 +141,7 @@ public final class Checkup {
                 + node.name()
                 + " hangs: it has neither answered nor worked for "
                 + seconds(node.vitals().progress().idleMillis()),
-            "if e2d does not restart it within a minute, run e2d restart on that node");
+            "if e2d does not restart it within a minute, kill that etcd with SIGKILL");
   }
 
   private static Optional<Ailment> crashLoop(MeasuredNode node) {

@@ -24,7 +24,10 @@ final class DataVersions {
 
   private List<List<Member>> versions(MeasuredNode witness) {
     Vitals.Comparison comparison = witness.vitals().comparison();
-    if (comparison.clusterId() != clusterId || comparison.versions().size() < 2) {
+    // A node without an etcd compares no more, so it would never learn that a difference is gone.
+    if (!witness.running()
+        || comparison.clusterId() != clusterId
+        || comparison.versions().size() < 2) {
       return List.of();
     }
     return comparison.versions().stream()
@@ -68,6 +71,13 @@ final class DataVersions {
     return Optional.empty();
   }
 
+  /** Whether a difference is known, and the member is not known to have the right version. */
+  boolean isDisputed(long memberId, List<MeasuredNode> witnesses) {
+    List<MeasuredNode> finders = witnesses.stream().filter(w -> versions(w).size() > 1).toList();
+    return !finders.isEmpty()
+        && finders.stream().flatMap(w -> majority(w).stream()).noneMatch(m -> m.id() == memberId);
+  }
+
   /** A difference in which no version has a majority. */
   Optional<Ailment> undecided(List<MeasuredNode> witnesses) {
     if (witnesses.stream().anyMatch(w -> versions(w).size() > 1 && !majority(w).isEmpty())) {
@@ -86,7 +96,7 @@ final class DataVersions {
                         + found.stream()
                             .map(DataVersions::names)
                             .collect(Collectors.joining(" against ")),
-                    "e2d changes nothing; compare the keys that e2d status names, and decide which member is right"));
+                    "e2d changes nothing; compare the keys that e2d status names, and run e2d leave and then e2d resume on each node that is wrong"));
   }
 
   private static String names(List<Member> some) {

@@ -55,6 +55,6 @@ final class DifferingMember {
         new Step.Leave(cluster, self.member().orElseThrow()),
         majority.stream().anyMatch(m -> m.id() == cluster.leaderId())
             ? obstacle
-            : "a leader that has the majority's data");
+            : Healing.UNDISPUTED_LEADER);
   }
 }

@@ -147,6 +147,10 @@ final class EtcdRunningRules {
       return builder.wait(
           NodeStatus.LEARNER, "learner, catching up", List.of("a new reading of the cluster"));
     }
+    if (context.checkup().isLeaderDisputed(cluster)) {
+      return builder.wait(
+          NodeStatus.LEARNER, "the members' data differs", List.of(Healing.UNDISPUTED_LEADER));
+    }
     return builder.step(
         NodeStatus.LEARNER, "learner, catching up", new Step.Promote(cluster, me.id()));
   }

@@ -9,6 +9,7 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
@@ -29,6 +30,9 @@ final class Healing {
           Situation.ADDRESS_CHANGED,
           Situation.REMOVED,
           Situation.MAJORITY_LOST);
+
+  /** A new voter has a copy of the leader's data, and could make a majority of a wrong version. */
+  static final String UNDISPUTED_LEADER = "a leader that has the majority's data";
 
   private Healing() {}
 
@@ -57,7 +61,7 @@ final class Healing {
   static Decision decide(RuleContext context, Decision usual) {
     List<Treatment> treatments = new ArrayList<>();
     HungEtcd.treat(context).ifPresent(treatments::add);
-    if (!DISPUTED.contains(usual.situation())) {
+    if (!DISPUTED.contains(usual.situation()) && context.state().stance() != Stance.LEFT) {
       context.cluster().flatMap(c -> DifferingMember.treat(context, c)).ifPresent(treatments::add);
       if (usual.step().isEmpty()) {
         SickLeader.treat(context).ifPresent(treatments::add);
@@ -92,14 +96,22 @@ final class Healing {
     if (!context.readingIsAfterLastStep()) {
       return "a new reading of the cluster";
     }
-    if (!context.checkup().hasQuorumWithout(node)
+    Checkup checkup = context.checkup();
+    if (checkup.isLeaderDisputed(cluster)) {
+      return UNDISPUTED_LEADER;
+    }
+    MeasuredNode leader = checkup.node(cluster.leaderId()).orElse(checkup.self());
+    if (!checkup.reachesQuorum(leader, n -> !n.is(node))
         || cluster.voters() - 1 < ClusterSpec.quorum(context.size())) {
       return "a quorum of healthy voters besides " + node.name();
     }
+    // etcd adds no member while a voter is disconnected, so such a voter cannot wait for a join.
+    boolean connected = node.answers() && !Reachability.isCut(leader, node, Vitals.Port.PEER);
     boolean joining =
         cluster.members().stream().anyMatch(Member::learner)
-            || (cluster.voters() < context.size()
-                && context.checkup().nodes().stream()
+            || (connected
+                && cluster.voters() < context.size()
+                && checkup.nodes().stream()
                     .anyMatch(n -> n.member().isEmpty() && n.stance() == Stance.ACTIVE));
     return joining ? "another node to finish joining" : "";
   }

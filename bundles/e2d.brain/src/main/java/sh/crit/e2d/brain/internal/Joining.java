@@ -172,10 +172,19 @@ final class Joining {
           "another node is joining cluster " + id,
           List.of("learner " + HexId.format(learner.get().id()) + " to be promoted or removed"));
     }
+    if (context.checkup().isLeaderDisputed(cluster)) {
+      return builder.wait("the members' data differs", Healing.UNDISPUTED_LEADER);
+    }
     Optional<String> spare = UselessMember.preferredSpare(context);
     if (spare.isPresent()) {
       return builder.wait("this node was sick just now", "the spare " + spare.get() + " to join");
     }
+    return addLearner(context, cluster);
+  }
+
+  private static Decision addLearner(RuleContext context, ClusterReading cluster) {
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.JOINS);
+    String id = HexId.format(cluster.clusterId());
     Decision adding =
         builder.step(
             NodeStatus.JOINING,

@@ -57,11 +57,15 @@ final class Reachability {
   private List<MeasuredNode> cutOff(MeasuredNode node, Vitals.Port port) {
     List<MeasuredNode> found = new ArrayList<>();
     for (MeasuredNode other : members) {
-      if (fails(node, other, port) || fails(other, node, port)) {
+      if (isCut(node, other, port)) {
         found.add(other);
       }
     }
     return found;
+  }
+
+  static boolean isCut(MeasuredNode one, MeasuredNode other, Vitals.Port port) {
+    return fails(one, other, port) || fails(other, one, port);
   }
 
   /** The ports of an etcd that does not even answer its own node say nothing about the network. */

@@ -32,7 +32,7 @@ public final class RuleSelector {
 
   private static Decision select(RuleContext context) {
     if (context.state().stance() == Stance.LEFT) {
-      return Leaving.decide(context);
+      return Healing.decide(context, Leaving.decide(context));
     }
     Optional<Decision> rewinding = InPlaceRestore.decide(context);
     if (rewinding.isPresent()) {

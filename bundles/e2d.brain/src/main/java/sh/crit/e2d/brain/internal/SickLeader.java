@@ -110,7 +110,9 @@ final class SickLeader {
         return "e2d resume on " + node.name();
       }
     }
-    if (!checkup.hasQuorumWithout(leader)) {
+    // A leader that has only lost a link is as good a follower as any, and may be needed as one.
+    boolean follows = checkup.sickness(leader).orElseThrow().cause() == Cause.PEER_PORT_UNREACHABLE;
+    if (!checkup.reachesQuorum(checkup.self(), n -> follows || !n.is(leader))) {
       return "a quorum of healthy voters besides " + leader.name();
     }
     if (now < context.memory().sickness().probation().untilNanos()) {

@@ -25,10 +25,11 @@ final class UselessMember {
 
   private UselessMember() {}
 
+  /** An etcd that runs after its crashes may be mended, and be loading or serving. */
   private static boolean isUseless(Checkup checkup, MeasuredNode node) {
     return node.isStalled()
         || node.isBehind()
-        || node.isInCrashLoop()
+        || (node.isInCrashLoop() && !node.running())
         || checkup.isHung(node)
         || (!node.answers() && !node.vitals().disk().failure().isEmpty());
   }
@@ -41,7 +42,7 @@ final class UselessMember {
     Checkup checkup = context.checkup();
     Map<Long, Long> since = new TreeMap<>();
     for (MeasuredNode node : checkup.nodes()) {
-      boolean serves = node.answers() && node.vitals().progress().served();
+      boolean serves = node.answers() && node.vitals().progress().served() && !node.isInCrashLoop();
       if (node.isVoter()
           && !node.is(checkup.self())
           && (isUseless(checkup, node) || (before.containsKey(node.id()) && !serves))) {
