@@ -13,6 +13,7 @@ final class FaultInjector {
   private final MachineFaults machines;
   private final NetworkFaults network;
   private final Operator operator;
+  private final SickFaults sick;
   private final Map<FaultKind, Integer> injected = new EnumMap<>(FaultKind.class);
 
   FaultInjector(Simulation sim) {
@@ -20,6 +21,7 @@ final class FaultInjector {
     this.world = sim.world();
     this.network = new NetworkFaults(sim);
     this.operator = new Operator(sim);
+    this.sick = new SickFaults(sim);
     this.machines = new MachineFaults(sim, operator);
   }
 
@@ -37,7 +39,12 @@ final class FaultInjector {
     List<Machine> all = sim.machines();
     Machine machine = all.get(planned.place() % all.size());
     SeededRandom random = planned.random();
+    if (FaultKind.SICK.contains(planned.fault())) {
+      sick.inject(planned.fault(), machine, random);
+      return;
+    }
     switch (planned.fault()) {
+      case RESPITE -> {}
       case APPLIANCE_CRASH -> machines.crash(machine, random);
       case ETCD_KILL -> machine.killEtcd();
       case POWER_OFF -> machines.powerOff(machine, random);
@@ -79,5 +86,8 @@ final class FaultInjector {
     sim.machines().forEach(Machine::mount);
     sim.machines().forEach(Machine::startAppliance);
     operator.end();
+    if (sim.schedule().hasSickness()) {
+      sick.end();
+    }
   }
 }

@@ -46,12 +46,30 @@ public enum FaultKind {
    */
   MEMBERS_GIVEN_UP(1),
   /** A spare machine is replaced by a copy of a member's. Apart, because only the copy is wrong. */
-  MACHINE_COPIED(1);
+  MACHINE_COPIED(1),
+  ONE_DISK_SLOW(4),
+  ALL_DISKS_SLOW(1),
+  DISK_FLAPS(2),
+  EVERY_LEADER_SLOW(1),
+  DISK_STALLS(3),
+  PROCESSOR_LACKS(2),
+  PEER_LINKS_BREAK(3),
+  ETCD_HANGS(4),
+  LONG_LOADING(2),
+  CRASH_LOOP(2),
+  VALUES_DIFFER(4),
+  VITALS_MISSING(1),
+  MANUAL_HEALING(1),
+  /** No fault. It thins a schedule out, so that a cure can finish before the next fault. */
+  RESPITE(60);
 
-  /** The kinds that are mixed. */
+  /** The kinds that concern members which are alive but sick. */
+  public static final Set<FaultKind> SICK =
+      Collections.unmodifiableSet(EnumSet.range(ONE_DISK_SLOW, MANUAL_HEALING));
+
+  /** The kinds that are mixed by default. A further one would change the schedule of every seed. */
   public static final Set<FaultKind> MIXED =
-      Collections.unmodifiableSet(
-          EnumSet.complementOf(EnumSet.of(MEMBERS_GIVEN_UP, MACHINE_COPIED)));
+      Collections.unmodifiableSet(EnumSet.range(APPLIANCE_CRASH, ORDER_RESTORE));
 
   private final int weight;
 

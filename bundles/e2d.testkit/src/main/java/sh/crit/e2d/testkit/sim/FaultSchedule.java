@@ -48,6 +48,24 @@ public record FaultSchedule(
     return new FaultSchedule(plan, kinds, faults, true, 0);
   }
 
+  /**
+   * Returns a schedule with sick members. The seed says how dense it is, and whether all other
+   * faults come too.
+   */
+  public static FaultSchedule sick(Plan plan) {
+    Set<FaultKind> kinds = EnumSet.copyOf(FaultKind.SICK);
+    kinds.addAll(plan.seed() % 2 == 0 ? FaultKind.MIXED : Set.of(FaultKind.ORDER_PAUSE));
+    if (plan.seed() % 4 < 2) {
+      kinds.add(FaultKind.RESPITE);
+    }
+    return of(plan, kinds);
+  }
+
+  /** Whether members fall sick. Only then do nodes measure their vitals. */
+  boolean hasSickness() {
+    return !Collections.disjoint(kinds, FaultKind.SICK);
+  }
+
   /** Returns a copy with only these faults, by number. */
   public FaultSchedule keeping(Set<Integer> numbers) {
     return new FaultSchedule(

@@ -186,6 +186,7 @@ final class FinalChecks {
         !goal && foundingInterrupted(),
         acknowledged,
         faults,
+        sim.healing().cures(),
         sim.invariants().checks(),
         sim.world().happened(),
         sim.world().now());
@@ -220,6 +221,9 @@ final class FinalChecks {
     }
     if (!voters || cluster.membership().voters() != sim.wantedSize()) {
       return Optional.of("not all are voters of one cluster: " + cluster.membership());
+    }
+    if (running.stream().anyMatch(sim.healing()::isContradicted)) {
+      return Optional.of("a member still has values that the majority contradicts");
     }
     return running.stream().filter(cluster::acknowledgedIn).count() > sim.wantedSize() / 2
         ? Optional.empty()

@@ -33,6 +33,7 @@ final class Invariants implements EtcdListener {
   private final SimStore store;
   private final Supplier<List<EtcdHost>> hosts;
   private final LongPredicate decidedAgainst;
+  private final HealingGuard healing;
 
   /**
    * Checks everything.
@@ -45,7 +46,9 @@ final class Invariants implements EtcdListener {
       IntSupplier size,
       Supplier<List<EtcdHost>> hosts,
       SimStore store,
-      LongPredicate decidedAgainst) {
+      LongPredicate decidedAgainst,
+      HealingGuard healing) {
+    this.healing = healing;
     this.decidedAgainst = decidedAgainst;
     this.network = network;
     this.size = size;
@@ -124,6 +127,11 @@ final class Invariants implements EtcdListener {
         Ids.brief(data.clusterId()));
   }
 
+  @Override
+  public void handedOver(int by, int from, int to) {
+    healing.handedOver(by, from, to);
+  }
+
   private void requireGone(ClusterHistory older, MemberData newer) {
     for (EtcdHost host : hosts.get()) {
       require(
@@ -158,6 +166,7 @@ final class Invariants implements EtcdListener {
 
   private void checkMembership(
       ClusterHistory cluster, RaftCommand change, Optional<ListedMember> leaving, int leader) {
+    healing.changed(change);
     if (change instanceof RaftCommand.Remove removed
         && !consent.isRemovalWanted(removed.id(), hosts.get())) {
       require(
@@ -165,6 +174,7 @@ final class Invariants implements EtcdListener {
           !isHeld(removed.id())
               || isGone(removed.id(), leader)
               || isSurplus(cluster)
+              || healing.isReplaced(removed.id())
               || DataCopies.isDisplaced(hosts.get(), removed.id())
               || leaving.filter(l -> DataCopies.isMovedLearner(hosts.get(), l)).isPresent(),
           "member %s is removed from cluster %s although its data is intact and it was reachable",
@@ -388,7 +398,7 @@ final class Invariants implements EtcdListener {
   /**
    * Fails unless the condition holds.
    *
-   * @param number which of the eight invariants it belongs to
+   * @param number which of the invariants it belongs to
    */
   void require(int number, boolean holds, String format, Object... values) {
     checks++;

@@ -10,7 +10,6 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.brain.ClusterSpec;
@@ -21,7 +20,9 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.order.OrderService;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
+import sh.crit.e2d.testkit.sim.etcd.EtcdServer;
 import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
 
 /** One machine: a disk, an etcd, and an appliance that starts and ends. */
@@ -51,6 +52,8 @@ final class Machine {
   private boolean moved;
   private boolean copied;
   private long gossipNanos;
+  private boolean measures = true;
+  private boolean heals = true;
 
   /** One process of the appliance. */
   private static final class Appliance {
@@ -136,6 +139,10 @@ final class Machine {
     return appliance != null;
   }
 
+  boolean isAwake() {
+    return appliance != null && appliance.frozenUntil <= sim.world().now();
+  }
+
   Optional<SimGossip> gossip() {
     return Optional.ofNullable(appliance).map(a -> a.gossip);
   }
@@ -209,9 +216,14 @@ final class Machine {
   private EngineParts parts(Appliance life, SimDisk disk) {
     SimScheduler scheduler = life.scheduler;
     EtcdCluster client = client(scheduler);
+    SimProcess process = new SimProcess(sim, host, diskContent, scheduler);
+    SimVitals vitals = new SimVitals(sim, this, process, scheduler);
+    if (sim.schedule().hasSickness()) {
+      vitals.start();
+    }
     return new EngineParts(
         scheduler,
-        new SimProcess(sim, host, diskContent, scheduler),
+        process,
         sim.variant().disks().apply(host, disk),
         client,
         new SimLock(sim.locks(), client, sim.world()),
@@ -221,7 +233,7 @@ final class Machine {
         new SimRestorer(sim.store(), new Others(), diskContent, host, scheduler),
         new SimPreChangeBackup(sim.world(), sim.store(), host, client, scheduler),
         new SimQuestions(),
-        () -> Vitals.NONE);
+        vitals);
   }
 
   private SimScheduler scheduler(Appliance life) {
@@ -243,7 +255,8 @@ final class Machine {
         host.clientUrl(),
         address(),
         ClusterSpec.of(size, "sim", Duration.ofMinutes(5), HEALTH_TIMEOUT)
-            .withDataOfAnotherMachine(copied),
+            .withDataOfAnotherMachine(copied)
+            .withHealing(heals),
         backupUrl(),
         Duration.ofMinutes(1),
         false);
@@ -322,6 +335,54 @@ final class Machine {
   /** Whether its etcd serves, and was started at least that long ago. */
   boolean hasWorkedFor(long nanos) {
     return host.server().filter(server -> server.serves() && server.age() > nanos).isPresent();
+  }
+
+  boolean leads() {
+    return host.server().filter(EtcdServer::leads).isPresent();
+  }
+
+  boolean hasSlowDisk() {
+    return diskContent.isSlow()
+        || host.suffers(Affliction.SLOW_DISK)
+        || (host.suffers(Affliction.SLOW_WHILE_LEADING) && leads());
+  }
+
+  boolean measures() {
+    return measures;
+  }
+
+  /** Gives the node its vitals, or takes them away. */
+  void measure(boolean on) {
+    if (measures != on) {
+      sim.world().note("n%d has %s", node() + 1, on ? "vitals" : "no vitals");
+    }
+    measures = on;
+  }
+
+  /** Switches between automatic and manual healing. */
+  void heal(boolean automatically) {
+    if (heals == automatically) {
+      return;
+    }
+    sim.world().note("n%d healing is %s", node() + 1, automatically ? "automatic" : "manual");
+    heals = automatically;
+    if (appliance != null) {
+      appliance.engine.reconfigure(config());
+    }
+  }
+
+  /** Damages values in the database; members with the same version have the same damage. */
+  void alterValues(long version) {
+    sim.world().note("n%d values become version %d", node() + 1, version);
+    host.disk().data().ifPresent(data -> data.version(version));
+  }
+
+  void cutPeerLink(Machine other) {
+    if (other != this) {
+      sim.world().note("n%d loses its peer link to n%d", node() + 1, other.node() + 1);
+      sim.network().block(SimNetwork.Channel.PEER, node(), other.node());
+      sim.network().block(SimNetwork.Channel.PEER, other.node(), node());
+    }
   }
 
   void killEtcd() {

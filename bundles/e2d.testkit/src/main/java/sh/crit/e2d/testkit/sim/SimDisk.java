@@ -11,6 +11,7 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.spi.etcd.DataDirectory;
 import sh.crit.e2d.spi.etcd.RestartPermit;
+import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdListener;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
@@ -100,6 +101,10 @@ final class SimDisk implements DataDirectory, StateStore {
       return mounted;
     }
 
+    boolean isSlow() {
+      return slowest > 0;
+    }
+
     boolean isFull() {
       return full;
     }
@@ -125,6 +130,9 @@ final class SimDisk implements DataDirectory, StateStore {
     }
   }
 
+  /** Blocked operations are nested, so one that never returned would hold up other machines. */
+  private static final long STALLED = 8_000_000_000L;
+
   private static final String NOT_MOUNTED = "the disk is not mounted";
 
   private final DiskContent diskContent;
@@ -140,7 +148,9 @@ final class SimDisk implements DataDirectory, StateStore {
   }
 
   private void take() {
-    if (diskContent.slowest > 0) {
+    if (host.suffers(Affliction.STALLED_DISK)) {
+      scheduler.blockFor(STALLED);
+    } else if (diskContent.slowest > 0) {
       scheduler.blockFor(diskContent.slowest);
     } else {
       scheduler.block();

@@ -34,9 +34,8 @@ final class SimProcess implements EtcdProcess {
     this.host = host;
     this.scheduler = scheduler;
     boolean running = host.server().isPresent();
-    this.state =
-        new EtcdProcessState(
-            running, running ? 1 : 0, running, scheduler.nanos(), Optional.empty());
+    this.runs = running ? 1 : 0;
+    this.state = new EtcdProcessState(running, runs, running, scheduler.nanos(), Optional.empty());
     host.onExit(this::exited);
   }
 
@@ -104,6 +103,13 @@ final class SimProcess implements EtcdProcess {
   public void stop(Duration timeout) {
     scheduler.block();
     requireNoPermit();
+    host.kill(EtcdExit.Reason.STOPPED);
+  }
+
+  @Override
+  public void abort() {
+    scheduler.block();
+    sim.healing().aborted();
     host.kill(EtcdExit.Reason.STOPPED);
   }
 

@@ -113,7 +113,7 @@ final class SimRestorer implements Restorer {
     requireSpace();
     prepared = "";
     elsewhere.restores(ballot);
-    host.restore(ballot.founders(), ballot.token(), name);
+    host.restore(ballot.founders(), ballot.token(), name, store.version(ballot.backup()));
   }
 
   @Override

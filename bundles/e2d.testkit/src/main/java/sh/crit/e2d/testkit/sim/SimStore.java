@@ -1,6 +1,7 @@
 package sh.crit.e2d.testkit.sim;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class SimStore {
   private final boolean apart;
   private final Map<Integer, List<Offer>> kept = new TreeMap<>();
   private final Set<Integer> failing = new HashSet<>();
+  private final Map<String, Long> versions = new HashMap<>();
   private boolean failed;
   private int made;
 
@@ -64,7 +66,13 @@ final class SimStore {
       // Not verified, so no data is replaced by it.
       Offer offer = new Offer(id, index, leader.clusterId(), leader.lastTerm(), index, made, false);
       kept.computeIfAbsent(place(node), p -> new ArrayList<>()).add(offer);
+      versions.put(id, leader.version());
     }
+  }
+
+  /** Returns the {@linkplain MemberData#version() version} of the values in a backup. */
+  long version(String backup) {
+    return versions.getOrDefault(backup, 0L);
   }
 
   boolean configured() {

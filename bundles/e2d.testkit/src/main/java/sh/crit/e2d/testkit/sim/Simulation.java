@@ -3,8 +3,10 @@ package sh.crit.e2d.testkit.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.engine.DecisionMaker;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdNet;
@@ -27,6 +29,7 @@ public final class Simulation {
   private final List<Machine> allMachines = new ArrayList<>();
   private final SimStore store;
   private final SimLock.Table locks = new SimLock.Table();
+  private final HealingGuard healing = new HealingGuard(this);
   private int commissioned;
   private long writes;
   private int wantedSize;
@@ -48,8 +51,8 @@ public final class Simulation {
     this.network = new SimNetwork(world, plan.most());
     this.store = new SimStore(plan.backed(), plan.apart());
     this.invariants =
-        new Invariants(network, this::smallestSize, this::hosts, store, this::isGivenUp);
-    this.etcds = new EtcdNet(world, network, invariants);
+        new Invariants(network, this::smallestSize, this::hosts, store, this::isGivenUp, healing);
+    this.etcds = new EtcdNet(world, network, invariants, schedule.hasSickness());
     world.afterEach(new DataGuard(invariants, plan.most(), this::hosts)::check);
     for (int i = 1; i <= plan.most(); i++) {
       var host = etcds.add("10.0.0." + i);
@@ -76,9 +79,7 @@ public final class Simulation {
    */
   public Outcome run() {
     try {
-      writeLater();
-      FaultInjector faults = new FaultInjector(this);
-      faults.begin();
+      FaultInjector faults = begin();
       world.runUntil(plan().faultNanos());
       return new FinalChecks(this).await(faults.injected());
     } catch (Violation e) {
@@ -86,6 +87,17 @@ public final class Simulation {
     } catch (RuntimeException | StackOverflowError e) {
       throw new Violation(0, report(e.toString()), e);
     }
+  }
+
+  /** Schedules the machines' starts, the clients and the faults, without letting time pass. */
+  FaultInjector begin() {
+    writeLater();
+    FaultInjector faults = new FaultInjector(this);
+    faults.begin();
+    if (schedule.hasSickness()) {
+      healing.watch();
+    }
+    return faults;
   }
 
   /** Clients write through any node, all the time. Each is on the machine of its etcd. */
@@ -130,6 +142,7 @@ public final class Simulation {
         world.note("n%d thinks: %s %s", node + 1, mind, d.waitingFor());
       }
       last[0] = d;
+      d.step().ifPresent(s -> healing.decided(allMachines.get(node), spec, seen, d.situation(), s));
       return d;
     };
   }
@@ -202,6 +215,14 @@ public final class Simulation {
     return invariants;
   }
 
+  HealingGuard healing() {
+    return healing;
+  }
+
+  Optional<Machine> leader() {
+    return machines().stream().filter(Machine::leads).findFirst();
+  }
+
   SimStore store() {
     return store;
   }
@@ -230,6 +251,7 @@ public final class Simulation {
    * @param interrupted whether the founding was interrupted so that only an operator can continue
    * @param acknowledged the number of acknowledged writes
    * @param faults how many faults of each kind there were
+   * @param cures how often nodes acted on a sick member, by the situation
    * @param checks how often an invariant was checked
    * @param events the number of events
    * @param nanos virtual time
@@ -239,6 +261,7 @@ public final class Simulation {
       boolean interrupted,
       int acknowledged,
       Map<FaultKind, Integer> faults,
+      Map<Situation, Integer> cures,
       long checks,
       long events,
       long nanos) {}

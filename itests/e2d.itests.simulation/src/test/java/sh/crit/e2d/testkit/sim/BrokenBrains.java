@@ -278,7 +278,7 @@ enum BrokenBrains implements DecisionMaker {
     this.caughtBy = caughtBy;
   }
 
-  /** Returns which of the eight invariants it violates. */
+  /** Returns which of the invariants it violates. */
   int invariant() {
     return invariant;
   }

@@ -4,17 +4,19 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import sh.crit.e2d.brain.Situation;
 
 /** Runs many schedules of one size on all processors. */
 final class Campaign {
   /** One schedule with its result or its violation. */
   private record Run(
       long seed, Optional<Simulation.Outcome> outcome, Optional<Shrinker.Failing> broken) {
-    static Run of(long seed, int nodes) {
-      FaultSchedule schedule = FaultSchedule.of(Plan.of(seed, nodes));
+    static Run of(FaultSchedule schedule) {
+      long seed = schedule.plan().seed();
       try {
         return new Run(
             seed, Optional.of(new Simulation(schedule, Variant.REAL).run()), Optional.empty());
@@ -35,12 +37,12 @@ final class Campaign {
     this.runs = runs;
   }
 
-  static Campaign of(int nodes, long firstSeed, int count) {
+  static Campaign of(int nodes, long firstSeed, int count, Function<Plan, FaultSchedule> faults) {
     return new Campaign(
         nodes,
         LongStream.range(firstSeed, firstSeed + count)
             .parallel()
-            .mapToObj(seed -> Run.of(seed, nodes))
+            .mapToObj(seed -> Run.of(faults.apply(Plan.of(seed, nodes))))
             .toList());
   }
 
@@ -90,6 +92,12 @@ final class Campaign {
     return faults;
   }
 
+  Map<Situation, Integer> cures() {
+    Map<Situation, Integer> cures = new EnumMap<>(Situation.class);
+    outcomes().forEach(o -> o.cures().forEach((s, n) -> cures.merge(s, n, Integer::sum)));
+    return cures;
+  }
+
   /** Describes all of these in one line, with a paragraph for each. */
   static String report(List<Campaign> all) {
     Map<FaultKind, Integer> faults = new EnumMap<>(FaultKind.class);
@@ -110,6 +118,7 @@ final class Campaign {
           complete at the end: %d; only an operator could go on: %d
           writes acknowledged: %d; invariant checks: %d
           faults: %s
+          actions on sick members: %s
           seeds not complete: %s
           seeds in which only an operator could go on: %s
           seeds with a violation: %s
@@ -123,6 +132,7 @@ final class Campaign {
             acknowledged(),
             checks(),
             faults(),
+            cures(),
             seeds(r -> r.outcome().filter(o -> !o.goal() && !o.interrupted()).isPresent()),
             seeds(r -> r.outcome().filter(Simulation.Outcome::interrupted).isPresent()),
             seeds(r -> r.broken().isPresent()));

@@ -59,8 +59,23 @@ class ClusterSimTest {
     play(nodes, firstSeed + quick * percent / HUNDRED, (schedules - quick) * percent / HUNDRED);
   }
 
+  /** The same with members that are alive but sick; {@code -De2d.sim.sick=N} runs N schedules. */
+  @Tag("long")
+  @Test
+  void healingMakesNothingWorse() throws IOException {
+    int tenth = Math.max(1, Integer.getInteger("e2d.sim.sick", 60) / 10);
+    List<Campaign> all =
+        List.of(
+            Campaign.of(1, firstSeed, tenth, FaultSchedule::sick),
+            Campaign.of(3, firstSeed, 6 * tenth, FaultSchedule::sick),
+            Campaign.of(5, firstSeed, 3 * tenth, FaultSchedule::sick));
+    CampaignReport.write("sick", Campaign.report(all));
+    all.forEach(Campaign::requireNoViolation);
+    assertTrue(all.stream().anyMatch(c -> !c.cures().isEmpty()), "no node has healed anything");
+  }
+
   private void play(int nodes, long seed, int count) {
-    Campaign campaign = Campaign.of(nodes, seed, count);
+    Campaign campaign = Campaign.of(nodes, seed, count, FaultSchedule::of);
     played.add(campaign);
     campaign.requireNoViolation();
     if (count >= HUNDRED) {

@@ -1,8 +1,10 @@
 package sh.crit.e2d.testkit.sim.etcd;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit;
@@ -15,6 +17,7 @@ public final class EtcdHost {
   private String address;
   private final EtcdDisk disk = new EtcdDisk();
   private final List<Consumer<EtcdExit>> exitListeners = new ArrayList<>();
+  private final Set<Affliction> afflictions = EnumSet.noneOf(Affliction.class);
   private EtcdServer server;
 
   EtcdHost(EtcdNet net, int node, String address) {
@@ -48,6 +51,17 @@ public final class EtcdHost {
     return disk;
   }
 
+  public boolean suffers(Affliction affliction) {
+    return afflictions.contains(affliction);
+  }
+
+  /** Begins or ends an affliction. */
+  public void suffer(Affliction affliction, boolean suffers) {
+    if (suffers ? afflictions.add(affliction) : afflictions.remove(affliction)) {
+      net.world.note("n%d %s %s", node + 1, suffers ? "suffers from" : "is cured of", affliction);
+    }
+  }
+
   /** Returns the process, even while it is still starting. */
   public Optional<EtcdServer> server() {
     return Optional.ofNullable(server);
@@ -64,7 +78,7 @@ public final class EtcdHost {
   }
 
   /** Creates data from a backup, as one of these founders. */
-  public void restore(List<Ballot.Founder> founders, String token, String name) {
+  public void restore(List<Ballot.Founder> founders, String token, String name, long version) {
     List<ListedMember> listedMembers = Bootstrap.listedMembers(founders, token);
     long own =
         listedMembers.stream()
@@ -76,6 +90,7 @@ public final class EtcdHost {
         new MemberData(
             Bootstrap.clusterId(listedMembers), own, name, RaftMembership.of(listedMembers));
     data.fillFromBackup();
+    data.version(version);
     disk.write(data);
     net.listener.created(node, data);
   }

@@ -8,6 +8,9 @@ public interface EtcdListener {
   /** A member has won an election. */
   void elected(int node, MemberData data);
 
+  /** The leadership has moved between two nodes at the request of a node. */
+  void handedOver(int by, int from, int to);
+
   /** A member applies a committed entry. */
   void applied(int node, MemberData data, int index, RaftEntry entry);
 

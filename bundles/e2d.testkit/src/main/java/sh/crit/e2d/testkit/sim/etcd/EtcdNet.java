@@ -16,10 +16,15 @@ public final class EtcdNet {
   final World world;
   final SimNetwork network;
   final EtcdListener listener;
+
+  /** Whether a leader hands over to the member that it is told, instead of only stepping down. */
+  final boolean handsOver;
+
   private final List<EtcdHost> hosts = new ArrayList<>();
   private Deque<Runnable> atOnce;
 
-  public EtcdNet(World world, SimNetwork network, EtcdListener listener) {
+  public EtcdNet(World world, SimNetwork network, EtcdListener listener, boolean handsOver) {
+    this.handsOver = handsOver;
     this.world = world;
     this.network = network;
     this.listener = listener;

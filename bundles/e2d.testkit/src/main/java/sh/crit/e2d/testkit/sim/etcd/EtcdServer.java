@@ -13,6 +13,7 @@ public final class EtcdServer implements Raft.Outside {
   private static final long MILLI = 1_000_000L;
   private static final long TICK = Raft.HEARTBEAT / 2;
   private static final long REMOVAL_NOTICE = 1000 * MILLI;
+  private static final long CRASHES_AFTER = 1500 * MILLI;
   private static final int TICKS_PER_PUBLICATION = 4;
 
   private final EtcdNet net;
@@ -29,6 +30,7 @@ public final class EtcdServer implements Raft.Outside {
   private Raft raft;
   private boolean published;
   private boolean stopped;
+  private boolean hung;
   private int ticks;
 
   EtcdServer(EtcdNet net, EtcdHost host, EtcdLaunch launch) {
@@ -50,6 +52,10 @@ public final class EtcdServer implements Raft.Outside {
     if (stopped) {
       return;
     }
+    if (isStuck() || host.suffers(Affliction.LOADING)) {
+      world.after(TICK, this::boot);
+      return;
+    }
     Optional<MemberData> begun = new Bootstrap(net, host, this, launch).begin();
     if (begun.isEmpty() || stopped) {
       return;
@@ -65,6 +71,14 @@ public final class EtcdServer implements Raft.Outside {
 
   private void tick() {
     if (stopped) {
+      return;
+    }
+    if (isStuck()) {
+      world.after(TICK, this::tick);
+      return;
+    }
+    if (host.suffers(Affliction.CRASHING) && age() > CRASHES_AFTER) {
+      exit(EtcdExit.Reason.CRASHED, "panic");
       return;
     }
     raft.tick();
@@ -90,7 +104,7 @@ public final class EtcdServer implements Raft.Outside {
 
   /** Returns the leader, if this member knows and can reach one that is still the leader. */
   Optional<EtcdServer> leader() {
-    if (!booted() || raft.leader() == 0) {
+    if (!booted() || isStuck() || raft.leader() == 0) {
       return Optional.empty();
     }
     if (raft.leader() == data.memberId) {
@@ -100,8 +114,11 @@ public final class EtcdServer implements Raft.Outside {
   }
 
   /** Whether it accepts proposals; false when it is no longer a member. */
-  boolean leads() {
-    return raft.role() == Raft.Role.LEADER && raft.membership().listed(memberId()).isPresent();
+  public boolean leads() {
+    return booted()
+        && !isStuck()
+        && raft.role() == Raft.Role.LEADER
+        && raft.membership().listed(memberId()).isPresent();
   }
 
   /** Returns the process of that member, if this one can reach it. */
@@ -134,13 +151,17 @@ public final class EtcdServer implements Raft.Outside {
   }
 
   void receive(EtcdServer from, long to, RaftMessage message) {
-    if (from.clusterId() != clusterId()) {
+    if (from.clusterId() != clusterId() || isStuck()) {
       return;
     }
     if (raft.membership().wasRemoved(from.memberId())) {
       net.network.send(Channel.PEER, node(), from.node(), from::removed);
     } else if (to == memberId()) {
       heardFrom.put(from.memberId(), from.host.peerUrl());
+      if (data.base == null && message instanceof RaftMessage.Append) {
+        // A newcomer gets the leader's database, with whatever is wrong in it.
+        data.version(from.data.version());
+      }
       raft.receive(from.memberId(), message);
     } else {
       // The answer is the same as to a removed member, and the sender cannot tell them apart.
@@ -208,8 +229,26 @@ public final class EtcdServer implements Raft.Outside {
     return host.node();
   }
 
-  boolean booted() {
-    return raft != null && !stopped;
+  /** Whether it has loaded its data and answers its peers. */
+  public boolean booted() {
+    return raft != null && !stopped && !hung;
+  }
+
+  /** Lets the process stand still, or continue. */
+  public void hang(boolean hangs) {
+    if (hung != hangs && !stopped) {
+      world.note("n%d etcd %s", node() + 1, hangs ? "hangs" : "continues");
+      hung = hangs;
+    }
+  }
+
+  public boolean hangs() {
+    return hung;
+  }
+
+  /** Whether it can take no part in Raft. */
+  public boolean isStuck() {
+    return hung || host.suffers(Affliction.STALLED_DISK);
   }
 
   /** Whether it answers clients. */

@@ -28,6 +28,7 @@ public final class MemberData {
   private RaftMembership beforeKept = RaftMembership.of(List.of());
   private int revision;
   private boolean restored;
+  private long version;
 
   MemberData(long clusterId, long memberId, String name, RaftMembership base) {
     this.clusterId = clusterId;
@@ -47,6 +48,7 @@ public final class MemberData {
     written = other.written;
     revision = other.revision;
     restored = other.restored;
+    version = other.version;
   }
 
   public long clusterId() {
@@ -66,6 +68,21 @@ public final class MemberData {
    */
   public Optional<RaftMembership> founders() {
     return Optional.ofNullable(base);
+  }
+
+  /** Returns the version of the values: 0 for what clients wrote, and another after damage. */
+  public long version() {
+    return version;
+  }
+
+  /** Changes values in the database, which neither Raft nor an inspection notices. */
+  public void version(long other) {
+    version = other;
+  }
+
+  /** Returns the revision of the database. */
+  public int revision() {
+    return revision;
   }
 
   /** Whether it was created from a backup. */

@@ -91,11 +91,18 @@ final class Raft {
       }
       replication.broadcast(membership);
     } else if (world.now() >= electionAt && membership.isVoter(data.memberId)) {
-      askAround(true);
+      askAround(true, false);
     }
   }
 
-  private void askAround(boolean pre) {
+  /** Begins an election at the leader's request. */
+  void takeOver() {
+    if (membership.isVoter(data.memberId)) {
+      askAround(false, true);
+    }
+  }
+
+  private void askAround(boolean pre, boolean handedOver) {
     if (!pre) {
       data.term++;
       data.vote = data.memberId;
@@ -111,7 +118,8 @@ final class Raft {
     }
     long term = pre ? data.term + 1 : data.term;
     RaftMessage ask =
-        new RaftMessage.Vote(term, pre, data.lastIndex(), data.termAt(data.lastIndex()));
+        new RaftMessage.Vote(
+            term, pre, data.lastIndex(), data.termAt(data.lastIndex()), handedOver);
     for (ListedMember listed : membership.listedMembers()) {
       if (!listed.learner() && listed.id() != data.memberId) {
         outside.send(listed.id(), ask);
@@ -125,7 +133,7 @@ final class Raft {
       return;
     }
     if (role == Role.PRE_CANDIDATE) {
-      askAround(false);
+      askAround(false, false);
     } else if (role == Role.CANDIDATE) {
       lead();
     }
@@ -181,7 +189,7 @@ final class Raft {
   }
 
   void receive(long from, RaftMessage message) {
-    if (message instanceof RaftMessage.Vote && isLed()) {
+    if (message instanceof RaftMessage.Vote asked && !asked.handedOver() && isLed()) {
       return;
     }
     if (message.term() > data.term && !isHypothetical(message)) {

@@ -6,8 +6,12 @@ import java.util.List;
 sealed interface RaftMessage {
   long term();
 
-  /** Asks for a vote, or in a pre-vote whether it would be given. */
-  record Vote(long term, boolean pre, int lastIndex, long lastTerm) implements RaftMessage {}
+  /**
+   * Asks for a vote, or in a pre-vote whether it would be given. A vote that is {@code handedOver}
+   * is also given by members that hear a leader.
+   */
+  record Vote(long term, boolean pre, int lastIndex, long lastTerm, boolean handedOver)
+      implements RaftMessage {}
 
   /** Answers {@link Vote}. */
   record VoteReply(long term, boolean pre, boolean granted) implements RaftMessage {}

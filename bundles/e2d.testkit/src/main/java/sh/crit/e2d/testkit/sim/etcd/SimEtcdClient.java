@@ -89,6 +89,7 @@ public final class SimEtcdClient implements EtcdCluster {
   private static boolean confirms(EtcdServer leader, ListedMember listed) {
     return leader
         .peer(listed)
+        .filter(p -> !p.isStuck())
         .filter(p -> p.data().term == leader.data().term && p.clusterId() == leader.clusterId())
         .isPresent();
   }
@@ -152,11 +153,28 @@ public final class SimEtcdClient implements EtcdCluster {
     change(endpoint, new RaftCommand.Promote(memberId));
   }
 
-  /** Makes the leader step down; the next one is elected. */
   @Override
   public void moveLeader(List<String> endpoints, long memberId, Duration deadline)
       throws E2dException {
-    endpoint(endpoints).leader().orElseThrow().raft().stepDown();
+    EtcdServer leader = endpoint(endpoints).leader().orElseThrow();
+    if (!net.handsOver) {
+      leader.raft().stepDown();
+    } else if (leader.memberId() != memberId) {
+      handOver(leader, memberId);
+    }
+  }
+
+  private void handOver(EtcdServer leader, long memberId) throws E2dException {
+    Optional<EtcdServer> next =
+        leader.raft().membership().listed(memberId).flatMap(leader::peer).filter(s -> !s.isStuck());
+    if (next.isPresent() && net.network.connected(Channel.CLIENT, node, leader.node())) {
+      net.atOnce(() -> leader.raft().replication().sendTo(memberId));
+      net.atOnce(next.get().raft()::takeOver);
+    }
+    if (next.filter(EtcdServer::leads).isEmpty()) {
+      throw failure(ErrorCode.UNREACHABLE, "context deadline exceeded");
+    }
+    net.listener.handedOver(node, leader.node(), next.get().node());
   }
 
   /** These etcds always learn at once what is committed, so one that answers is enough. */
