@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
