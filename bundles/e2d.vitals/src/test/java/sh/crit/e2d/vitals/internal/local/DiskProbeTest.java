@@ -1,0 +1,55 @@
+package sh.crit.e2d.vitals.internal.local;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.Vitals.Disk;
+import sh.crit.e2d.api.model.Vitals.Timers;
+
+class DiskProbeTest {
+  @TempDir Path dir;
+
+  @Test
+  void doesNotCreateALostDirectory() throws IOException {
+    NodeFiles files = new NodeFiles(dir);
+    DiskProbe probe = new DiskProbe(files, Timers.DEFAULT, () -> 0);
+    for (int i = 0; i < 3; i++) {
+      probe.measure(true);
+    }
+    assertEquals(Disk.NONE, probe.disk());
+
+    Files.createDirectory(files.home());
+    for (int i = 0; i < 3; i++) {
+      probe.measure(true);
+    }
+    assertTrue(probe.disk().syncMillis() > 0);
+    assertFalse(Files.exists(files.member()));
+  }
+
+  @Test
+  void tellsOfAWriteThatWaits() throws Exception {
+    NodeFiles files = new NodeFiles(dir);
+    Path pipe = Files.createDirectory(files.home()).resolve("sync-probe.tmp");
+    assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+    AtomicLong now = new AtomicLong();
+    DiskProbe probe = new DiskProbe(files, Timers.DEFAULT, () -> now.addAndGet(1000));
+    Thread writer = new Thread(() -> probe.measure(false));
+    writer.start();
+    try {
+      await().until(() -> probe.disk().stalledMillis() >= 2000);
+    } finally {
+      Files.newInputStream(pipe).close();
+      writer.join();
+    }
+    assertEquals(0, probe.disk().stalledMillis());
+  }
+}
