@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The client of {@code itests/benchmark-maintenance}. Each line of its input names the period that
- * has just ended, and is answered with one line of figures.
+ * The client of {@code itests/client-lib.sh}. Each line of its input names the period that has just
+ * ended, and is answered with one line of figures. After a period named "-" the lock is not read,
+ * because that may take long on a sick member.
  */
 public final class MaintenanceBench {
   private MaintenanceBench() {}
@@ -28,7 +29,8 @@ public final class MaintenanceBench {
       out.append(Disturbance.HEADING).append("  lock\n").flush();
       for (String name = in.readLine(); name != null; name = in.readLine()) {
         String figures = client.endPeriod().line(name);
-        out.append(figures).append(client.holdsLock() ? "  held\n" : "  LOST\n").flush();
+        String lock = name.equals("-") ? "-" : client.holdsLock() ? "held" : "LOST";
+        out.append(figures + "  " + lock + "\n").flush();
       }
     }
   }
