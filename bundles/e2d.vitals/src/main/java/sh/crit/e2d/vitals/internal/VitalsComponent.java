@@ -2,6 +2,9 @@ package sh.crit.e2d.vitals.internal;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -14,11 +17,14 @@ import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.vitals.DataComparison;
 import sh.crit.e2d.spi.vitals.VitalsSource;
+import sh.crit.e2d.vitals.internal.content.ContentWatch;
 import sh.crit.e2d.vitals.internal.links.ClusterDoctor;
 import sh.crit.e2d.vitals.internal.links.LinkWatch;
 import sh.crit.e2d.vitals.internal.local.EtcdAsker;
@@ -34,6 +40,7 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
   @Reference EtcdProcess process;
   @Reference EtcdCluster cluster;
   @Reference EtcdStatistics statistics;
+  @Reference EtcdRecords records;
   @Reference Gossip gossip;
   @Reference Questions questions;
 
@@ -41,9 +48,11 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
   private LocalVitals local;
   private LinkWatch links;
   private ClusterDoctor doctor;
+  private ContentWatch content;
+  private ServiceRegistration<DataComparison> comparison;
 
   @Activate
-  void activate(VitalsConfig config) {
+  void activate(BundleContext context, VitalsConfig config) {
     timers = new Vitals.Timers(config.heartbeatMillis(), config.electionMillis());
     local =
         new LocalVitals(
@@ -60,10 +69,24 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
             new ClusterDoctor.Settings(
                 new NodeFiles(Path.of(config.dataDir())), timers, config.quotaBytes()),
             () -> process.state().pid());
+    content =
+        new ContentWatch(
+            new ContentWatch.Parts(
+                cluster,
+                records,
+                gossip,
+                questions,
+                config.clientUrl(),
+                () -> process.state().pid(),
+                System::nanoTime));
+    content.start();
+    comparison = context.registerService(DataComparison.class, content, null);
   }
 
   @Deactivate
   void close() {
+    comparison.unregister();
+    content.close();
     local.close();
     links.close();
     doctor.close();
@@ -76,7 +99,7 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
 
   @Override
   public List<String> warnings() {
-    return links.warnings();
+    return Stream.concat(content.warnings().stream(), links.warnings().stream()).toList();
   }
 
   @Override
@@ -89,6 +112,6 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
         local.progress(),
         local.crashes(),
         links.links(),
-        Vitals.Comparison.NONE);
+        content.comparison());
   }
 }

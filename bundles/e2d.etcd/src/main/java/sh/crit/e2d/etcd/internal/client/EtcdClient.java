@@ -22,6 +22,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 
@@ -98,6 +99,11 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
    */
   public EtcdContent content() {
     return new ContentClient(channels, any);
+  }
+
+  /** Returns the reader of records for the member with this file; as {@link #content}. */
+  public EtcdRecords records(Path database) {
+    return new RecordsClient(channels, database);
   }
 
   /** Returns the client for the lock on changes of the cluster; as {@link #content}. */

@@ -15,6 +15,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 
@@ -28,11 +29,12 @@ public final class EtcdClusterComponent {
   @Activate
   public EtcdClusterComponent(BundleContext context, EtcdConfig config) {
     client = new EtcdClient(config);
-    Path spool = new NodeFiles(Path.of(config.dataDir())).home();
+    NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     services =
         List.of(
             context.registerService(EtcdContent.class, client.content(), null),
-            context.registerService(EtcdChanges.class, client.changes(spool), null),
+            context.registerService(EtcdChanges.class, client.changes(files.home()), null),
+            context.registerService(EtcdRecords.class, client.records(files.database()), null),
             context.registerService(EtcdStatistics.class, client.statistics(), null),
             context.registerService(EtcdStandby.class, client.standby(Duration.ofSeconds(3)), null),
             context.registerService(EtcdLock.class, client.lock(), null),

@@ -46,7 +46,7 @@ final class MemberCalls {
   private static final ByteSequence NO_KEY = ByteSequence.from("/_e2d/quorum", UTF_8);
 
   /** As begin and end of a range, this means all keys to etcd. */
-  private static final ByteSequence EVERYTHING = ByteSequence.from(new byte[1]);
+  static final ByteSequence EVERYTHING = ByteSequence.from(new byte[1]);
 
   /**
    * Field 1 of the request, {@code linearizable}, which jetcd's protocol file is too old to

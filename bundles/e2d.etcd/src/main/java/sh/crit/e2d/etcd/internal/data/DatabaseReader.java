@@ -18,11 +18,11 @@ import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 /** Reads the metadata that e2d needs from etcd's database, however large it is. */
 final class DatabaseReader {
   /** A revision is written as 8 bytes, an underscore and 8 bytes; 't' follows a deletion. */
-  private static final int REVISION_BYTES = 17;
+  static final int REVISION_BYTES = 17;
 
   private final Path path;
 
-  private DatabaseReader(Path path) {
+  DatabaseReader(Path path) {
     this.path = path;
   }
 
@@ -65,7 +65,7 @@ final class DatabaseReader {
   }
 
   /** A compaction may have removed the newest revision; etcd continues after the compacted one. */
-  private long revision(BoltBucket root, Optional<BoltBucket> meta)
+  long revision(BoltBucket root, Optional<BoltBucket> meta)
       throws IOException, CorruptDataException {
     Optional<BoltBucket> keys = root.bucket("key");
     if (keys.isEmpty()) {
@@ -81,7 +81,7 @@ final class DatabaseReader {
     return revision;
   }
 
-  private long revision(Optional<byte[]> raw, String where) throws CorruptDataException {
+  long revision(Optional<byte[]> raw, String where) throws CorruptDataException {
     if (raw.isEmpty()) {
       return 0;
     }

@@ -11,6 +11,8 @@ public final class BoltBucket {
   /** More levels than any database has; stops a walk through a cycle. */
   private static final int DEEPEST = 32;
 
+  private static final byte[] NO_KEY = {};
+
   private final BoltFile file;
   private final BoltPage root;
 
@@ -50,6 +52,33 @@ public final class BoltBucket {
   /** Calls the visitor with each key and plain value in order. */
   public void forEach(Visitor visitor) throws IOException, CorruptDataException {
     walk(root, visitor, new Budget(), 0);
+  }
+
+  /**
+   * Passes the keys from this one on to the reader, in order and with values of any size.
+   *
+   * @return false if the reader has stopped
+   */
+  public boolean scan(byte[] from, Reader reader) throws IOException, CorruptDataException {
+    return scan(root, from, reader, new Budget(), 0);
+  }
+
+  private boolean scan(BoltPage page, byte[] from, Reader reader, Budget budget, int depth)
+      throws IOException, CorruptDataException {
+    spend(budget, depth);
+    int first = from.length == 0 ? 0 : Math.max(0, page.floor(from));
+    for (int i = first; i < page.count(); i++) {
+      byte[] least = i == first ? from : NO_KEY;
+      if (page.isLeaf()) {
+        byte[] key = page.key(i);
+        if (Arrays.compareUnsigned(key, least) >= 0 && !reader.take(key, page.largeValue(i))) {
+          return false;
+        }
+      } else if (!scan(page.child(i), least, reader, budget, depth + 1)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private Optional<Place> find(String key) throws IOException, CorruptDataException {
@@ -113,6 +142,12 @@ public final class BoltBucket {
   public interface Visitor {
     /** Handles one key and its value. */
     void visit(byte[] key, byte[] value) throws CorruptDataException;
+  }
+
+  /** The reader of {@link #scan}. */
+  public interface Reader {
+    /** Handles one key and its value, and returns whether it wants the next. */
+    boolean take(byte[] key, byte[] value) throws CorruptDataException;
   }
 
   private record Place(BoltPage page, int index) {

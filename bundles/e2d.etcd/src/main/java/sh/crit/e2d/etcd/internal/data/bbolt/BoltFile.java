@@ -11,17 +11,20 @@ import java.util.Optional;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 
 /**
- * A bbolt database opened for reading. Nothing is mapped or cached: each access reads the few bytes
- * it needs. So a damaged database cannot exhaust the heap, and an I/O error of the disk arrives as
- * an {@link IOException}, not as a signal. Not thread-safe.
+ * A bbolt database opened for reading. Nothing is mapped, and only the last block is cached. So a
+ * damaged database cannot exhaust the heap, and an I/O error of the disk arrives as an {@link
+ * IOException}, not as a signal. Not thread-safe.
  */
 public final class BoltFile implements AutoCloseable {
   private static final int SMALLEST_PAGE = 1 << 10;
   private static final int LARGEST_PAGE = 1 << 24;
+  private static final int BLOCK = 4096;
 
   private final Path path;
   private final FileChannel channel;
   private final long size;
+  private final byte[] block = new byte[BLOCK];
+  private long blockOffset = -1;
   private Meta meta;
 
   private BoltFile(Path path, FileChannel channel) throws IOException {
@@ -53,6 +56,21 @@ public final class BoltFile implements AutoCloseable {
   /** Returns the root bucket, which contains the named buckets. */
   public BoltBucket root() throws IOException, CorruptDataException {
     return new BoltBucket(this, page(meta.rootPage()));
+  }
+
+  /**
+   * Whether no transaction was committed since the file was opened. Only then is what was read
+   * valid in a file that is in use: bbolt overwrites no page of its last transaction, but may
+   * overwrite those of the one before.
+   */
+  public boolean isUnchanged() throws IOException, CorruptDataException {
+    blockOffset = -1;
+    Optional<Meta> first = metaAt(0);
+    Optional<Meta> second = metaAt(meta.pageSize());
+    // A meta page that is not valid is being written.
+    return first.isPresent()
+        && second.isPresent()
+        && Math.max(first.get().transaction(), second.get().transaction()) == meta.transaction();
   }
 
   private Meta newestMeta() throws IOException, CorruptDataException {
@@ -128,12 +146,25 @@ public final class BoltFile implements AutoCloseable {
       throw corrupt("refers to bytes beyond its end");
     }
     ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
+    long start = offset - offset % BLOCK;
+    if (offset + length > start + BLOCK || start + BLOCK > size) {
+      fill(bytes, offset);
+      return bytes.flip();
+    }
+    if (start != blockOffset) {
+      blockOffset = -1;
+      fill(ByteBuffer.wrap(block), start);
+      blockOffset = start;
+    }
+    return bytes.put(0, block, (int) (offset - start), length);
+  }
+
+  private void fill(ByteBuffer bytes, long offset) throws IOException {
     while (bytes.hasRemaining()) {
       if (channel.read(bytes, offset + bytes.position()) < 0) {
         throw new EOFException(path + ": became shorter while it was read");
       }
     }
-    return bytes.flip();
   }
 
   CorruptDataException corrupt(String problem) {

@@ -91,6 +91,19 @@ final class BoltPage {
     return bytes(valueOffset(element, index), valueLength(element), LONGEST_VALUE);
   }
 
+  /** Returns a value of any size that the heap has room for. */
+  byte[] largeValue(int index) throws IOException, CorruptDataException {
+    ByteBuffer element = element(index);
+    long offset = valueOffset(element, index);
+    long length = valueLength(element);
+    if (length > LONGEST_VALUE
+        && offset + length <= end
+        && length > Runtime.getRuntime().maxMemory() / 6) {
+      throw new IOException("a value of " + length + " bytes is too large for the heap");
+    }
+    return bytes(offset, length, Integer.MAX_VALUE);
+  }
+
   /** Returns the bucket in a leaf element: a page number, or the page itself if it is small. */
   BoltPage bucketRoot(int index) throws IOException, CorruptDataException {
     ByteBuffer element = element(index);

@@ -1,0 +1,94 @@
+package sh.crit.e2d.vitals.internal.content;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
+import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
+
+/**
+ * The result of a comparison.
+ *
+ * @param memberId that of the own member
+ * @param revision up to which the members agree, or at which they differ
+ * @param versions the members that took part, grouped by equal data
+ * @param keys some of those that differ; none if the own file is too damaged to name them
+ */
+record Finding(
+    long clusterId,
+    long memberId,
+    long revision,
+    int quorum,
+    List<List<Member>> versions,
+    List<KeyAt> keys) {
+  static final Finding NONE = new Finding(0, 0, 0, 1, List.of(), List.of());
+
+  private static final int MOST_NAMED_KEYS = 8;
+  private static final int MOST_NAMED_BYTES = 100;
+
+  boolean differs() {
+    return versions.size() > 1;
+  }
+
+  boolean hasMajority() {
+    return versions.stream().anyMatch(version -> version.size() >= quorum);
+  }
+
+  List<Contradiction> contradictions() {
+    return versions.stream()
+        .filter(version -> hasMajority() && version.size() < quorum)
+        .flatMap(List::stream)
+        .map(member -> new Contradiction(clusterId, member.id(), member.name()))
+        .toList();
+  }
+
+  boolean contradictsOwnMember() {
+    return contradictions().stream().anyMatch(found -> found.memberId() == memberId);
+  }
+
+  Vitals.Comparison comparison() {
+    return new Vitals.Comparison(
+        clusterId,
+        revision,
+        versions.stream().map(version -> version.stream().map(Member::id).toList()).toList());
+  }
+
+  /** Says which members differ in which keys. */
+  String describe() {
+    String members =
+        versions.stream()
+            .map(
+                version ->
+                    version.stream()
+                        .map(Member::name)
+                        .sorted()
+                        .collect(Collectors.joining(" and ")))
+            .sorted()
+            .collect(Collectors.joining(" against "));
+    String names =
+        keys.stream()
+            .limit(MOST_NAMED_KEYS)
+            .map(key -> quoted(key.name()) + " at revision " + key.revision())
+            .collect(Collectors.joining(", "));
+    return "the members have different data ("
+        + members
+        + "): "
+        + (keys.isEmpty()
+            ? "this node's database is damaged near revision " + revision
+            : "the keys that differ include " + names);
+  }
+
+  static String quoted(Bytes name) {
+    byte[] bytes = name.toArray();
+    StringBuilder text = new StringBuilder("'");
+    for (byte next : Arrays.copyOf(bytes, Math.min(bytes.length, MOST_NAMED_BYTES))) {
+      boolean plain = next >= ' ' && next <= '~' && next != '\'' && next != '\\';
+      text.append(plain ? Character.toString(next) : "\\x" + HexFormat.of().toHexDigits(next));
+    }
+    return text + (bytes.length > MOST_NAMED_BYTES ? "'..." : "'");
+  }
+}

@@ -1,0 +1,71 @@
+package sh.crit.e2d.vitals.internal.content;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides when this node leads a scan. One scan reads the files of all voters, so a node that has
+ * taken part in another's puts off its own. Safe for several threads.
+ */
+final class ScanSchedule {
+  private static final long INTERVAL = Duration.ofMinutes(6).toNanos();
+
+  /** Anybody can ask over plain gossip, so questions cannot put a scan off for longer. */
+  private static final long LONGEST = Duration.ofHours(1).toNanos();
+
+  private static final long FIRST_RETRY = Duration.ofSeconds(5).toNanos();
+  private static final long LAST_RETRY = Duration.ofSeconds(40).toNanos();
+
+  private final LongSupplier clock;
+
+  /** Differs between nodes, so that one of them comes first. */
+  private final long interval = INTERVAL + ThreadLocalRandom.current().nextLong(INTERVAL / 10);
+
+  private long began;
+  private long asked;
+  private long notBefore;
+  private long retry = FIRST_RETRY;
+  private boolean urgent = true;
+  private boolean suspected;
+
+  ScanSchedule(LongSupplier clock) {
+    this.clock = clock;
+    began = clock.getAsLong();
+    asked = began;
+    notBefore = began + FIRST_RETRY;
+  }
+
+  /** Makes a scan due, because the member has started, has returned, or is said to differ. */
+  synchronized void soon() {
+    urgent = true;
+  }
+
+  /** Notes the answer that another node has got. */
+  synchronized void answered(SliceQuestions.Match match) {
+    asked = match == SliceQuestions.Match.SAME ? clock.getAsLong() : asked;
+    suspected |= match == SliceQuestions.Match.DIFFERENT;
+    urgent |= match == SliceQuestions.Match.DAMAGED;
+  }
+
+  synchronized boolean isDue() {
+    long now = clock.getAsLong();
+    boolean covered = !suspected && now - asked < interval && now - began < LONGEST;
+    return now - notBefore >= 0 && (urgent || (now - began >= interval && !covered));
+  }
+
+  synchronized void begin() {
+    began = clock.getAsLong();
+    urgent = false;
+    suspected = false;
+  }
+
+  /** A scan without a result is repeated, but after a pause that grows with what it has cost. */
+  synchronized void end(boolean compared) {
+    long now = clock.getAsLong();
+    notBefore =
+        now + (compared ? FIRST_RETRY : Math.max(retry, Math.min(interval, 4 * (now - began))));
+    retry = compared ? FIRST_RETRY : Math.min(2 * retry, LAST_RETRY);
+    urgent |= !compared;
+  }
+}

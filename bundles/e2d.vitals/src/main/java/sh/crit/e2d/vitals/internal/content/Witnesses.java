@@ -1,0 +1,137 @@
+package sh.crit.e2d.vitals.internal.content;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdRecords;
+import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+
+/**
+ * The etcds of the voters, which alone decide whether keys differ. A read of a key at a revision
+ * has one right answer, and a member that lags or has compacted that revision refuses it. So
+ * neither those nor a forged message can make a sound member look different.
+ *
+ * @param own the status of this node's member
+ * @param ownUrl where this node reaches it
+ */
+record Witnesses(
+    EtcdCluster cluster,
+    EtcdRecords records,
+    EtcdCluster.MemberStatus own,
+    String ownUrl,
+    List<Member> voters) {
+  private static final Logger LOG = LoggerFactory.getLogger(Witnesses.class);
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /** The largest database that a member is asked to search for keys. */
+  private static final long MOST_SEARCHED_BYTES = 32 << 20;
+
+  /** Asks the own member for the voters. A learner refuses that. */
+  static Witnesses of(EtcdCluster cluster, EtcdRecords records, String ownUrl) throws E2dException {
+    EtcdCluster.MemberStatus own = cluster.status(ownUrl, DEADLINE);
+    List<Member> voters =
+        cluster.known(ownUrl, DEADLINE).stream().filter(member -> !member.learner()).toList();
+    if (voters.stream().noneMatch(voter -> voter.id() == own.memberId())) {
+      throw new E2dException(
+          ErrorCode.REFUSED_FOR_NOW, SliceQuestions.COMPARE, ownUrl, ownUrl + " is not a voter");
+    }
+    return new Witnesses(cluster, records, own, ownUrl, voters);
+  }
+
+  int quorum() {
+    return voters.size() / 2 + 1;
+  }
+
+  Member self() {
+    return voters.stream().filter(voter -> voter.id() == own.memberId()).findAny().orElseThrow();
+  }
+
+  /** Groups those of the members that answer by what they serve for the keys. */
+  Finding ask(List<Member> members, Collection<KeyAt> suspects) throws E2dException {
+    // What a compaction has left of earlier revisions is served at the compacted one.
+    long oldest = Math.max(1, records.slice(Position.FIRST, Position.FIRST, 1, 1).compacted());
+    List<KeyAt> keys =
+        suspects.stream()
+            .filter(key -> key.name().size() > 0 && key.revision() <= own.revision())
+            .map(key -> new KeyAt(key.name(), Math.max(oldest, key.revision())))
+            .distinct()
+            .toList();
+    Map<List<String>, List<Member>> versions = new LinkedHashMap<>();
+    for (Member member : members) {
+      try {
+        versions.computeIfAbsent(served(member, keys), any -> new ArrayList<>()).add(member);
+      } catch (E2dException e) {
+        if (member.id() == own.memberId()) {
+          throw e;
+        }
+        LOG.debug("member {} is not compared", member.name(), e);
+      }
+    }
+    List<KeyAt> differing =
+        IntStream.range(0, keys.size())
+            .filter(
+                i -> versions.keySet().stream().map(served -> served.get(i)).distinct().count() > 1)
+            .mapToObj(keys::get)
+            .toList();
+    long revision = differing.stream().mapToLong(KeyAt::revision).min().orElse(own.revision());
+    return finding(revision, List.copyOf(versions.values()), differing);
+  }
+
+  Finding finding(long revision, List<List<Member>> versions, List<KeyAt> keys) {
+    return new Finding(own.clusterId(), own.memberId(), revision, quorum(), versions, keys);
+  }
+
+  private List<String> served(Member member, List<KeyAt> keys) throws E2dException {
+    List<String> digests = new ArrayList<>();
+    for (KeyAt key : keys) {
+      digests.add(records.served(url(member), own.clusterId(), member.id(), key, DEADLINE));
+    }
+    return digests;
+  }
+
+  /** Returns keys that a member has between two positions; none if that would burden it. */
+  List<KeyAt> search(Member member, Position from, Position to) throws E2dException {
+    return own.dbInUse() > MOST_SEARCHED_BYTES
+        ? List.of()
+        : records.changed(url(member), from.revision(), to.revision(), DEADLINE);
+  }
+
+  /** Whether a member runs the same etcd as the own one, so that their files have one format. */
+  boolean runsSameVersion(Member member) {
+    try {
+      EtcdCluster.MemberStatus other = cluster.status(url(member), DEADLINE);
+      return other.clusterId() == own.clusterId()
+          && other.memberId() == member.id()
+          && other.version().equals(own.version());
+    } catch (E2dException e) {
+      LOG.debug("member {} is not compared", member.name(), e);
+      return false;
+    }
+  }
+
+  private String url(Member member) throws E2dException {
+    if (member.id() == own.memberId()) {
+      return ownUrl;
+    }
+    return member.clientUrls().stream()
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new E2dException(
+                    ErrorCode.UNREACHABLE,
+                    SliceQuestions.COMPARE,
+                    member.name(),
+                    "it has never started"));
+  }
+}

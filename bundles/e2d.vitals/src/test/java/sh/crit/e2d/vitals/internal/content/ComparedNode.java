@@ -1,0 +1,192 @@
+package sh.crit.e2d.vitals.internal.content;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.FoundingRecord;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.etcd.internal.client.EtcdClient;
+import sh.crit.e2d.spi.etcd.EtcdRecords;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.http.Reply;
+import sh.crit.e2d.testkit.etcd.RealEtcd;
+
+/** A real etcd with its watch, whose gossip is a call of the other nodes of the test. */
+final class ComparedNode implements Gossip, Questions, AutoCloseable {
+  final RealEtcd etcd;
+  final EtcdRecords records;
+  final ContentWatch watch;
+  final Map<String, Responder> topics = new HashMap<>();
+  final Map<String, Responder> securedTopics = new HashMap<>();
+  final EtcdClient client = new EtcdClient(defaults());
+  Runnable gossipChanged;
+  long pid = 1;
+  long now;
+
+  private final List<ComparedNode> all;
+  private final Path database;
+
+  ComparedNode(RealEtcd etcd, List<ComparedNode> all) {
+    this.etcd = etcd;
+    this.all = all;
+    database = new NodeFiles(etcd.dataDir).database();
+    records = client.records(database);
+    watch =
+        new ContentWatch(
+            new ContentWatch.Parts(
+                client, records, this, this, etcd.clientUrl, () -> pid, () -> now));
+  }
+
+  private static EtcdConfig defaults() {
+    return (EtcdConfig)
+        Proxy.newProxyInstance(
+            EtcdConfig.class.getClassLoader(),
+            new Class<?>[] {EtcdConfig.class},
+            (proxy, method, arguments) -> method.getReturnType().isArray() ? new String[0] : "");
+  }
+
+  /** Lets some seconds pass, and takes a turn. */
+  void turn() {
+    now += Duration.ofSeconds(6).toNanos();
+    watch.turn();
+  }
+
+  Set<Long> compare() throws Exception {
+    Future<Set<Long>> agreeing = watch.compare();
+    turn();
+    return agreeing.get();
+  }
+
+  void awaitFile(long revision) {
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> records.slice(Position.FIRST, Position.FIRST, 1, 1).revision() >= revision);
+  }
+
+  /** Overwrites bytes in the database file, which a running etcd has mapped. */
+  void change(String from, String to) throws IOException {
+    String content = Files.readString(database, ISO_8859_1);
+    assertTrue(content.contains(from));
+    try (RandomAccessFile file = new RandomAccessFile(database.toFile(), "rw")) {
+      for (int at = content.indexOf(from); at >= 0; at = content.indexOf(from, at + 1)) {
+        file.seek(at);
+        file.write(to.getBytes(ISO_8859_1));
+      }
+    }
+  }
+
+  NodeInfo info() {
+    Vitals none = Vitals.NONE;
+    Vitals vitals =
+        new Vitals(
+            none.timers(),
+            none.disk(),
+            none.processor(),
+            none.ram(),
+            none.progress(),
+            none.crashes(),
+            List.of(),
+            watch.comparison());
+    return new NodeInfo(
+        etcd.name,
+        etcd.name,
+        etcd.peerUrl,
+        etcd.clientUrl,
+        new HostPort("127.0.0.1", 1),
+        3,
+        "",
+        NodeStatus.RUNNING,
+        "",
+        pid != 0,
+        DataDescriptor.absent(),
+        FoundingRecord.NONE,
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        Optional.of(vitals));
+  }
+
+  @Override
+  public List<PeerSighting> sightings() {
+    return all.stream()
+        .filter(node -> !node.equals(this))
+        .map(node -> new PeerSighting(node.info(), now))
+        .toList();
+  }
+
+  @Override
+  public CompletableFuture<Reply> ask(NodeInfo peer, String topic, String text, Duration timeout) {
+    Responder responder =
+        all.stream()
+            .filter(node -> node.etcd.name.equals(peer.name()))
+            .findAny()
+            .orElseThrow()
+            .topics
+            .get(topic);
+    try {
+      return CompletableFuture.completedFuture(
+          responder == null
+              ? new Reply(Outcome.UNKNOWN, "")
+              : new Reply(Outcome.ANSWERED, responder.answer(text)));
+    } catch (E2dException e) {
+      return CompletableFuture.completedFuture(new Reply(Outcome.REFUSED, e.getMessage()));
+    }
+  }
+
+  @Override
+  public Subscription answer(String topic, Asker asker, Responder responder) {
+    (asker == Asker.ANYBODY ? topics : securedTopics).put(topic, responder);
+    return () -> {};
+  }
+
+  @Override
+  public Subscription onChange(Runnable listener) {
+    gossipChanged = listener;
+    return () -> {};
+  }
+
+  @Override
+  public void publish(NodeInfo self) {}
+
+  @Override
+  public void seeds(List<HostPort> addresses) {}
+
+  @Override
+  public State state() {
+    return new State(true, false, "");
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+    client.close();
+  }
+}
