@@ -43,9 +43,15 @@ final class PacketProbe {
           .socket()
           .connect(new InetSocketAddress(address.host(), address.port()), PortProbe.TIMEOUT_MILLIS);
       channel.configureBlocking(false);
-      channel.write(ByteBuffer.allocate(BYTES));
+      ByteBuffer bytes = ByteBuffer.allocate(BYTES);
       channel.register(selector, SelectionKey.OP_WRITE);
-      return selector.select(WAIT_MILLIS) > 0 ? Result.PASSED : Result.FAILED;
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+        if (selector.select(ready -> {}, WAIT_MILLIS) == 0) {
+          return Result.FAILED;
+        }
+      }
+      return Result.PASSED;
     } catch (IOException e) {
       return Result.UNCHECKED;
     }
