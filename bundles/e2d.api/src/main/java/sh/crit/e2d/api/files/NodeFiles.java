@@ -63,6 +63,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("backups.seen");
   }
 
+  /** The members whose backups still have to be marked, because their data differed. */
+  public Path contradicted() {
+    return home().resolve("contradicted");
+  }
+
   /** The {@link ProcessRecord} of the appliance. */
   public Path appliancePid() {
     return home().resolve("appliance.pid");

@@ -293,7 +293,7 @@ public final class Catalog implements AutoCloseable {
    *
    * @throws E2dException NOT_FOUND when the backup was deleted meanwhile
    */
-  private Entry update(String id, UnaryOperator<Entry> change) throws E2dException {
+  public Entry update(String id, UnaryOperator<Entry> change) throws E2dException {
     String name = names.sidecar(id);
     for (int attempt = 1; ; attempt++) {
       StoredObject there = store.find(name).orElseThrow(() -> missing(id));

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
@@ -33,7 +34,18 @@ public record Entry(
     Optional<EtcdContent.Proof> proof,
     Optional<Instant> verified,
     String problem,
-    Optional<RestoreTest> drilled) {
+    Optional<RestoreTest> drilled,
+    Agreement agreement) {
+  /**
+   * How the member from which a backup was taken compared with the others afterwards.
+   *
+   * @param member its ID; 0 if unknown
+   * @param agreed the majority that had the same data; empty if they were not compared
+   */
+  public record Agreement(long member, Set<Long> agreed) {
+    public static final Agreement NONE = new Agreement(0, Set.of());
+  }
+
   /**
    * The result of a restore test.
    *
@@ -65,12 +77,23 @@ public record Entry(
   public static final String NEWER_VERSION =
       "was made by a newer version of e2d: upgrade this node";
 
+  private static final String CONTRADICTED = "may hold wrong data: ";
+
   static final Comparator<Entry> LATEST_FIRST =
       Comparator.comparing(Entry::time).thenComparing(Entry::id).reversed();
 
   public static Entry of(String id, String object, Instant time, Origin origin, Report report) {
     return new Entry(
-        id, object, time, origin, report, Optional.empty(), Optional.empty(), "", Optional.empty());
+        id,
+        object,
+        time,
+        origin,
+        report,
+        Optional.empty(),
+        Optional.empty(),
+        "",
+        Optional.empty(),
+        Agreement.NONE);
   }
 
   /**
@@ -105,7 +128,7 @@ public record Entry(
   /** Adds the results of reading another program's backup. */
   public Entry read(Report found) {
     return isForeign()
-        ? new Entry(id, object, time, origin, found, proof, verified, problem, drilled)
+        ? new Entry(id, object, time, origin, found, proof, verified, problem, drilled, agreement)
         : this;
   }
 
@@ -161,35 +184,80 @@ public record Entry(
     Stored hashed = new Stored(stored().bytes(), sha256);
     Report all =
         new Report(report.database(), hashed, report.compression(), seal(), 0, report.keyId());
-    return new Entry(id, object, time, known, all, proof, verified, problem, drilled);
+    return new Entry(id, object, time, known, all, proof, verified, problem, drilled, agreement);
   }
 
   public Entry on(Timeline timeline) {
     return new Entry(
-        id, object, time, origin.on(timeline), report, proof, verified, problem, drilled);
+        id,
+        object,
+        time,
+        origin.on(timeline),
+        report,
+        proof,
+        verified,
+        problem,
+        drilled,
+        agreement);
   }
 
   public Entry at(String otherObject) {
-    return new Entry(id, otherObject, time, origin, report, proof, verified, problem, drilled);
+    return new Entry(
+        id, otherObject, time, origin, report, proof, verified, problem, drilled, agreement);
   }
 
   public Entry withProof(Optional<EtcdContent.Proof> member) {
-    return new Entry(id, object, time, origin, report, member, verified, problem, drilled);
+    return new Entry(
+        id, object, time, origin, report, member, verified, problem, drilled, agreement);
+  }
+
+  public Entry with(Agreement found) {
+    return new Entry(id, object, time, origin, report, proof, verified, problem, drilled, found);
+  }
+
+  /** Whether it may hold data that the majority contradicts. Reading it cannot disprove that. */
+  public boolean isContradicted() {
+    return problem.startsWith(CONTRADICTED);
+  }
+
+  /** The mark is a problem, so that earlier versions avoid the backup too. */
+  public Entry contradicted(String member) {
+    return failed(
+        CONTRADICTED
+            + "it was taken from member "
+            + member
+            + ", whose data differed from that of the majority");
   }
 
   public Entry verifiedAt(Instant when) {
-    return new Entry(id, object, time, origin, report, proof, Optional.of(when), "", drilled);
+    return isContradicted()
+        ? this
+        : new Entry(
+            id, object, time, origin, report, proof, Optional.of(when), "", drilled, agreement);
   }
 
   /** Marks it as damaged, and no longer as verified. */
   public Entry failed(String why) {
-    return new Entry(id, object, time, origin, report, proof, Optional.empty(), why, drilled);
+    return isContradicted()
+        ? this
+        : new Entry(
+            id, object, time, origin, report, proof, Optional.empty(), why, drilled, agreement);
   }
 
   /** Adds a restore test. One that passed also verifies the backup. */
   public Entry drilledAs(RestoreTest trial) {
     Entry tested =
-        new Entry(id, object, time, origin, report, proof, verified, problem, Optional.of(trial));
+        new Entry(
+            id,
+            object,
+            time,
+            origin,
+            report,
+            proof,
+            verified,
+            problem,
+            Optional.of(trial),
+            agreement);
     return trial.passed() ? tested.verifiedAt(trial.time()) : tested;
   }
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /**
  * The content of a store when it was read. The history is the truth; the object at the published
@@ -29,6 +30,7 @@ public record Listing(
   /** Orders the preferred backup last. */
   private static final Comparator<Entry> BY_PROGRESS =
       Comparator.comparing((Entry e) -> !e.origin().timeline().beside())
+          .thenComparing(e -> !e.isContradicted())
           .thenComparing(e -> e.problem().isEmpty())
           .thenComparing(e -> e.origin().timeline().number())
           .thenComparing(e -> e.origin().revision())
@@ -119,6 +121,29 @@ public record Listing(
       copy = newestOf(former);
     }
     return false;
+  }
+
+  /**
+   * Returns the backups that were taken from a member after the last one at which it agreed with
+   * the majority. Earlier versions recorded only the name of the node.
+   */
+  public List<Entry> sinceLastAgreement(Contradiction member) {
+    return entries.stream()
+        .filter(e -> e.origin().clusterId() == member.clusterId())
+        // The clocks of the nodes may differ, but their log does not.
+        .sorted(
+            Comparator.comparingLong((Entry e) -> e.origin().term())
+                .thenComparingLong(e -> e.origin().index())
+                .thenComparing(Entry::time)
+                .reversed())
+        .takeWhile(e -> !e.agreement().agreed().contains(member.memberId()))
+        .filter(Entry::isDescribed)
+        .filter(
+            e ->
+                e.agreement().member() == 0
+                    ? e.origin().node().equals(member.name())
+                    : e.agreement().member() == member.memberId())
+        .toList();
   }
 
   public Optional<Entry> entry(String id) {

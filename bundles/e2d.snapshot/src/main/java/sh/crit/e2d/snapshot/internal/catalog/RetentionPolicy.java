@@ -40,6 +40,11 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
     }
     Set<String> kept = new HashSet<>();
     kept.add(newest.get().id());
+    // All later ones may yet turn out to be of a member that differs.
+    listing.bestFirst().stream()
+        .filter(e -> e.sameTimeline(newest.get()) && !e.agreement().agreed().isEmpty())
+        .findFirst()
+        .ifPresent(e -> kept.add(e.id()));
     listing.entries().stream()
         .filter(e -> e.verified().isPresent())
         .sorted(Entry.LATEST_FIRST)

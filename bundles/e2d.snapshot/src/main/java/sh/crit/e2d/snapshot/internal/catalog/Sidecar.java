@@ -4,11 +4,13 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
@@ -63,7 +65,10 @@ record Sidecar(Store store, BackupObjectNames names) {
       String verified,
       String problem,
       Drill drilled,
-      FailedDrill drillFailed) {}
+      FailedDrill drillFailed,
+      Compared comparison) {}
+
+  private record Compared(String member, List<String> agreed) {}
 
   private record Proof(long revision, long compactRevision, String hash, long keys) {}
 
@@ -150,7 +155,8 @@ record Sidecar(Store store, BackupObjectNames names) {
             entry.verified().map(Instant::toString).orElse(""),
             entry.problem(),
             entry.drilled().filter(Entry.RestoreTest::passed).map(Sidecar::drill).orElse(null),
-            entry.drilled().filter(test -> !test.passed()).map(Sidecar::failed).orElse(null)));
+            entry.drilled().filter(test -> !test.passed()).map(Sidecar::failed).orElse(null),
+            entry.agreement().member() == 0 ? null : agreement(entry.agreement())));
   }
 
   /**
@@ -214,7 +220,19 @@ record Sidecar(Store store, BackupObjectNames names) {
         from.problem(),
         Optional.ofNullable(from.drilled())
             .map(Sidecar::drill)
-            .or(() -> Optional.ofNullable(from.drillFailed()).map(Sidecar::failed)));
+            .or(() -> Optional.ofNullable(from.drillFailed()).map(Sidecar::failed)),
+        from.comparison() == null ? Entry.Agreement.NONE : agreement(from.comparison()));
+  }
+
+  private static Compared agreement(Entry.Agreement from) {
+    return new Compared(
+        HexId.format(from.member()), from.agreed().stream().map(HexId::format).sorted().toList());
+  }
+
+  private static Entry.Agreement agreement(Compared from) {
+    return new Entry.Agreement(
+        HexId.parse(from.member()),
+        from.agreed().stream().map(HexId::parse).collect(Collectors.toUnmodifiableSet()));
   }
 
   /** Old sidecars have no timeline, but record where a cluster continued from older data. */

@@ -50,7 +50,7 @@ record ChainEnds(Recorder.Sources sources) {
     List<Entry> formers =
         listing.entries().stream()
             .filter(e -> !e.id().equals(base.id()) && e.sameTimeline(base))
-            .filter(e -> e.origin().revision() <= base.origin().revision())
+            .filter(e -> e.origin().revision() <= base.origin().revision() && !e.isContradicted())
             .limit(BACKUPS_SEARCHED)
             .toList();
     for (Entry former : formers) {

@@ -122,7 +122,9 @@ public final class ChainTail implements Replication.Tail {
 
   /** Returns the backups whose chains may have the changes after a revision. */
   private List<Entry> bases(Listing listing, long revision) {
+    boolean nothingElse = listing.newest().filter(Entry::isContradicted).isPresent();
     return listing.bestFirst().stream()
+        .filter(e -> nothingElse || !e.isContradicted())
         .filter(e -> history(e).equals(history) && e.origin().revision() <= revision)
         .limit(BACKUPS_SEARCHED)
         .toList();

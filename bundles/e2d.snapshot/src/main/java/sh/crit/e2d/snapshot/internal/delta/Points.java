@@ -184,7 +184,7 @@ public final class Points {
     }
     return listing.entries().stream()
         .filter(e -> recorded.contains(e.id()) && !e.id().equals(base.id()))
-        .filter(e -> e.sameTimeline(base))
+        .filter(e -> e.sameTimeline(base) && (base.isContradicted() || !e.isContradicted()))
         .toList();
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -29,6 +30,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
@@ -48,6 +50,7 @@ public final class BackupMaker {
 
   private final BackupSettings settings;
   private final OwnMember member;
+  private final MajorityCheck majority;
   private final Points points;
   private final Backup backup;
   private final BackupReader reader;
@@ -64,6 +67,7 @@ public final class BackupMaker {
   public BackupMaker(
       BackupSettings settings,
       OwnMember member,
+      MajorityCheck majority,
       Points points,
       SnapshotCipher cipher,
       int cores,
@@ -71,6 +75,7 @@ public final class BackupMaker {
       IntSupplier random) {
     this.settings = settings;
     this.member = member;
+    this.majority = majority;
     this.points = points;
     this.backup = new Backup(cipher, cores);
     this.reader = new BackupReader(cipher, settings.caKey());
@@ -114,7 +119,9 @@ public final class BackupMaker {
   public Made make(Catalog catalog, Listing before, Occasion occasion, Consumer<String> progress)
       throws E2dException {
     boolean replacing = occasion == Occasion.REPLACING;
-    Optional<Entry> own = before.newestOf(member.origin().clusterId());
+    EtcdCluster.MemberStatus source = member.status();
+    majority.requireUncontradicted(source.memberId());
+    Optional<Entry> own = before.newestOf(source.clusterId());
     long stored = own.isPresent() ? points.reach(catalog, before, own.get()) : 0;
     Origin now = upToDate(catalog, stored);
     Optional<String> keyId = backup.keyId(settings.form(), settings.caKey());
@@ -132,12 +139,11 @@ public final class BackupMaker {
             || showsLife(before, own.get())
             || (occasion != Occasion.SCHEDULED && own.get().origin().index() != now.index())
             || !isThere(catalog.store(), own.get());
-    if (!fresh) {
-      progress.accept(
-          "revision " + now.revision() + " is in backup " + own.get().id() + " already");
-    }
     String incident = wentBack ? olderDataIncident(own.get(), stored, now) : "";
-    Entry entry = fresh ? store(catalog, now.on(timeline), progress) : own.get();
+    Entry entry =
+        fresh
+            ? store(catalog, now.on(timeline), source.memberId(), own.isEmpty(), progress)
+            : reuse(own.get(), progress);
     if (timeline.beside()) {
       progress.accept(
           "restores use the backups of another cluster in this store, not this one; to change"
@@ -151,6 +157,13 @@ public final class BackupMaker {
    */
   public Optional<String> otherHistory(Catalog catalog, Listing listing) {
     return otherHistory.warning(catalog, listing);
+  }
+
+  private Entry reuse(Entry last, Consumer<String> progress) {
+    progress.accept(
+        "revision " + last.origin().revision() + " is in backup " + last.id() + " already");
+    majority.compareLater(last);
+    return last;
   }
 
   private Optional<RestoreMarker> marker() throws E2dException {
@@ -218,7 +231,7 @@ public final class BackupMaker {
    * Publishes the backup; returns the reason if that fails, because the backup is valid without a
    * published copy.
    */
-  private String publish(Catalog catalog, boolean ordered, Consumer<String> progress) {
+  public String publish(Catalog catalog, boolean ordered, Consumer<String> progress) {
     String why;
     try {
       why = publisher.publish(catalog, ordered, progress).orElse("");
@@ -263,8 +276,13 @@ public final class BackupMaker {
         && !own.hasOtherKey(keyId);
   }
 
-  /** Stores a backup in the history, the sidecar last. After a failure everything is deleted. */
-  private Entry store(Catalog catalog, Origin origin, Consumer<String> progress)
+  /**
+   * Stores a backup in the history, the sidecar last. After a failure everything is deleted.
+   *
+   * @param first whether the cluster has no backup yet, so that this one waits for no comparison
+   */
+  private Entry store(
+      Catalog catalog, Origin origin, long memberId, boolean first, Consumer<String> progress)
       throws E2dException {
     String id = BackupObjectNames.id(clock.instant(), origin.revision(), random.getAsInt());
     String object = catalog.names().folder() + id + suffix(settings.form());
@@ -275,8 +293,13 @@ public final class BackupMaker {
       Entry written = Entry.of(id, object, clock.instant(), origin, report).withProof(proof);
       progress.accept("backup " + id + " is stored; reading it back");
       reader.verify(catalog.store(), written, progress);
-      Entry entry = written.verifiedAt(clock.instant());
+      Set<Long> agreed = first ? Set.of() : majority.compare();
+      majority.requireUncontradicted(memberId);
+      Entry entry = written.with(new Entry.Agreement(memberId, agreed)).verifiedAt(clock.instant());
       catalog.add(entry);
+      if (first) {
+        majority.compareLater(entry);
+      }
       lastComparison =
           Optional.of(new Comparison(entry.id(), entry.origin(), OwnMember.Lineage.SAME));
       LOG.info(

@@ -36,6 +36,7 @@ import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.storage.StorageProvider;
+import sh.crit.e2d.spi.vitals.DataComparison;
 
 /**
  * Registers the services for backups. A change of the configuration recreates everything; storage
@@ -100,6 +101,19 @@ public final class SnapshotComponent {
 
   void unsetAppliance(Appliance gone) {
     appliance.compareAndSet(gone, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY,
+      unbind = "unsetComparison")
+  void setComparison(DataComparison present) {
+    node.bind(present);
+  }
+
+  void unsetComparison(DataComparison gone) {
+    node.unbind(gone);
   }
 
   /** Called after {@link #addStorage}, so that nobody misses a storage plugin that is present. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
@@ -23,6 +25,7 @@ import sh.crit.e2d.snapshot.internal.delta.Replayer;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.service.Schedule.Job;
@@ -33,6 +36,7 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.vitals.DataComparison;
 
 /** Creates and connects the parts that make backups on this node, and runs their schedules. */
 public final class BackupNode {
@@ -60,6 +64,9 @@ public final class BackupNode {
   private final SnapshotService service;
   private final BackupOffers offers;
   private final Replication replication;
+  private final MajorityCheck majority;
+  private final BackupRepair repair;
+  private final AtomicReference<DataComparison> comparison = new AtomicReference<>();
   private final RestoreTester tester;
   private final Optional<Recorder> recorder;
   private final Optional<RecordingLoop> recording;
@@ -106,15 +113,13 @@ public final class BackupNode {
         new Fetcher(reader, parts, new Replayer(chunks, parts.cluster(), parts.changes()));
     member = new OwnMember(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
     status = known.status();
+    majority = majorityCheck(known);
     tester =
         new RestoreTester(fetcher, points, parts, settings.files().home().resolve("drill"), timing);
     StoreTurns turns = new StoreTurns(known, timing);
     recorder = recorder(new Recorder.Sources(turns::open, chains, chunks, parts.changes(), member));
-    recording =
-        recorder.map(r -> new RecordingLoop(r, settings.deltaInterval(), turns, leads, timing));
-    check =
-        recorder.map(
-            r -> new RecordingCheck(settings, known, member, chunks, new Remedies(), timing));
+    recording = recorder.map(r -> recordingLoop(r, turns));
+    check = recorder.map(r -> recordingCheck(known, chunks));
     LatestWrites latest = new LatestWrites(known, member, points, recorder);
     SnapshotService.Tools tools =
         new SnapshotService.Tools(
@@ -126,14 +131,52 @@ public final class BackupNode {
                 parts.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
             new Unpacker(fetcher, points, parts.restore(), member, random::nextInt));
     service = new SnapshotService(known, tools, timing);
-    offers = new BackupOffers(known, encrypted, pruner, fetcher, points);
+    offers = new BackupOffers(known, encrypted, pruner, fetcher, points, majority.marks());
+    repair = repair();
     replication = new StandbyStores(settings, parts.stores(), chunks, offers, recorder, timing);
+  }
+
+  private MajorityCheck majorityCheck(KnownStore known) {
+    return new MajorityCheck(
+        () -> Optional.ofNullable(comparison.get()),
+        new PendingMarks(settings.files().contradicted()),
+        member,
+        known::open,
+        work -> once(Duration.ZERO, "the comparison after a backup", work));
+  }
+
+  private BackupRepair repair() {
+    Optional<Schedule.Work> backUp =
+        settings.interval().isZero() ? Optional.empty() : Optional.of(this::backUp);
+    return new BackupRepair(majority, service, leads, backUp, timing);
+  }
+
+  /** The changes of a member that differs may be as wrong as its backups. */
+  private RecordingLoop recordingLoop(Recorder of, StoreTurns turns) {
+    BooleanSupplier records = () -> leads.getAsBoolean() && !majority.isContradicted();
+    return new RecordingLoop(of, settings.deltaInterval(), turns, records, timing);
+  }
+
+  private RecordingCheck recordingCheck(KnownStore known, ChunkStore chunks) {
+    return new RecordingCheck(settings, known, member, chunks, new Remedies(), timing);
+  }
+
+  /** From now on, compares the members before a backup counts as verified. */
+  public void bind(DataComparison present) {
+    comparison.set(present);
+    present.addListener(repair);
+  }
+
+  public void unbind(DataComparison gone) {
+    gone.removeListener(repair);
+    comparison.compareAndSet(gone, null);
   }
 
   /** The changes before a backup are stored first, so that a standby finds none missing. */
   private BackupMaker maker(Points points, Parts parts, int cores) {
     BackupMaker maker =
-        new BackupMaker(settings, member, points, parts.cipher(), cores, timing, random::nextInt);
+        new BackupMaker(
+            settings, member, majority, points, parts.cipher(), cores, timing, random::nextInt);
     recorder.ifPresent(present -> maker.onBegin(present::flush));
     return maker;
   }
@@ -201,6 +244,7 @@ public final class BackupNode {
   public void start() {
     tester.clean();
     service.watch();
+    repair.start();
     glanceSoon();
     if (!settings.interval().isZero()) {
       Job job =

@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
@@ -52,6 +53,7 @@ public final class BackupOffers implements Backups {
   private final Pruner pruner;
   private final Fetcher fetcher;
   private final Points points;
+  private final PendingMarks marks;
 
   private final Map<String, String> unusable;
   private final boolean followed;
@@ -85,8 +87,14 @@ public final class BackupOffers implements Backups {
     }
   }
 
-  BackupOffers(KnownStore known, boolean encrypted, Pruner pruner, Fetcher fetcher, Points points) {
-    this(known, encrypted, pruner, fetcher, points, false, new AtomicLong());
+  BackupOffers(
+      KnownStore known,
+      boolean encrypted,
+      Pruner pruner,
+      Fetcher fetcher,
+      Points points,
+      PendingMarks marks) {
+    this(known, encrypted, pruner, fetcher, points, marks, false, new AtomicLong());
   }
 
   private BackupOffers(
@@ -95,6 +103,7 @@ public final class BackupOffers implements Backups {
       Pruner pruner,
       Fetcher fetcher,
       Points points,
+      PendingMarks marks,
       boolean followed,
       AtomicLong answers) {
     this.answers = answers;
@@ -103,19 +112,20 @@ public final class BackupOffers implements Backups {
     this.encrypted = encrypted;
     this.pruner = pruner;
     this.fetcher = fetcher;
+    this.marks = marks;
     this.points = points;
     this.unusable = known.status().unusable();
   }
 
   /** The offers of the store that a standby follows, in which nothing is deleted. */
   BackupOffers at(KnownStore other, Points ofThatStore) {
-    return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore, true, answers);
+    return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore, marks, true, answers);
   }
 
   @Override
   public Optional<Offer> newest() throws E2dException {
     try (Catalog catalog = known.open(silence -> answers.incrementAndGet())) {
-      return newest(catalog, catalog.listing());
+      return newest(catalog, marks.applyTo(catalog.listing()));
     }
   }
 
@@ -248,7 +258,9 @@ public final class BackupOffers implements Backups {
 
   private static Offer offer(Point point) {
     Entry base = point.chain().base();
-    OwnMember.Position position = point.position();
+    // With the first term, it loses against every backup of its cluster in another node's store.
+    OwnMember.Position position =
+        base.isContradicted() ? new OwnMember.Position(1, 0, point.revision()) : point.position();
     return new Offer(
         point.id(),
         point.revision(),
@@ -303,6 +315,11 @@ public final class BackupOffers implements Backups {
     Listing listing = catalog.listing();
     Entry base = catalog.find(listing, wanted.id());
     Point point = points.at(catalog, listing, base, wanted);
+    if (base.isContradicted()) {
+      String warning = "backup " + base.id() + " is restored, but " + base.problem();
+      LOG.warn("{}", warning);
+      known.status().happened(warning);
+    }
     try {
       return read(catalog.store(), point, to);
     } catch (E2dException e) {

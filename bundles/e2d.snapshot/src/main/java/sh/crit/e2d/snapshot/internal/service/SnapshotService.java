@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
@@ -30,6 +31,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
 import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /** The commands for backups. Each opens the store, does its work and closes the store. */
 public final class SnapshotService implements Snapshots {
@@ -171,6 +173,25 @@ public final class SnapshotService implements Snapshots {
   @Override
   public void catchUp(Consumer<String> progress) throws E2dException {
     tools.copier().latest().require(progress, () -> safeguard(progress));
+  }
+
+  /**
+   * Writes the marks when no backup is under way, and takes a marked one from the published name.
+   */
+  void finishMarks(PendingMarks marks) throws E2dException {
+    marks.remove(
+        turn.take(
+            line -> {},
+            (catalog, lines) -> {
+              List<Contradiction> written = marks.all();
+              marks.write(catalog);
+              Listing listing = refreshStatus(catalog);
+              if (listing.entries().stream().anyMatch(Entry::isContradicted)) {
+                // If this fails, the backup that follows is published.
+                String unused = tools.maker().publish(catalog, false, lines);
+              }
+              return written;
+            }));
   }
 
   /** Makes the backup that is due; a failure is reported under that topic. */

@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.spi.snapshot.Replication;
 
 /** Older data was put back below a chain of changes that had come further. */
 class RolledBackChainTest {
@@ -49,6 +53,26 @@ class RolledBackChainTest {
 
   private String offered() throws Exception {
     return world.node().offers().newest().orElseThrow().id();
+  }
+
+  @Test
+  void changesAfterAContradictedBackupAreLeftOut() throws Exception {
+    world.timing.pass(Duration.ofMinutes(1));
+    String bad = world.backup().id();
+    // The former chain gets one more chunk before the recording moves on.
+    world.record(1);
+    reach = world.etcd.revision;
+    world.record(2);
+    assertEquals(bad + "@" + world.etcd.revision, offered());
+    try (Catalog catalog = new Catalog(world.stores.open(World.URL), new CatalogCache())) {
+      catalog.update(bad, entry -> entry.contradicted("a"));
+    }
+    assertEquals(first.id() + "@" + reach, offered());
+
+    Replication standby = world.node().replication();
+    Replication.Tail tail = standby.tail(World.URL, standby.history(World.URL, first.id()));
+    assertEquals(Optional.empty(), tail.after(reach, true));
+    new Soundness(world, World.URL).assertGoesOn("after the mark");
   }
 
   @Test

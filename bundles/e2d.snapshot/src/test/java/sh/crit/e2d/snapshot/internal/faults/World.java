@@ -63,7 +63,7 @@ final class World {
   /** The last revision that was told to be stored. */
   long told;
 
-  private final Stores stores = new Stores();
+  final Stores stores = new Stores();
   private final Random random = new Random(11);
   private Map<String, MemoryStore.Kept> keptStore = Map.of();
   private Map<String, MemoryStore.Kept> keptOther = Map.of();

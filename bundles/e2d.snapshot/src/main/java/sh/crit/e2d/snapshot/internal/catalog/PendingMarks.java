@@ -1,0 +1,102 @@
+package sh.crit.e2d.snapshot.internal.catalog;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
+
+/**
+ * The members whose backups still have to be marked as contradicted. They are kept in a file,
+ * because the store may be down until the member is gone or this node has crashed. Safe for several
+ * threads.
+ */
+public final class PendingMarks {
+  private static final Logger LOG = LoggerFactory.getLogger(PendingMarks.class);
+
+  private final Path file;
+  private final CopyOnWriteArrayList<Contradiction> pending = new CopyOnWriteArrayList<>();
+
+  public PendingMarks(Path file) {
+    this.file = file;
+    try {
+      for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+        if (line.matches("([0-9a-f]{1,16} ){2}.*")) {
+          String[] words = line.split(" ", 3);
+          pending.add(new Contradiction(HexId.parse(words[0]), HexId.parse(words[1]), words[2]));
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("backups with wrong data may stay unmarked: {}", FileErrors.fileAndReason(e));
+    }
+  }
+
+  public List<Contradiction> all() {
+    return List.copyOf(pending);
+  }
+
+  public void add(Contradiction member) {
+    pending.addIfAbsent(member);
+    save();
+  }
+
+  public void remove(List<Contradiction> marked) {
+    pending.removeAll(marked);
+    save();
+  }
+
+  private synchronized void save() {
+    try {
+      DurableFile.replace(
+          file,
+          pending.stream()
+              .map(
+                  each ->
+                      HexId.format(each.clusterId())
+                          + " "
+                          + HexId.format(each.memberId())
+                          + " "
+                          + each.name()
+                          + "\n")
+              .collect(Collectors.joining()));
+    } catch (IOException e) {
+      LOG.warn(
+          "the backups to be marked are not noted on the disk: {}", FileErrors.fileAndReason(e));
+    }
+  }
+
+  /** Returns a listing as it will be when the marks are written. */
+  public Listing applyTo(Listing listing) {
+    Map<String, Entry> marked = new HashMap<>();
+    for (Contradiction member : pending) {
+      listing
+          .sinceLastAgreement(member)
+          .forEach(e -> marked.put(e.id(), e.contradicted(member.name())));
+    }
+    List<Entry> entries =
+        listing.entries().stream().map(e -> marked.getOrDefault(e.id(), e)).toList();
+    return new Listing(listing.published(), entries, listing.broken(), listing.orphans());
+  }
+
+  /** Writes the marks that the store does not have yet. */
+  public void write(Catalog catalog) throws E2dException {
+    for (Contradiction member : pending) {
+      for (Entry entry : catalog.listing().sinceLastAgreement(member)) {
+        if (!entry.isContradicted()) {
+          Entry marked = catalog.update(entry.id(), found -> found.contradicted(member.name()));
+          LOG.warn("backup {} {}", marked.id(), marked.problem());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package sh.crit.e2d.snapshot.internal.make;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.spi.vitals.DataComparison;
+
+/**
+ * Keeps data that the majority of the members contradicts out of new backups. Without a comparison,
+ * backups go on. Safe for several threads.
+ *
+ * @param comparison empty while no bundle compares
+ * @param background runs work that no backup waits for
+ */
+public record MajorityCheck(
+    Supplier<Optional<DataComparison>> comparison,
+    PendingMarks marks,
+    OwnMember member,
+    Catalog.Opening store,
+    Consumer<Runnable> background) {
+  private static final Logger LOG = LoggerFactory.getLogger(MajorityCheck.class);
+
+  /** Shorter than the time after which a silent backup counts as stuck. */
+  private static final Duration PATIENCE = Duration.ofMinutes(4);
+
+  public boolean isContradicted() {
+    return comparison.get().filter(DataComparison::isContradicted).isPresent();
+  }
+
+  /** The pending marks still know of a member that has left during its backup. */
+  void requireUncontradicted(long memberId) throws E2dException {
+    if (isContradicted() || marks.all().stream().anyMatch(each -> each.memberId() == memberId)) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "snapshot.make",
+          member.endpoint(),
+          "this member is not backed up, because its data differs from that of the majority; run e2d snapshot on another node");
+    }
+  }
+
+  /** Returns the majority that has the member's data; empty if there is no comparison. */
+  Set<Long> compare() throws E2dException {
+    Optional<DataComparison> present = comparison.get();
+    try {
+      return present.isEmpty()
+          ? Set.of()
+          : present.get().compare().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("the backup goes on without a comparison of the members: {}", e.toString());
+      return Set.of();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new E2dException(
+          ErrorCode.CANCELLED,
+          "snapshot.make",
+          member.endpoint(),
+          "interrupted while the members were compared",
+          e);
+    }
+  }
+
+  /**
+   * Makes up for the comparison that a backup lacks, so that later damage does not discredit it.
+   */
+  void compareLater(Entry backup) {
+    Entry.Agreement known = backup.agreement();
+    if (known.member() != 0 && known.agreed().isEmpty() && comparison.get().isPresent()) {
+      background.accept(() -> recordAgreement(backup.id(), known.member()));
+    }
+  }
+
+  private void recordAgreement(String backup, long memberId) {
+    try {
+      Set<Long> agreed = compare();
+      if (agreed.contains(memberId)) {
+        try (Catalog catalog = store.open()) {
+          catalog.update(backup, found -> found.with(new Entry.Agreement(memberId, agreed)));
+        }
+      }
+    } catch (E2dException e) {
+      LOG.debug("backup {} stays without a comparison", backup, e);
+    }
+  }
+}

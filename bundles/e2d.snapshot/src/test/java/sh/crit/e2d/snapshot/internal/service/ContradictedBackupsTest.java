@@ -1,0 +1,201 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
+import sh.crit.e2d.snapshot.internal.testing.Bench;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.vitals.DataComparison;
+
+/** What becomes of the backups of a member whose data differs. */
+class ContradictedBackupsTest {
+  private static final Set<Long> ALL = Set.of(1L, 2L, 3L);
+  private static final Duration MOMENT = Duration.ofSeconds(2);
+
+  private final Members members = new Members();
+  private Bench bench;
+  private BackupNode node;
+
+  private static final class Members implements DataComparison {
+    Set<Long> agreeing = ALL;
+    boolean damaged;
+    boolean found;
+    int comparisons;
+    Listener listener;
+
+    @Override
+    public Future<Set<Long>> compare() {
+      comparisons++;
+      found = damaged;
+      return CompletableFuture.completedFuture(damaged ? Set.of() : agreeing);
+    }
+
+    @Override
+    public boolean isContradicted() {
+      return found;
+    }
+
+    @Override
+    public void addListener(Listener added) {
+      listener = added;
+    }
+
+    @Override
+    public void removeListener(Listener removed) {}
+  }
+
+  @BeforeEach
+  void create(@TempDir Path dir) throws IOException {
+    bench = new Bench(dir);
+    Files.createDirectories(new NodeFiles(bench.scratch).home());
+    node = bench.node();
+    node.bind(members);
+  }
+
+  private String backup(long revision) throws E2dException {
+    String id = bench.backup(node, revision).id();
+    bench.timing.pass(MOMENT);
+    return id;
+  }
+
+  private String uncompared(long revision) throws E2dException {
+    members.agreeing = Set.of();
+    return backup(revision);
+  }
+
+  private void contradict(long memberId) {
+    members.found = true;
+    Future<?> marked =
+        members.listener.confirmed(
+            new DataComparison.Contradiction(bench.etcd.clusterId, memberId, bench.name));
+    bench.timing.pass(MOMENT);
+    assertTrue(marked.isDone());
+  }
+
+  private List<String> marked() throws E2dException {
+    return node.service().list().stream()
+        .filter(each -> each.verified().isEmpty() && each.problem().contains("wrong data"))
+        .map(BackupView::id)
+        .toList();
+  }
+
+  private Backups.Offer offer() throws E2dException {
+    return bench.node().offers().newest().orElseThrow();
+  }
+
+  @Test
+  void contradictedDataLeavesNoTraceInTheStore() throws Exception {
+    backup(7);
+    Map<String, String> before = bench.files();
+    members.damaged = true;
+    assertThrows(E2dException.class, () -> backup(8));
+    assertEquals(before, bench.files());
+  }
+
+  @Test
+  void theFirstBackupIsComparedAfterwards() throws Exception {
+    bench.backup(node, 7);
+    assertEquals(0, members.comparisons);
+    bench.timing.pass(MOMENT);
+    contradict(1);
+    assertEquals(List.of(), marked());
+  }
+
+  @Test
+  void backupsSinceTheLastAgreementAreMarkedForGood() throws Exception {
+    uncompared(6);
+    members.agreeing = ALL;
+    String good = backup(7);
+    String bad = uncompared(8);
+    contradict(2);
+    assertEquals(List.of(), marked());
+
+    contradict(1);
+    node.service().verify(bad, line -> {});
+    assertEquals(List.of(bad), marked());
+    assertEquals(good, offer().id());
+    assertEquals(-1, Files.mismatch(bench.newest(), bench.history(good, ".db")));
+  }
+
+  @Test
+  void retentionKeepsTheLastBackupAtWhichTheMembersAgreed() throws Exception {
+    bench.retention = new RetentionPolicy(Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
+    node = bench.node();
+    node.bind(members);
+    String good = backup(7);
+    uncompared(8);
+    uncompared(9);
+    contradict(1);
+    node.service().prune(false);
+    assertEquals(good, offer().id());
+  }
+
+  @Test
+  void aMarkedBackupIsRestoredIfNothingElseIsLeft() throws Exception {
+    String bad = uncompared(8);
+    contradict(1);
+    assertEquals(bad, offer().id());
+    assertTrue(offer().term() < bench.etcd.term);
+    node.offers().fetch(bad, bench.scratch.resolve("restored"));
+    assertTrue(node.warnings().toString().contains("is restored, but may hold wrong data"));
+  }
+
+  @Test
+  void marksSurviveACrashWhileTheStoreIsDown() throws Exception {
+    String good = backup(7);
+    String bad = uncompared(8);
+    Path away = Files.move(bench.folder, bench.folder.resolveSibling("away"));
+    Files.createFile(bench.folder);
+    contradict(1);
+    Files.delete(bench.folder);
+    Files.move(away, bench.folder);
+
+    bench = new Bench(away.getParent());
+    bench.leads = false;
+    assertEquals(good, offer().id());
+    assertEquals(List.of(), marked());
+    node = bench.node();
+    node.start();
+    bench.timing.pass(MOMENT);
+    node.close();
+    assertEquals(List.of(bad), marked());
+  }
+
+  @Test
+  void theNextLeaderBacksUpAtOnceOrElseAnyNode() throws Exception {
+    uncompared(8);
+    contradict(1);
+    members.found = false;
+    bench.leads = false;
+    members.listener.reported();
+    bench.timing.pass(MOMENT);
+    assertFalse(offer().verified());
+    bench.leads = true;
+    bench.timing.pass(MOMENT);
+    assertTrue(offer().verified());
+
+    bench.leads = false;
+    bench.etcd.revision = 9;
+    members.listener.reported();
+    bench.timing.pass(Duration.ofMinutes(1));
+    assertEquals(9, offer().revision());
+  }
+}
