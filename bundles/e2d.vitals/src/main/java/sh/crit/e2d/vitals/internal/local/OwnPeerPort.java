@@ -31,7 +31,7 @@ final class OwnPeerPort {
   private static boolean isSilentAt(MemberUrl url) {
     boolean connected = false;
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      InetAddress bound = InetAddress.getByName(url.host());
+      InetAddress bound = InetAddress.getAllByName(url.host())[0];
       InetAddress host = bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
       socket.connect(new InetSocketAddress(host, url.port()), TIMEOUT_MILLIS);
       connected = true;
