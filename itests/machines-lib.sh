@@ -23,6 +23,8 @@ enter() { # machine
     mkdir -p "$group/$1"
     echo "$BASHPID" >"$group/$1/cgroup.procs"
   done
+  # Three machines and a client weigh as much as four other programs.
+  echo 4096 >"${groups[cpu]}/cpu.shares"
 }
 
 on() { nsenter "--net=$work/net$1" "${@:2}"; } # machine, command
