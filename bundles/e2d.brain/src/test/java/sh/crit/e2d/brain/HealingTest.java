@@ -64,6 +64,27 @@ class HealingTest {
   }
 
   @Test
+  void anEtcdThatHasNeverAnsweredIsNoPartOfAQuorum() {
+    cluster.n2.disk = SLOW;
+    long unknown = Vitals.UNKNOWN;
+    cluster.n3.progress = new Vitals.Progress(9, unknown, unknown, false, false, unknown, unknown);
+    assertNoStepFor(60);
+  }
+
+  @Test
+  void aFollowersProbationLastsAsLongAsItWasSickButAMinuteAtMost() {
+    for (int seconds : List.of(10, 300)) {
+      cluster.n1.disk = SLOW;
+      cluster.n2.disk = SickCluster.FAST;
+      assertNoStepFor(seconds);
+      cluster.n1.disk = SickCluster.FAST;
+      cluster.n2.disk = SLOW;
+      assertNoStepFor(Math.min(seconds, 60) - 2);
+      assertStepWithin(3, "take the leadership");
+    }
+  }
+
+  @Test
   void eachSickTermMakesTheProbationLonger() {
     for (int seconds : List.of(120, 480)) {
       cluster.elect(cluster.n1);

@@ -1,5 +1,6 @@
 package sh.crit.e2d.brain.internal;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.brain.Situation;
@@ -15,6 +16,9 @@ final class HungEtcd {
   /** How long a node waits for each hung member before it, whose node may never act. */
   private static final long TURN_MILLIS = 15_000;
 
+  private static final Comparator<MeasuredNode> TURNS =
+      Comparator.comparingLong(MeasuredNode::id).thenComparing(MeasuredNode::name);
+
   private HungEtcd() {}
 
   static Optional<Healing.Treatment> treat(RuleContext context) {
@@ -29,18 +33,23 @@ final class HungEtcd {
                     Situation.HUNG_ETCD,
                     hung,
                     new Step.AbortEtcd(pid, context.self().clientUrl()),
-                    obstacle(checkup)));
+                    obstacle(checkup, context.size())));
   }
 
-  private static String obstacle(Checkup checkup) {
+  private static String obstacle(Checkup checkup, int size) {
+    // A founder learns who the members are only when an etcd has answered.
+    boolean listed = checkup.voters() > 0;
     MeasuredNode self = checkup.self();
     List<MeasuredNode> hung =
-        checkup.nodes().stream().filter(n -> n.isVoter() && checkup.isHung(n)).toList();
-    if (hung.size() > 1 && hung.size() == checkup.voters()) {
+        checkup.nodes().stream()
+            .filter(n -> (n.isVoter() || !listed) && checkup.isHung(n))
+            .toList();
+    if (hung.size() > 1 && hung.size() >= (listed ? checkup.voters() : size)) {
       return "the operator to restart one etcd, because all of them hang";
     }
     long patience =
-        PATIENCE_MILLIS + TURN_MILLIS * hung.stream().filter(n -> n.id() < self.id()).count();
+        PATIENCE_MILLIS
+            + TURN_MILLIS * hung.stream().filter(n -> TURNS.compare(n, self) < 0).count();
     return self.vitals().progress().idleMillis() < patience
         ? "etcd to have hung for " + Checkup.seconds(patience)
         : "";

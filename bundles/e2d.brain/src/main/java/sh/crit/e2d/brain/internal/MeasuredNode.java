@@ -96,8 +96,10 @@ record MeasuredNode(
 
   /** Whether a quorum can rely on it, even if it is slow. */
   boolean votes() {
+    boolean starting = vitals.progress().pid() != 0 && !vitals.progress().served();
     return isVoter()
         && answers()
+        && !starting
         && !isStalled()
         && !isBehind()
         && !isInCrashLoop()

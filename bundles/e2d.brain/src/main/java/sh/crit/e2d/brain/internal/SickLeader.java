@@ -68,16 +68,32 @@ final class SickLeader {
     if (context.checkup().sickness(self).isEmpty()) {
       return before.untilNanos() < now - FORGIVEN_NANOS ? Sickness.Probation.NONE : before;
     }
-    if (context.etcd().leaderId() != self.id() || successors(context).isEmpty()) {
+    boolean leads = context.etcd().leaderId() == self.id();
+    if (!leads || successors(context).isEmpty()) {
       return new Sickness.Probation(
           now,
-          Math.max(before.untilNanos(), now + PROBATION_NANOS),
+          Math.max(
+              before.untilNanos(),
+              now + (leads ? PROBATION_NANOS : followersProbation(context, before))),
           before.terms(),
           before.lastTerm());
     }
     long term = context.data().term();
     int terms = Math.min(MOST_TERMS, before.terms() + (term == before.lastTerm() ? 0 : 1));
     return new Sickness.Probation(now, now + (PROBATION_NANOS << (2 * terms - 1)), terms, term);
+  }
+
+  /**
+   * Grows with the time of sickness, so that a bad moment does not keep a sick leader in office.
+   */
+  private static long followersProbation(RuleContext context, Sickness.Probation before) {
+    long now = context.nowNanos();
+    boolean continues = before.sickNanos() >= now - context.spec().presence().toNanos();
+    return continues
+        ? Math.min(
+            PROBATION_NANOS,
+            (before.untilNanos() - before.sickNanos()) + (now - before.sickNanos()))
+        : 0;
   }
 
   static Optional<Healing.Treatment> treat(RuleContext context) {

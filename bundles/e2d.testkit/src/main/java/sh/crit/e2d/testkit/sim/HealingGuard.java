@@ -109,6 +109,11 @@ final class HealingGuard {
         spec.heals() && seen.state().stance() != Stance.PAUSED,
         by,
         "heals against its operator's will");
+    sim.machines().forEach(machine -> of(machine).update());
+    treating(by, situation, step);
+  }
+
+  private void treating(Machine by, Situation situation, Step step) {
     if (step instanceof Step.TakeLeadership take) {
       taking.add(by.node());
       holder(take.from().id()).ifPresent(leader -> deposing(by, leader));

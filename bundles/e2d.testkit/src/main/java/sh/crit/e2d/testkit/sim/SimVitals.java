@@ -29,7 +29,7 @@ final class SimVitals implements VitalsSource {
   private static final int WINDOW = 5;
   private static final int FAILURES = 3;
   private static final int SAMPLES_PER_COMPARISON = 20;
-  private static final long RUNS_WELL = 30_000_000_000L;
+  private static final long RUNS_WELL = 60_000_000_000L;
 
   private final Simulation sim;
   private final Machine machine;
@@ -58,7 +58,9 @@ final class SimVitals implements VitalsSource {
   }
 
   private void exited(EtcdExit exit) {
-    if (exit.reason() != EtcdExit.Reason.STOPPED && exit.reason() != EtcdExit.Reason.REMOVED) {
+    if (exit.reason() == EtcdExit.Reason.REMOVED) {
+      crashes = 0;
+    } else if (exit.reason() != EtcdExit.Reason.STOPPED) {
       crashes++;
     }
     untilComparison = WINDOW;

@@ -80,6 +80,10 @@ final class DirectedRun {
     return sim.machines();
   }
 
+  SimNetwork network() {
+    return sim.network();
+  }
+
   Machine leader() {
     return sim.leader().orElseThrow();
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 
@@ -101,6 +103,28 @@ class HealingSimTest {
     sick.forEach(m -> m.host().suffer(affliction, true));
     run.await(useless * 150, () -> run.isWhole() && Collections.disjoint(run.voters(), sick));
     assertEquals(Map.of(Situation.USELESS_MEMBER, useless), run.cures());
+  }
+
+  @Test
+  void theSickNodeLeavesItsPlaceEvenToASlowSpare() {
+    DirectedRun run = new DirectedRun(3, 1);
+    Machine sick = run.followers().get(0);
+    Machine spare =
+        run.machines().stream().filter(m -> m.host().server().isEmpty()).findFirst().orElseThrow();
+    run.voters().forEach(m -> run.network().block(Channel.CLIENT, spare.node(), m.node()));
+    sick.host().suffer(Affliction.CRASHING, true);
+    run.await(150, () -> sick.host().disk().data().isEmpty());
+    sick.host().suffer(Affliction.CRASHING, false);
+    run.pass(20);
+    run.network().heal();
+    run.await(30, () -> run.voters().contains(spare));
+  }
+
+  /** In this schedule all etcds hang before any has told its node who the members are. */
+  @Test
+  void foundersThatAllHangBreakNoInvariant() {
+    assertEquals(
+        Optional.empty(), Shrinker.play(FaultSchedule.sick(Plan.of(607, 3)), Variant.REAL));
   }
 
   @Test
