@@ -51,10 +51,13 @@ public final class Chaos {
     }
   }
 
-  /** Starts busy processes, which end with the process namespace. */
+  /**
+   * Starts busy processes, which end with the process namespace. Each has a session of its own, as
+   * each etcd has, because the kernel may share the cores out by session.
+   */
   private static void overload(int perCore) throws IOException {
     for (int i = 0; i < perCore * Runtime.getRuntime().availableProcessors(); i++) {
-      new ProcessBuilder("sh", "-c", "while :; do :; done").start();
+      new ProcessBuilder("setsid", "sh", "-c", "while :; do :; done").start();
     }
   }
 
