@@ -16,7 +16,7 @@ public record Sickness(
   public static final Sickness NONE = new Sickness(Map.of(), Map.of(), Probation.NONE);
 
   public Sickness {
-    leaderSince = Map.copyOf(leaderSince);
+    leaderSince = Collections.unmodifiableSortedMap(new TreeMap<>(leaderSince));
     uselessSince = Collections.unmodifiableSortedMap(new TreeMap<>(uselessSince));
   }
 

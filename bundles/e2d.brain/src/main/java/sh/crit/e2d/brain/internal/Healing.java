@@ -3,7 +3,6 @@ package sh.crit.e2d.brain.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
@@ -23,8 +22,8 @@ import sh.crit.e2d.brain.Step;
  */
 final class Healing {
   /** In these situations nobody can be sure which member is which. */
-  private static final Set<Situation> DISPUTED =
-      Set.of(
+  private static final List<Situation> DISPUTED =
+      List.of(
           Situation.TWO_CLUSTERS,
           Situation.CONTRADICTION,
           Situation.ADDRESS_CHANGED,

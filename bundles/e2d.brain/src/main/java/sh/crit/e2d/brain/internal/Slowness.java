@@ -95,7 +95,8 @@ final class Slowness {
         node.running()
             && waitsForProcessor(node)
             && (better(node, Cause.LACKS_PROCESSOR).isPresent()
-                || (isStarved(node) && !all(Slowness::isStarved)));
+                || (processor.throttled() && !all(Slowness::isStarved))
+                || (isStarved(node) && quorum == 1));
     return !lacks
         ? Optional.empty()
         : node.has(

@@ -152,7 +152,9 @@ public final class ExitDiagnosis {
   }
 
   private static boolean isPanic(String raw) {
-    return raw.startsWith("panic:") || raw.startsWith("fatal error:");
+    return raw.startsWith("panic:")
+        || raw.startsWith("fatal error:")
+        || (raw.startsWith("SIG") && raw.matches("SIG(SEGV|BUS|ABRT|ILL|FPE): .*"));
   }
 
   /**

@@ -84,6 +84,12 @@ class ExitDiagnosisTest {
   }
 
   @Test
+  void aFatalSignalIsNamedInsteadOfTheLastRegister() {
+    String signal = "SIGSEGV: segmentation violation";
+    assertEquals(signal, after(2, signal, "goroutine 1:", "gs     0x0").detail());
+  }
+
+  @Test
   void aRemovalIsRecognisedWithAnyExitCode() {
     String removal =
         entry("warn", "server error", "the member has been permanently removed from the cluster");
