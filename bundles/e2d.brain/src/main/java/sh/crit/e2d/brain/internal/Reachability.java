@@ -86,7 +86,7 @@ final class Reachability {
     List<MeasuredNode> apart =
         members.stream().filter(other -> Math.abs(ahead(node, other)) >= SKEW_MILLIS).toList();
     if (apart.isEmpty()
-        || apart.size() * 2 <= members.stream().filter(other -> !other.is(node)).count()) {
+        || apart.size() * 2L <= members.stream().filter(other -> !other.is(node)).count()) {
       return Optional.empty();
     }
     long ahead = ahead(node, apart.get(0));
