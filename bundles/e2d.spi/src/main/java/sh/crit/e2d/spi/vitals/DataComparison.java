@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.vitals;
 
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
@@ -17,7 +18,7 @@ public interface DataComparison {
    * @return the IDs of the members that have the same data as this one, including itself; empty
    *     unless they are a majority of the voters
    */
-  Future<Set<Long>> compare();
+  CompletableFuture<Set<Long>> compare();
 
   /** Whether a majority of the voters has other data than this node's member, as last seen. */
   boolean isContradicted();

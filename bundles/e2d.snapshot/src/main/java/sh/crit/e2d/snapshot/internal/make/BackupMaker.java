@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -293,12 +294,16 @@ public final class BackupMaker {
       Entry written = Entry.of(id, object, clock.instant(), origin, report).withProof(proof);
       progress.accept("backup " + id + " is stored; reading it back");
       reader.verify(catalog.store(), written, progress);
-      Set<Long> agreed = first ? Set.of() : majority.compare();
+      CompletableFuture<Set<Long>> compared =
+          first ? CompletableFuture.completedFuture(Set.of()) : majority.compare();
+      Set<Long> agreed = majority.await(compared);
       majority.requireUncontradicted(memberId);
       Entry entry = written.with(new Entry.Agreement(memberId, agreed)).verifiedAt(clock.instant());
       catalog.add(entry);
       if (first) {
         majority.compareLater(entry);
+      } else if (agreed.isEmpty()) {
+        majority.recordLater(entry, compared);
       }
       lastComparison =
           Optional.of(new Comparison(entry.id(), entry.origin(), OwnMember.Lineage.SAME));

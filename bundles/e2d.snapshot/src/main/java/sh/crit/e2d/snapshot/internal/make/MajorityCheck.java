@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.make;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -51,13 +52,18 @@ public record MajorityCheck(
     }
   }
 
-  /** Returns the majority that has the member's data; empty if there is no comparison. */
-  Set<Long> compare() throws E2dException {
-    Optional<DataComparison> present = comparison.get();
+  /** Asks for the majority that has the member's data, which is empty without a comparison. */
+  CompletableFuture<Set<Long>> compare() {
+    return comparison
+        .get()
+        .map(DataComparison::compare)
+        .orElseGet(() -> CompletableFuture.completedFuture(Set.of()));
+  }
+
+  /** Returns the result of a comparison; empty if it takes too long. */
+  Set<Long> await(CompletableFuture<Set<Long>> result) throws E2dException {
     try {
-      return present.isEmpty()
-          ? Set.of()
-          : present.get().compare().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return result.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the backup goes on without a comparison of the members: {}", e.toString());
       return Set.of();
@@ -78,18 +84,28 @@ public record MajorityCheck(
   void compareLater(Entry backup) {
     Entry.Agreement known = backup.agreement();
     if (known.member() != 0 && known.agreed().isEmpty() && comparison.get().isPresent()) {
-      background.accept(() -> recordAgreement(backup.id(), known.member()));
+      background.accept(() -> recordLater(backup, compare()));
     }
   }
 
-  private void recordAgreement(String backup, long memberId) {
-    try {
-      Set<Long> agreed = compare();
-      if (agreed.contains(memberId)) {
-        try (Catalog catalog = store.open()) {
-          catalog.update(backup, found -> found.with(new Entry.Agreement(memberId, agreed)));
-        }
-      }
+  /**
+   * Adds an agreement to a backup when it arrives. No thread waits, because that may take hours.
+   */
+  void recordLater(Entry backup, CompletableFuture<Set<Long>> result) {
+    long memberId = backup.agreement().member();
+    var unused =
+        result.thenAccept(
+            agreed -> {
+              if (agreed.contains(memberId)) {
+                background.accept(
+                    () -> recordAgreement(backup.id(), new Entry.Agreement(memberId, agreed)));
+              }
+            });
+  }
+
+  private void recordAgreement(String backup, Entry.Agreement agreement) {
+    try (Catalog catalog = store.open()) {
+      catalog.update(backup, found -> found.with(agreement));
     } catch (E2dException e) {
       LOG.debug("backup {} stays without a comparison", backup, e);
     }

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,12 +42,13 @@ class ContradictedBackupsTest {
     boolean found;
     int comparisons;
     Listener listener;
+    CompletableFuture<Set<Long>> slow;
 
     @Override
-    public Future<Set<Long>> compare() {
+    public CompletableFuture<Set<Long>> compare() {
       comparisons++;
       found = damaged;
-      return CompletableFuture.completedFuture(damaged ? Set.of() : agreeing);
+      return slow != null ? slow : CompletableFuture.completedFuture(damaged ? Set.of() : agreeing);
     }
 
     @Override
@@ -117,6 +120,23 @@ class ContradictedBackupsTest {
     bench.timing.pass(MOMENT);
     contradict(1);
     assertEquals(List.of(), marked());
+  }
+
+  @Test
+  void anAgreementCountsAlsoIfTheBackupCouldNotWaitForIt() throws Exception {
+    backup(7);
+    members.slow =
+        new CompletableFuture<>() {
+          @Override
+          public Set<Long> get(long timeout, TimeUnit unit) throws TimeoutException {
+            throw new TimeoutException();
+          }
+        };
+    String good = backup(8);
+    members.slow.complete(ALL);
+    bench.timing.pass(MOMENT);
+    contradict(1);
+    assertEquals(good, offer().id());
   }
 
   @Test

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -52,6 +51,9 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
   private final AtomicReference<Set<Vitals.Comparison>> reports = new AtomicReference<>(Set.of());
   private volatile Held held = new Held(Finding.NONE, 0, 0);
   private volatile Optional<Thread> thread = Optional.empty();
+
+  /** The voters of the last scan, if that had no result. */
+  private volatile Optional<Witnesses> undecided = Optional.empty();
 
   /** The etcd that ran at the last turn; 0 if none did, or if no peer was present. */
   private long lastPid;
@@ -109,13 +111,20 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
         : List.of();
   }
 
+  /**
+   * A node cannot always name a key that its member lacks. The word of the others then stops its
+   * backups, but never makes it leave.
+   */
   @Override
   public boolean isContradicted() {
-    return current().contradictsOwnMember();
+    return current().contradictsOwnMember()
+        || undecided
+            .filter(own -> reportedDifferences().stream().anyMatch(own::isOutvotedIn))
+            .isPresent();
   }
 
   @Override
-  public Future<Set<Long>> compare() {
+  public CompletableFuture<Set<Long>> compare() {
     if (peers().isEmpty()) {
       return CompletableFuture.completedFuture(Set.of());
     }
@@ -147,14 +156,17 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
         .toList();
   }
 
+  private Set<Vitals.Comparison> reportedDifferences() {
+    return peers().stream()
+        .flatMap(node -> node.vitals().stream())
+        .map(Vitals::comparison)
+        .filter(report -> report.versions().size() > 1)
+        .collect(Collectors.toSet());
+  }
+
   /** A new report of a difference starts a scan, unless the own member is on its larger side. */
   private void readReports() {
-    Set<Vitals.Comparison> all =
-        peers().stream()
-            .flatMap(node -> node.vitals().stream())
-            .map(Vitals::comparison)
-            .filter(report -> report.versions().size() > 1)
-            .collect(Collectors.toSet());
+    Set<Vitals.Comparison> all = reportedDifferences();
     if (reports.getAndSet(all).containsAll(all)) {
       return;
     }
@@ -195,7 +207,10 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
     DatabaseScan.Result result = DatabaseScan.Result.NONE;
     schedule.begin();
     try {
-      result = scanWith(witnesses()).run();
+      Witnesses witnesses = witnesses();
+      result = scanWith(witnesses).run();
+      undecided =
+          result.equals(DatabaseScan.Result.NONE) ? Optional.of(witnesses) : Optional.empty();
     } catch (E2dException e) {
       LOG.debug("the members' data is not compared", e);
     } catch (InterruptedException e) {

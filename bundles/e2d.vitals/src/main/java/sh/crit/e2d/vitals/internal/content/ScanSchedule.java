@@ -23,6 +23,7 @@ final class ScanSchedule {
   private final long interval = INTERVAL + ThreadLocalRandom.current().nextLong(INTERVAL / 10);
 
   private long began;
+  private long ended;
   private long asked;
   private long notBefore;
   private long retry = FIRST_RETRY;
@@ -32,6 +33,7 @@ final class ScanSchedule {
   ScanSchedule(LongSupplier clock) {
     this.clock = clock;
     began = clock.getAsLong();
+    ended = began;
     asked = began;
     notBefore = began + FIRST_RETRY;
   }
@@ -50,8 +52,8 @@ final class ScanSchedule {
 
   synchronized boolean isDue() {
     long now = clock.getAsLong();
-    boolean covered = !suspected && now - asked < interval && now - began < LONGEST;
-    return now - notBefore >= 0 && (urgent || (now - began >= interval && !covered));
+    boolean covered = !suspected && now - asked < interval && now - ended < LONGEST;
+    return now - notBefore >= 0 && (urgent || (now - ended >= interval && !covered));
   }
 
   synchronized void begin() {
@@ -63,6 +65,7 @@ final class ScanSchedule {
   /** A scan without a result is repeated, but after a pause that grows with what it has cost. */
   synchronized void end(boolean compared) {
     long now = clock.getAsLong();
+    ended = now;
     notBefore =
         now + (compared ? FIRST_RETRY : Math.max(retry, Math.min(interval, 4 * (now - began))));
     retry = compared ? FIRST_RETRY : Math.min(2 * retry, LAST_RETRY);

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
@@ -90,6 +91,16 @@ record Witnesses(
 
   Finding finding(long revision, List<List<Member>> versions, List<KeyAt> keys) {
     return new Finding(own.clusterId(), own.memberId(), revision, quorum(), versions, keys);
+  }
+
+  /** Whether another node's report sets a majority of these voters against the own member. */
+  boolean isOutvotedIn(Vitals.Comparison report) {
+    List<List<Member>> versions =
+        report.versions().stream()
+            .map(ids -> voters.stream().filter(voter -> ids.contains(voter.id())).toList())
+            .toList();
+    return report.clusterId() == own.clusterId()
+        && finding(report.revision(), versions, List.of()).contradictsOwnMember();
   }
 
   private List<String> served(Member member, List<KeyAt> keys) throws E2dException {

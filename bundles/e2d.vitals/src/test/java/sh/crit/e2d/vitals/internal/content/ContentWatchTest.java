@@ -137,6 +137,23 @@ class ContentWatchTest {
   }
 
   @Test
+  void aReportStopsBackupsOnlyWhileTheOwnScanHasNoResult() throws Exception {
+    damage(b, "right-value", "right-valuE");
+    assertEquals(ids(a, c), a.compare());
+    var answers = a.topics.remove(SliceQuestions.COMPARE);
+    c.topics.clear();
+    assertEquals(Set.of(), b.compare());
+    assertTrue(b.watch.isContradicted());
+    assertEquals(Set.of(), versions(b));
+
+    repair();
+    a.topics.put(SliceQuestions.COMPARE, answers);
+    assertEquals(ids(a, b), b.compare());
+    assertEquals(Set.of(ids(a, c), ids(b)), versions(a));
+    assertFalse(b.watch.isContradicted());
+  }
+
+  @Test
   void aDifferenceOutlastsACompactionButNotItsData() throws Exception {
     damage(b, "right-value", "right-valuE");
     assertEquals(Set.of(), b.compare());

@@ -1,6 +1,8 @@
 package sh.crit.e2d.vitals.internal.content;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,17 @@ class ScanScheduleTest {
     assertEquals(60, pauseAfter(true, Match.SAME) / 60);
     assertEquals(6, pauseAfter(true, Match.DIFFERENT, Match.SAME) / 60);
     assertEquals(5, pauseAfter(true, Match.DAMAGED));
+  }
+
+  @Test
+  void aLongScanIsFollowedByTheWholePause() {
+    schedule.begin();
+    seconds.addAndGet(900);
+    schedule.end(true);
+    seconds.addAndGet(359);
+    assertFalse(schedule.isDue());
+    seconds.addAndGet(60);
+    assertTrue(schedule.isDue());
   }
 
   @Test
