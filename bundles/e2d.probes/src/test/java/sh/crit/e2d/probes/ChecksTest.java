@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ class ChecksTest {
   private static Result packetsInto(int bufferBytes) throws IOException {
     try (ServerSocket hung = new ServerSocket()) {
       hung.setReceiveBufferSize(bufferBytes);
-      hung.bind(new InetSocketAddress("127.0.0.1", 0));
+      hung.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       return PacketProbe.of(new HostPort("127.0.0.1", hung.getLocalPort()));
     }
   }

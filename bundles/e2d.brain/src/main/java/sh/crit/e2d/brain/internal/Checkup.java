@@ -141,7 +141,9 @@ public final class Checkup {
                 + node.name()
                 + " hangs: it has neither answered nor worked for "
                 + seconds(node.vitals().progress().idleMillis()),
-            "if e2d does not restart it within a minute, kill that etcd with SIGKILL");
+            voters() > 1 && nodes.stream().filter(this::isHung).count() >= voters()
+                ? "all members hang, so e2d restarts none; kill one etcd with SIGKILL"
+                : "if e2d does not restart it within a minute, kill that etcd with SIGKILL");
   }
 
   private static Optional<Ailment> crashLoop(MeasuredNode node) {

@@ -64,7 +64,8 @@ final class DataVersions {
                   + names(majority)
                   + " at revision "
                   + witness.vitals().comparison().revision(),
-              "check its disk and memory; if it does not join anew by itself, run e2d leave and then e2d resume on that node");
+              "check its disk and memory; if it does not join anew by itself, run e2d leave"
+                  + " --without-backup and then e2d resume on that node");
         }
       }
     }
@@ -96,7 +97,9 @@ final class DataVersions {
                         + found.stream()
                             .map(DataVersions::names)
                             .collect(Collectors.joining(" against ")),
-                    "e2d changes nothing; compare the keys that e2d status names, and run e2d leave and then e2d resume on each node that is wrong"));
+                    "e2d changes nothing; compare the keys that e2d status names, run"
+                        + " e2d leave --without-backup on every node that is wrong, and then"
+                        + " e2d resume on each of them"));
   }
 
   private static String names(List<Member> some) {

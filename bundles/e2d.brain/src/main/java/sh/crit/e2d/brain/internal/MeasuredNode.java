@@ -3,6 +3,7 @@ package sh.crit.e2d.brain.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Ailment.Cause;
 import sh.crit.e2d.api.model.Member;
@@ -104,6 +105,15 @@ record MeasuredNode(
         && !isBehind()
         && !isInCrashLoop()
         && vitals.disk().failure().isEmpty();
+  }
+
+  boolean hasLink(Predicate<Vitals.Link> test) {
+    for (Vitals.Link link : vitals.links()) {
+      if (test.test(link)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   Optional<Vitals.Link> linkTo(MeasuredNode other) {

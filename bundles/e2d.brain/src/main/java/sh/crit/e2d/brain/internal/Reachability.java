@@ -19,8 +19,10 @@ final class Reachability {
   private static final long SKEW_MILLIS = 1000;
 
   private final List<MeasuredNode> members;
+  private final boolean broken;
 
   Reachability(List<MeasuredNode> nodes) {
+    broken = nodes.stream().anyMatch(n -> n.hasLink(link -> !link.unreachable().isEmpty()));
     members =
         nodes.stream()
             .filter(n -> n.member().isPresent())
@@ -29,7 +31,7 @@ final class Reachability {
   }
 
   Optional<Ailment> port(MeasuredNode node, Vitals.Port port) {
-    List<MeasuredNode> cutOff = cutOff(node, port);
+    List<MeasuredNode> cutOff = broken ? cutOff(node, port) : List.of();
     if (cutOff.isEmpty() || node.member().isEmpty()) {
       return Optional.empty();
     }
@@ -83,6 +85,9 @@ final class Reachability {
   }
 
   Optional<Ailment> clock(MeasuredNode node) {
+    if (!node.hasLink(link -> link.clockAheadMillis() != 0)) {
+      return Optional.empty();
+    }
     List<MeasuredNode> apart =
         members.stream().filter(other -> Math.abs(ahead(node, other)) >= SKEW_MILLIS).toList();
     if (apart.isEmpty()

@@ -110,7 +110,8 @@ final class Slowness {
   }
 
   Optional<Ailment> links(MeasuredNode node) {
-    if (roundTrip(node) < node.heartbeatMillis()) {
+    if (!node.hasLink(link -> link.roundTripMillis() >= node.heartbeatMillis())
+        || roundTrip(node) < node.heartbeatMillis()) {
       return Optional.empty();
     }
     return better(node, Cause.SLOW_LINKS)

@@ -203,7 +203,7 @@ final class StatusReport {
                 "at "
                     + time
                     + " the majority contradicted the data of this member, so its clients may"
-                    + " have read wrong values: see e2d explain, and check its disk and memory");
+                    + " have read wrong values: see e2d explain -n 50, and check its disk and memory");
   }
 
   /** Warns when the cluster still serves but tolerates fewer failures than configured. */

@@ -53,6 +53,7 @@ class SnapshotOSGiTest {
     "sh.crit.e2d.spi.notice",
     "sh.crit.e2d.spi.snapshot",
     "sh.crit.e2d.spi.storage",
+    "sh.crit.e2d.spi.vitals",
     "com.google.gson",
     "org.slf4j",
     "org.slf4j.event",
