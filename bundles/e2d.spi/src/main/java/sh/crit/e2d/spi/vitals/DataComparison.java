@@ -23,12 +23,15 @@ public interface DataComparison {
   /** Whether a majority of the voters has other data than this node's member, as last seen. */
   boolean isContradicted();
 
+  /** Whether any voters have different data, with or without a majority, as last seen. */
+  boolean differs();
+
   /** Adds a listener, which also learns of a contradiction that still stands. */
   void addListener(Listener listener);
 
   void removeListener(Listener listener);
 
-  /** A member whose data a majority of the voters contradicts. */
+  /** A member whose data a majority of the voters contradicts, or was given up in a dispute. */
   record Contradiction(long clusterId, long memberId, String name) {}
 
   /** Learns of members that differ. */
@@ -40,7 +43,9 @@ public interface DataComparison {
      */
     Future<?> confirmed(Contradiction contradiction);
 
-    /** Learns that another node reports a difference, which need not be true. */
+    /**
+     * Learns that another node reports a difference, which need not be true, or that one has ended.
+     */
     void reported();
   }
 }

@@ -226,7 +226,7 @@ public record Entry(
         CONTRADICTED
             + "it was taken from member "
             + member
-            + ", whose data differed from that of the majority");
+            + ", whose data differed from that of the other members");
   }
 
   public Entry verifiedAt(Instant when) {

@@ -128,8 +128,10 @@ public final class BackupMaker {
     Optional<String> keyId = backup.keyId(settings.form(), settings.caKey());
     Optional<OwnMember.Lineage> unchanged =
         own.filter(e -> isAll(e, now, keyId)).map(e -> lineage(e, now));
-    boolean wentBack =
-        now.revision() < stored || unchanged.equals(Optional.of(OwnMember.Lineage.OTHER));
+    boolean otherKeys =
+        unchanged.equals(Optional.of(OwnMember.Lineage.OTHER))
+            && !majority.isUnconfirmable(own.get(), source.memberId());
+    boolean wentBack = (now.revision() < stored || otherKeys) && !majority.findsDifference();
     Timeline timeline =
         NextTimeline.of(this::marker, before, now, wentBack, replacing, clock.instant());
     boolean same = own.filter(e -> e.origin().timeline().equals(timeline)).isPresent();
@@ -145,6 +147,7 @@ public final class BackupMaker {
         fresh
             ? store(catalog, now.on(timeline), source.memberId(), own.isEmpty(), progress)
             : reuse(own.get(), progress);
+    majority.warnIfDisputed(entry, progress);
     if (timeline.beside()) {
       progress.accept(
           "restores use the backups of another cluster in this store, not this one; to change"

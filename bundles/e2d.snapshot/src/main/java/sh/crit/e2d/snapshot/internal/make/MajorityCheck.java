@@ -41,6 +41,38 @@ public record MajorityCheck(
     return comparison.get().filter(DataComparison::isContradicted).isPresent();
   }
 
+  private boolean differs() {
+    return comparison.get().filter(DataComparison::differs).isPresent();
+  }
+
+  /** Whether the members differ. They are compared first, unless that is known. */
+  boolean findsDifference() throws E2dException {
+    if (!differs()) {
+      Set<Long> unused = await(compare());
+    }
+    return differs();
+  }
+
+  /** Whether a backup is from another member, which has left without confirming its data. */
+  boolean isUnconfirmable(Entry backup, long ownId) throws E2dException {
+    long source = backup.agreement().member();
+    return source != 0
+        && source != ownId
+        && backup.agreement().agreed().isEmpty()
+        && member.members().stream().noneMatch(each -> each.id() == source);
+  }
+
+  void warnIfDisputed(Entry backup, Consumer<String> progress) {
+    if (backup.agreement().agreed().isEmpty() && differs()) {
+      String warning =
+          "backup "
+              + backup.id()
+              + " may hold wrong data: the members' data differs, and no majority has confirmed it; see e2d status";
+      LOG.warn("{}", warning);
+      progress.accept(warning);
+    }
+  }
+
   /** The pending marks still know of a member that has left during its backup. */
   void requireUncontradicted(long memberId) throws E2dException {
     if (isContradicted() || marks.all().stream().anyMatch(each -> each.memberId() == memberId)) {

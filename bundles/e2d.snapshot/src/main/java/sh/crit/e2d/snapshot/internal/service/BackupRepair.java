@@ -37,6 +37,9 @@ final class BackupRepair implements DataComparison.Listener {
   private final Timing timing;
   private final AtomicBoolean replacing = new AtomicBoolean();
 
+  /** Whether a report has come since the last look, so that a running backup may be too early. */
+  private volatile boolean unanswered;
+
   /**
    * @param backUp makes the leader's backup; empty if backups are made only by order
    */
@@ -88,6 +91,7 @@ final class BackupRepair implements DataComparison.Listener {
 
   @Override
   public void reported() {
+    unanswered = true;
     if (backUp.isPresent() && replacing.compareAndSet(false, true)) {
       Instant since = timing.instant();
       after(LOOK, () -> replace(since, LOOKS));
@@ -96,6 +100,7 @@ final class BackupRepair implements DataComparison.Listener {
 
   private void replace(Instant since, int looksLeft) {
     boolean waits = false;
+    unanswered = false;
     try {
       if (majority.isContradicted()) {
         return;
@@ -112,6 +117,9 @@ final class BackupRepair implements DataComparison.Listener {
       LOG.warn("the backup after a difference between the members has failed: {}", e.getMessage());
     } finally {
       replacing.set(waits);
+      if (unanswered) {
+        reported();
+      }
     }
   }
 

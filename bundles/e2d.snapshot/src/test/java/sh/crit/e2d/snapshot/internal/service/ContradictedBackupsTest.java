@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +41,8 @@ class ContradictedBackupsTest {
     Set<Long> agreeing = ALL;
     boolean damaged;
     boolean found;
+    boolean differs;
+    Runnable meanwhile = () -> {};
     int comparisons;
     Listener listener;
     CompletableFuture<Set<Long>> slow;
@@ -47,6 +50,7 @@ class ContradictedBackupsTest {
     @Override
     public CompletableFuture<Set<Long>> compare() {
       comparisons++;
+      meanwhile.run();
       found = damaged;
       return slow != null ? slow : CompletableFuture.completedFuture(damaged ? Set.of() : agreeing);
     }
@@ -54,6 +58,11 @@ class ContradictedBackupsTest {
     @Override
     public boolean isContradicted() {
       return found;
+    }
+
+    @Override
+    public boolean differs() {
+      return differs;
     }
 
     @Override
@@ -111,6 +120,56 @@ class ContradictedBackupsTest {
     members.damaged = true;
     assertThrows(E2dException.class, () -> backup(8));
     assertEquals(before, bench.files());
+  }
+
+  /** Backs up a member that has other keys than the last backup, and returns what is said. */
+  private String backUpOtherData(long memberId) throws E2dException {
+    bench.etcd.memberId = memberId;
+    bench.etcd.line++;
+    bench.etcd.term++;
+    List<String> said = new ArrayList<>();
+    assertEquals(node.service().make(false, said::add).id(), offer().id());
+    bench.timing.pass(MOMENT);
+    return said.toString();
+  }
+
+  @Test
+  void aDisputeIsNamedAndIsNoReturnToOlderData() throws Exception {
+    String good = backup(7);
+    members.agreeing = Set.of();
+    members.meanwhile = () -> members.differs = true;
+    String said = backUpOtherData(2);
+    assertFalse(said.contains("older data"), said);
+    assertTrue(said.contains("may hold wrong data"), said);
+    contradict(2);
+    assertEquals(good, offer().id());
+  }
+
+  @Test
+  void theUnconfirmedBackupOfAFormerMemberShowsNoReturnToOlderData() throws Exception {
+    uncompared(7);
+    assertFalse(backUpOtherData(2).contains("older data"));
+  }
+
+  @Test
+  void membersThatAgreeOnOtherDataHaveReturnedToOlderData() throws Exception {
+    backup(7);
+    assertTrue(backUpOtherData(2).contains("older data"));
+  }
+
+  @Test
+  void aDisputeThatEndsDuringABackupIsFollowedByAnother() throws Exception {
+    backup(7);
+    bench.etcd.revision = 8;
+    members.meanwhile =
+        () -> {
+          members.meanwhile = () -> {};
+          bench.etcd.revision = 9;
+          members.listener.reported();
+        };
+    members.listener.reported();
+    bench.timing.pass(MOMENT.multipliedBy(2));
+    assertEquals(9, offer().revision());
   }
 
   @Test

@@ -39,7 +39,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
   public long moreKeys;
   public long term = 3;
 
-  /** Its own ID is 1. */
+  public long memberId = 1;
   public long leaderId = 1;
 
   /** The members that it knows. */
@@ -144,7 +144,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
   @Override
   public MemberStatus status(String endpoint, Duration deadline) {
     return new MemberStatus(
-        clusterId, 1, leaderId, term, 40 + revision, revision, 0, false, version);
+        clusterId, memberId, leaderId, term, 40 + revision, revision, 0, false, version);
   }
 
   @Override

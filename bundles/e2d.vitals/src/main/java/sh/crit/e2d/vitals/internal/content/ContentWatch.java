@@ -49,6 +49,7 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
   private final AtomicReference<CompletableFuture<Set<Long>>> wanted = new AtomicReference<>();
   private final Map<Listener, List<Contradiction>> told = new ConcurrentHashMap<>();
   private final AtomicReference<Set<Vitals.Comparison>> reports = new AtomicReference<>(Set.of());
+  private final Dispute dispute = new Dispute();
   private volatile Held held = new Held(Finding.NONE, 0, 0);
   private volatile Optional<Thread> thread = Optional.empty();
 
@@ -107,7 +108,8 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
         ? List.of(
             found.describe()
                 + ". No version has a majority, so e2d changes nothing: read these keys"
-                + " from each member with etcdctl get --consistency=s --rev, and replace the members that are wrong")
+                + " from each member with etcdctl get --consistency=s --rev, and replace the members that are wrong."
+                + " Until then, new backups may hold wrong data")
         : List.of();
   }
 
@@ -121,6 +123,11 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
         || undecided
             .filter(own -> reportedDifferences().stream().anyMatch(own::isOutvotedIn))
             .isPresent();
+  }
+
+  @Override
+  public boolean differs() {
+    return current().differs() || dispute.hasRivals();
   }
 
   @Override
@@ -192,6 +199,7 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
     CompletableFuture<Set<Long>> asked = wanted.getAndSet(null);
     Set<Long> agreeing = Set.of();
     try {
+      settle();
       recheck();
       if (pid != 0 && (asked != null || schedule.isDue())) {
         agreeing = scan(pid);
@@ -233,6 +241,20 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
     return new DatabaseScan(witnesses, peers(), questions, this::recheck);
   }
 
+  /** Tells the listeners of the members whose version has left the cluster with them. */
+  private void settle() {
+    if (dispute.isEmpty() || parts.pid().getAsLong() == 0) {
+      return;
+    }
+    try {
+      for (Contradiction member : dispute.takeGivenUp(witnesses())) {
+        told.keySet().forEach(listener -> tell(listener, member));
+      }
+    } catch (E2dException e) {
+      LOG.debug("the voters are not known now", e);
+    }
+  }
+
   /** Confirms a difference again, also between the slices of a long scan. */
   private void recheck() {
     Finding last = held.finding();
@@ -264,7 +286,9 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
       LOG.warn("{}", found.describe());
     } else if (!found.differs() && held.finding().differs()) {
       LOG.info("the members that answer no longer differ");
+      told.keySet().forEach(Listener::reported);
     }
+    dispute.note(found);
     told.forEach(
         (listener, known) -> {
           told.replace(listener, found.contradictions());

@@ -41,7 +41,12 @@ record Finding(
   List<Contradiction> contradictions() {
     return versions.stream()
         .filter(version -> hasMajority() && version.size() < quorum)
-        .flatMap(List::stream)
+        .flatMap(version -> named(clusterId, version).stream())
+        .toList();
+  }
+
+  static List<Contradiction> named(long clusterId, List<Member> members) {
+    return members.stream()
         .map(member -> new Contradiction(clusterId, member.id(), member.name()))
         .toList();
   }

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
@@ -33,6 +36,7 @@ import sh.crit.e2d.testkit.room.Seats;
 
 /** Three real etcds, whose files each test damages and repairs while they run. */
 @Seats(2)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ContentWatchTest {
   private static final List<RealEtcd> ETCDS = new ArrayList<>();
   private static final String KEY = "/the\nname";
@@ -47,7 +51,8 @@ class ContentWatchTest {
   static void found(@TempDir Path dir) {
     Stream.of("a", "b", "c").forEach(name -> ETCDS.add(new RealEtcd(name, dir, "http")));
     String founders = ETCDS.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
-    ETCDS.forEach(etcd -> etcd.start("new", founders, RealEtcd.STEADY));
+    ETCDS.forEach(
+        etcd -> etcd.start("new", founders, RealEtcd.STEADY, "--strict-reconfig-check=false"));
     ETCDS.forEach(RealEtcd::awaitSettled);
     RealEtcd first = ETCDS.get(0);
     first.put("early", "first-value".getBytes(UTF_8));
@@ -170,24 +175,59 @@ class ContentWatchTest {
     assertEquals(Set.of(ids(a, b, c)), versions(b));
   }
 
-  @Test
-  void listenersLearnOnceAndBeforeTheReport() throws Exception {
+  private static List<String> listenTo(ComparedNode node) {
     List<String> heard = new ArrayList<>();
-    b.watch.addListener(
+    node.watch.addListener(
         new DataComparison.Listener() {
           @Override
           public Future<?> confirmed(Contradiction found) {
-            heard.add(found.name() + " " + versions(b));
+            heard.add(found.name() + " " + versions(node).size());
             return CompletableFuture.completedFuture(null);
           }
 
           @Override
-          public void reported() {}
+          public void reported() {
+            heard.add("reported");
+          }
         });
+    return heard;
+  }
+
+  @Test
+  void listenersLearnOnceAndBeforeTheReport() throws Exception {
+    List<String> heard = listenTo(b);
     damage(b, "right-value", "right-valuE");
     b.turn();
     b.turn();
-    assertEquals(List.of("b []"), heard);
+    assertEquals(List.of("b 0"), heard);
+  }
+
+  /** Comes last, because it leaves one member. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void listenersLearnOfVersionsThatAreGivenUp() throws Exception {
+    Duration deadline = Duration.ofMinutes(1);
+    long leaderId = a.client.status(a.etcd.clientUrl, deadline).leaderId();
+    ComparedNode kept =
+        nodes.stream().filter(node -> ids(node).contains(leaderId)).findAny().orElseThrow();
+    List<ComparedNode> wrong = nodes.stream().filter(node -> !node.equals(kept)).toList();
+    wrong.get(0).change("right-value", "right-valuX");
+    wrong.get(1).change("right-value", "right-valuY");
+    List<String> heard = listenTo(kept);
+    kept.turn();
+    kept.turn();
+    assertTrue(kept.watch.differs());
+    assertEquals(List.of(), heard);
+
+    for (ComparedNode node : wrong) {
+      kept.client.remove(List.of(kept.etcd.clientUrl), node.etcd.status().memberId(), deadline);
+      node.pid = 0;
+      kept.turn();
+      kept.turn();
+    }
+    assertEquals(
+        List.of(wrong.get(0).etcd.name + " 3", wrong.get(1).etcd.name + " 2", "reported"), heard);
+    assertFalse(kept.watch.differs());
   }
 
   @Test

@@ -1,0 +1,47 @@
+package sh.crit.e2d.vitals.internal.content;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
+
+/**
+ * The versions of a difference without a majority, until each has gained one or was given up. They
+ * outlast the finding, because a member may stop answering long before it is removed. One thread
+ * changes it, and any may read it.
+ */
+final class Dispute {
+  private final Set<List<Contradiction>> versions = new CopyOnWriteArraySet<>();
+
+  boolean isEmpty() {
+    return versions.isEmpty();
+  }
+
+  boolean hasRivals() {
+    return versions.size() > 1;
+  }
+
+  void note(Finding found) {
+    for (var version : found.versions()) {
+      List<Contradiction> members = Finding.named(found.clusterId(), version);
+      if (version.size() >= found.quorum()) {
+        versions.removeIf(known -> !Collections.disjoint(known, members));
+      } else if (!found.hasMajority()) {
+        versions.add(members);
+      }
+    }
+  }
+
+  /** Forgets the versions that no voter has any longer, and returns their members. */
+  List<Contradiction> takeGivenUp(Witnesses now) {
+    long clusterId = now.own().clusterId();
+    // A restore replaces all members, which says nothing about who was right.
+    versions.removeIf(version -> version.get(0).clusterId() != clusterId);
+    List<Contradiction> voters = Finding.named(clusterId, now.voters());
+    List<List<Contradiction>> gone =
+        versions.stream().filter(version -> Collections.disjoint(version, voters)).toList();
+    gone.forEach(versions::remove);
+    return gone.stream().flatMap(List::stream).distinct().toList();
+  }
+}
