@@ -76,6 +76,9 @@ class ContentWatchTest {
     b = nodes.get(1);
     c = nodes.get(2);
     awaitFiles();
+    // etcd may serve a record of its last batch from memory, so another batch must follow.
+    a.etcd.putMany("last", 1);
+    awaitFiles();
   }
 
   @AfterEach
