@@ -21,7 +21,7 @@ import sh.crit.e2d.api.model.Stance;
  * @param startEmpty whether the operator ordered an empty cluster, whatever a backup store holds;
  *     reset when one is founded
  * @param recoveries recoveries of the cluster whose data is here; some may only have been started
- *     before a crash
+ *     before a crash, and some may have given up this data
  * @param rewind the order to restore a backup in place, until it is carried out or withdrawn
  * @param machine the machine for which the name was invented, until this node has used the name in
  *     a cluster; empty for all other names

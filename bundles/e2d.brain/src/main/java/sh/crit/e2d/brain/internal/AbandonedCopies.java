@@ -38,6 +38,25 @@ final class AbandonedCopies {
         .findFirst();
   }
 
+  /**
+   * Whether this node has once heard of a recovery without its data, whose result may still exist.
+   * The copies that were given up can be a majority, and would elect a leader of their own.
+   */
+  static boolean isRemembered(RuleContext context) {
+    return context.state().recoveries().stream()
+        .anyMatch(
+            r -> r.gaveUp(context.data()) && !r.isBehind(context.data()) && !isLost(context, r));
+  }
+
+  /** Whether all nodes are heard, and none has other data than what the recovery gave up. */
+  private static boolean isLost(RuleContext context, RecoveryRecord recovery) {
+    return context.clusterPeers().size() + 1 >= context.size()
+        && NoClusterRules.unheard(context).isEmpty()
+        && QuorumLossDetector.unread(context).isEmpty()
+        && context.clusterPeers().stream()
+            .allMatch(p -> !p.data().isIntact() || recovery.gaveUp(p.data()));
+  }
+
   /** Whether any known recovery continued without this copy. */
   static boolean isAbandoned(RuleContext context, DataDescriptor copy) {
     return Stream.concat(

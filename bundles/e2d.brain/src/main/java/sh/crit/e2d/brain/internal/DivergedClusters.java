@@ -64,9 +64,19 @@ final class DivergedClusters {
    */
   static Optional<Decision> among(RuleContext context) {
     return leftBehind(context)
-        .or(
-            () ->
-                sameCluster(context).flatMap(p -> contradiction(context, p).stream()).findFirst());
+        .or(() -> sameCluster(context).flatMap(p -> contradiction(context, p).stream()).findFirst())
+        .or(() -> awaitRecovered(context));
+  }
+
+  private static Optional<Decision> awaitRecovered(RuleContext context) {
+    return !AbandonedCopies.isRemembered(context)
+        ? Optional.empty()
+        : Optional.of(
+            new DecisionBuilder(context, Situation.REMOVED)
+                .wait(
+                    "the cluster was recovered without this member",
+                    "the recovered cluster; or, if it is lost for good, the operator: e2d recover"
+                        + " on the node with the freshest data"));
   }
 
   /**

@@ -3,6 +3,7 @@ package sh.crit.e2d.core.internal.engine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.PeerSighting;
@@ -17,22 +18,24 @@ import sh.crit.e2d.brain.Observation;
 final class Recoveries {
   private Recoveries() {}
 
-  /** The recoveries of one cluster. */
-  static List<RecoveryRecord> of(NodeState state, long clusterId) {
-    return state.recoveries().stream().filter(r -> r.clusterId() == clusterId).toList();
+  /** The recoveries that still count when the cluster continues with this data. */
+  static List<RecoveryRecord> of(NodeState state, DataDescriptor data) {
+    return state.recoveries().stream()
+        .filter(r -> r.clusterId() == data.clusterId() && !r.gaveUp(data))
+        .toList();
   }
 
   /**
-   * All known recoveries, if the other members know more than this node; otherwise empty. Applies
-   * only to members that a quorum lists.
+   * All known recoveries, if the other members know more than this node; otherwise empty. A member
+   * that no quorum lists learns only of those that gave it up.
    */
   static Optional<List<RecoveryRecord>> newlyReported(NodeState state, Observation seen) {
     Optional<ClusterReading> cluster = seen.cluster().value();
     Optional<DataDescriptor> data = seen.etcd().data().value().filter(DataDescriptor::isIntact);
     if (cluster.isEmpty() || data.isEmpty() || !isMember(cluster.get(), data.get())) {
-      return Optional.empty();
+      return data.flatMap(own -> newlyGivenUp(state, seen, own));
     }
-    List<RecoveryRecord> all = new ArrayList<>(of(state, data.get().clusterId()));
+    List<RecoveryRecord> all = new ArrayList<>(of(state, data.get()));
     seen.peers().sightings().stream()
         .map(PeerSighting::info)
         .filter(p -> isMember(cluster.get(), p.data()))
@@ -41,6 +44,16 @@ final class Recoveries {
         .distinct()
         .forEach(all::add);
     return all.equals(state.recoveries()) ? Optional.empty() : Optional.of(all);
+  }
+
+  /** Such data must not start again, even if the node that has recovered falls silent. */
+  private static Optional<List<RecoveryRecord>> newlyGivenUp(
+      NodeState state, Observation seen, DataDescriptor own) {
+    return seen.peers().sightings().stream()
+        .flatMap(s -> s.info().recoveries().stream())
+        .filter(r -> r.gaveUp(own) && !r.isBehind(own) && !state.recoveries().contains(r))
+        .findFirst()
+        .map(r -> Stream.concat(state.recoveries().stream(), Stream.of(r)).toList());
   }
 
   private static boolean isMember(ClusterReading cluster, DataDescriptor data) {

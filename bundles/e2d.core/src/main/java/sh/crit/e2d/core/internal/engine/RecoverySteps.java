@@ -43,7 +43,7 @@ final class RecoverySteps {
   private void recoverAlone(DataDescriptor data, StepRun run) throws E2dException {
     List<Long> others =
         data.members().stream().map(Member::id).filter(id -> id != data.memberId()).toList();
-    List<RecoveryRecord> records = new ArrayList<>(Recoveries.of(run.state(), data.clusterId()));
+    List<RecoveryRecord> records = new ArrayList<>(Recoveries.of(run.state(), data));
     records.add(new RecoveryRecord(data.clusterId(), data.lastTerm(), data.index(), others));
     run.save(run.state().withRecoveries(records));
     parts.process().start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.RECOVER, List.of(), ""));

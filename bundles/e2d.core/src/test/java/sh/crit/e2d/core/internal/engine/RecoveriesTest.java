@@ -113,6 +113,29 @@ class RecoveriesTest {
   }
 
   @Test
+  void remembersTheRecoveryThatGaveUpItsMember() {
+    Observation seen = member(position(3, 95), after(4, 1, 4), List.of(RECORD));
+
+    NodeState noted = ObservationNotes.of(NodeState.NEW, seen);
+
+    assertEquals(List.of(RECORD), noted.recoveries());
+    assertEquals(noted, ObservationNotes.of(noted, seen), "once");
+  }
+
+  @Test
+  void forgetsThatItWasGivenUpWhenItsDataIsContinued() {
+    NodeState givenUp =
+        NodeState.NEW.withRecoveries(List.of(new RecoveryRecord(0xc1, 3, 99, List.of(1L))));
+    bench.onDisk = Observations.intact(false);
+
+    new StepRunner(bench.parts(), new RestartPermits(bench.parts())).run(RECOVER, "n1", givenUp);
+    Observation listed = member(after(1, 1, 4), after(4, 1, 4), List.of());
+
+    assertEquals(List.of(RECORD), bench.state.recoveries());
+    assertEquals(List.of(), ObservationNotes.of(givenUp, listed).recoveries());
+  }
+
+  @Test
   void ignoresNodesThatAreNotMembers() {
     NodeState before = NodeState.NEW.withHeldData(true);
 
