@@ -199,6 +199,52 @@ class HealingTest {
   }
 
   @Test
+  void aStalledDiskDoesNotHideThatAllHang() {
+    cluster.quorum = false;
+    cluster.n1.progress = HUNG;
+    cluster.n2.progress = HUNG;
+    cluster.n3.progress = HUNG;
+    cluster.n3.disk = STALLED;
+    assertNoStepFor(60);
+    cluster.n3.progress = new Vitals.Progress(9, 30_000, 30_000, true, true, 0, 0);
+    assertStepWithin(1, "save a stack dump");
+  }
+
+  @Test
+  void anEtcdThatIsNotMeasuredYetIsNoPartOfAQuorum() {
+    cluster.n1.comparison = N1_DIFFERS;
+    cluster.n3.progress = Vitals.Progress.NONE;
+    assertNoStepFor(5);
+    cluster.n3.progress = SickCluster.SERVING;
+    assertStepWithin(1, "leave cluster");
+  }
+
+  @Test
+  void aMajorityThatHasSplitSinceDoesNotVouchForTheLeader() {
+    List<List<Long>> split = List.of(List.of(2L), List.of(3L));
+    cluster.n1.comparison = N1_DIFFERS;
+    cluster.n2.comparison = new Vitals.Comparison(SickCluster.ID, 10, split);
+    assertNoStepFor(5);
+    cluster.n2.comparison = new Vitals.Comparison(SickCluster.ID, 8, split);
+    assertStepWithin(1, "leave cluster");
+  }
+
+  @Test
+  void anEarlierMajorityDoesNotOverruleTheLeadersOwnDoubt() {
+    cluster.n1.comparison = N1_DIFFERS;
+    cluster.n2.comparison =
+        new Vitals.Comparison(SickCluster.ID, 10, List.of(List.of(1L), List.of(2L)));
+    assertNoStepFor(5);
+  }
+
+  @Test
+  void aLearnerThatWaitsForAPlaceDoesNotKeepADifferingVoter() {
+    cluster.hasLearner = true;
+    cluster.n1.comparison = N1_DIFFERS;
+    assertStepWithin(1, "leave cluster");
+  }
+
+  @Test
   void aCrashLoopNamesLimitAndDatabase() {
     cluster.n3.crashes = new Vitals.Crashes(3, true, "");
     cluster.n3.ram = new Vitals.Ram(400 << 20, 99, 360 << 20);

@@ -33,6 +33,7 @@ final class SickCluster {
   final List<Node> present = new ArrayList<>(List.of(n2, n3));
   ClusterSpec spec = ClusterSpec.of(3, "e2d", Duration.ofMinutes(30), Duration.ofMinutes(5));
   boolean quorum = true;
+  boolean hasLearner;
   Decision last;
   private long leader = 2;
   private long term = 1;
@@ -100,9 +101,9 @@ final class SickCluster {
     return "http://n" + id + ":" + port;
   }
 
-  private static List<Member> members() {
-    return IntStream.of(1, 2, 3)
-        .mapToObj(i -> new Member(i, "n" + i, List.of(url(i, 2380)), List.of(url(i, 2379)), false))
+  private List<Member> members() {
+    return IntStream.rangeClosed(1, hasLearner ? 4 : 3)
+        .mapToObj(i -> new Member(i, "n" + i, List.of(url(i, 2380)), List.of(url(i, 2379)), i > 3))
         .toList();
   }
 

@@ -125,9 +125,13 @@ public final class Checkup {
    * help it.
    */
   boolean isHung(MeasuredNode node) {
+    return !node.isStalled() && seemsHung(node);
+  }
+
+  /** Whether its etcd shows all signs of a hang, whatever the state of its disk. */
+  boolean seemsHung(MeasuredNode node) {
     Vitals.Progress progress = node.vitals().progress();
     return node.running()
-        && !node.isStalled()
         && Math.min(progress.silentMillis(), progress.idleMillis()) >= HUNG_MILLIS
         && (!progress.answersPeers() || (progress.served() && (hasQuorum || voters() == 1)));
   }
@@ -141,7 +145,7 @@ public final class Checkup {
                 + node.name()
                 + " hangs: it has neither answered nor worked for "
                 + seconds(node.vitals().progress().idleMillis()),
-            voters() > 1 && nodes.stream().filter(this::isHung).count() >= voters()
+            voters() > 1 && nodes.stream().filter(this::seemsHung).count() >= voters()
                 ? "all members hang, so e2d restarts none; kill one etcd with SIGKILL"
                 : "if e2d does not restart it within a minute, kill that etcd with SIGKILL");
   }

@@ -1,5 +1,6 @@
 package sh.crit.e2d.brain.internal;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -75,8 +76,31 @@ final class DataVersions {
   /** Whether a difference is known, and the member is not known to have the right version. */
   boolean isDisputed(long memberId, List<MeasuredNode> witnesses) {
     List<MeasuredNode> finders = witnesses.stream().filter(w -> versions(w).size() > 1).toList();
-    return !finders.isEmpty()
-        && finders.stream().flatMap(w -> majority(w).stream()).noneMatch(m -> m.id() == memberId);
+    return !finders.isEmpty() && finders.stream().noneMatch(w -> vouches(w, memberId, finders));
+  }
+
+  /**
+   * Whether the witness has found the member in a majority that still stands. Those who have been
+   * found to differ from the member since are no longer part of it, and neither are those whom its
+   * own node could not confirm since.
+   */
+  private boolean vouches(MeasuredNode witness, long memberId, List<MeasuredNode> finders) {
+    List<Member> agreeing = new ArrayList<>(majority(witness));
+    for (MeasuredNode finder : finders) {
+      List<List<Member>> found = versions(finder);
+      if (finder.vitals().comparison().revision() >= witness.vitals().comparison().revision()
+          && found.stream().anyMatch(version -> includes(version, memberId))) {
+        found.stream().filter(version -> !includes(version, memberId)).forEach(agreeing::removeAll);
+        if (finder.id() == memberId) {
+          agreeing.retainAll(majority(finder));
+        }
+      }
+    }
+    return includes(agreeing, memberId) && voters(agreeing) >= ClusterSpec.quorum(voters(members));
+  }
+
+  private static boolean includes(List<Member> some, long memberId) {
+    return some.stream().anyMatch(m -> m.id() == memberId);
   }
 
   /** A difference in which no version has a majority. */

@@ -106,12 +106,13 @@ final class Healing {
     }
     // etcd adds no member while a voter is disconnected, so such a voter cannot wait for a join.
     boolean connected = node.answers() && !Reachability.isCut(leader, node, Vitals.Port.PEER);
+    // In a full cluster, a learner is promoted only after a voter has gone.
     boolean joining =
-        cluster.members().stream().anyMatch(Member::learner)
-            || (connected
-                && cluster.voters() < context.size()
-                && checkup.nodes().stream()
-                    .anyMatch(n -> n.member().isEmpty() && n.stance() == Stance.ACTIVE));
+        cluster.voters() < context.size()
+            && (cluster.members().stream().anyMatch(Member::learner)
+                || (connected
+                    && checkup.nodes().stream()
+                        .anyMatch(n -> n.member().isEmpty() && n.stance() == Stance.ACTIVE)));
     return joining ? "another node to finish joining" : "";
   }
 }

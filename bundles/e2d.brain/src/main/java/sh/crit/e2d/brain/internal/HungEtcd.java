@@ -42,14 +42,17 @@ final class HungEtcd {
     MeasuredNode self = checkup.self();
     List<MeasuredNode> hung =
         checkup.nodes().stream()
-            .filter(n -> (n.isVoter() || !listed) && checkup.isHung(n))
+            .filter(n -> (n.isVoter() || !listed) && checkup.seemsHung(n))
             .toList();
     if (hung.size() > 1 && hung.size() >= (listed ? checkup.voters() : size)) {
       return "the operator to restart one etcd, because all of them hang";
     }
     long patience =
         PATIENCE_MILLIS
-            + TURN_MILLIS * hung.stream().filter(n -> TURNS.compare(n, self) < 0).count();
+            + TURN_MILLIS
+                * hung.stream()
+                    .filter(n -> checkup.isHung(n) && TURNS.compare(n, self) < 0)
+                    .count();
     return self.vitals().progress().idleMillis() < patience
         ? "etcd to have hung for " + Checkup.seconds(patience)
         : "";

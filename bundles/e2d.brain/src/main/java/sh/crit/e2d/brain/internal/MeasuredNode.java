@@ -97,7 +97,8 @@ record MeasuredNode(
 
   /** Whether a quorum can rely on it, even if it is slow. */
   boolean votes() {
-    boolean starting = vitals.progress().pid() != 0 && !vitals.progress().served();
+    // A node that measures has no figures of a process in its first moments.
+    boolean starting = !vitals.equals(Vitals.NONE) && !vitals.progress().served();
     return isVoter()
         && answers()
         && !starting
