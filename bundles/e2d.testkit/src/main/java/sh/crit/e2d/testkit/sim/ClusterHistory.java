@@ -17,6 +17,7 @@ final class ClusterHistory {
   private RaftMembership membership = RaftMembership.of(List.of());
   private boolean led;
   private boolean lost;
+  private boolean recovering;
 
   ClusterHistory(long id) {
     this.id = id;
@@ -46,6 +47,7 @@ final class ClusterHistory {
   boolean lead() {
     boolean first = !led;
     led = true;
+    recovering = false;
     return first;
   }
 
@@ -72,6 +74,11 @@ final class ClusterHistory {
       membership = membership.apply(entry.change());
     }
     lost = false;
+    recovering = true;
+  }
+
+  boolean awaitsLeaderAfterRecovery() {
+    return recovering;
   }
 
   /** Adds committed entries; returns whether nobody had applied them before. */

@@ -34,6 +34,9 @@ final class HealingGuard {
   /** The members that a quorum of voters has contradicted at some time. */
   private final Set<Long> contradicted = new HashSet<>();
 
+  /** The versions of all members by their IDs, with the time at which they last held together. */
+  private final Map<Map<Long, Long>, Long> versionsAt = new HashMap<>();
+
   /** The members whose removal was decided, with the reason. */
   private final Map<Long, Situation> replaced = new HashMap<>();
 
@@ -60,6 +63,7 @@ final class HealingGuard {
           .filter(this::isContradicted)
           .ifPresent(d -> contradicted.add(d.memberId()));
     }
+    versionsAt.put(versions(), sim.world().now());
     sim.world().after(SECOND / 5, this::watch);
   }
 
@@ -78,15 +82,36 @@ final class HealingGuard {
   /** Whether a quorum of voters agrees on other values. */
   boolean isContradicted(MemberData data) {
     RaftMembership membership = sim.invariants().clusters().get(data.clusterId()).membership();
+    return contradicts(membership, versions(), data.version());
+  }
+
+  private Map<Long, Long> versions() {
+    Map<Long, Long> versions = new HashMap<>();
+    sim.machines()
+        .forEach(
+            m -> m.host().disk().data().ifPresent(d -> versions.put(d.memberId(), d.version())));
+    return versions;
+  }
+
+  /** A removal can make a majority of voters that were none when the values were compared. */
+  private boolean wasJustContradicted(Step.Leave leave) {
+    RaftMembership now = sim.invariants().clusters().get(leave.basis().clusterId()).membership();
+    long id = leave.member().id();
+    return versionsAt.entrySet().stream()
+        .filter(at -> sim.world().now() - at.getValue() <= HealthRecord.DELAY)
+        .map(Map.Entry::getKey)
+        .anyMatch(then -> then.containsKey(id) && contradicts(now, then, then.get(id)));
+  }
+
+  private static boolean contradicts(
+      RaftMembership membership, Map<Long, Long> versions, long own) {
     Map<Long, Integer> votes = new HashMap<>();
-    for (Machine machine : sim.machines()) {
-      machine
-          .host()
-          .disk()
-          .data()
-          .filter(d -> d.version() != data.version() && membership.isVoter(d.memberId()))
-          .ifPresent(d -> votes.merge(d.version(), 1, Integer::sum));
-    }
+    versions.forEach(
+        (id, version) -> {
+          if (version != own && membership.isVoter(id)) {
+            votes.merge(version, 1, Integer::sum);
+          }
+        });
     return votes.values().stream().anyMatch(count -> count >= membership.quorum());
   }
 
@@ -137,7 +162,7 @@ final class HealingGuard {
       sim.invariants()
           .require(
               14,
-              contradicted.contains(leave.member().id()),
+              contradicted.contains(leave.member().id()) || wasJustContradicted(leave),
               "n%d gives up values that no majority contradicts",
               by.node() + 1);
       removing(by, situation, leave.basis(), leave.member());

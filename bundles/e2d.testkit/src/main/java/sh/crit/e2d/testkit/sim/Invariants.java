@@ -269,9 +269,13 @@ final class Invariants implements EtcdListener {
   public void recovering(int node, MemberData data) {
     consent.goesOnAlone();
     ClusterHistory cluster = record(data);
+    // An interrupted recovery is repeated when the others are already removed, and gives up nobody.
+    boolean repeated =
+        cluster.awaitsLeaderAfterRecovery() && cluster.membership().isVoter(data.memberId());
     require(
         4,
-        holders(cluster) < cluster.membership().quorum()
+        repeated
+            || holders(cluster) < cluster.membership().quorum()
             || !DataCopies.of(counted(), data.clusterId()).canElect(data)
             || (cluster.acknowledgedIn(data) && DataCopies.areMoved(hosts.get())),
         "n%d recovers cluster %s alone although a majority of %s has its data",
