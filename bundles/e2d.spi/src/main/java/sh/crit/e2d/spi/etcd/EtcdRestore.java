@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Ballot;
 
@@ -42,6 +44,21 @@ public interface EtcdRestore {
   default Scratch scratch(Path database, boolean hashed, Path workDir, Pace pace)
       throws E2dException {
     return scratch(database, hashed, workDir);
+  }
+
+  /**
+   * Reads a database, to add changes to it without an etcd. The writer's temporary files lie beside
+   * the database and have no names. They take the size of the changes, and 200 bytes for each key.
+   *
+   * @param database with or without etcd's hash, which is not checked. It is only read, and must
+   *     stay as it is until the writer is closed
+   * @param gentle whether to write only as fast as the disk takes it, beside a serving etcd
+   * @param progress receives the share of this call that is done, from 0 to 1
+   * @return empty if the provider does not know all of this database; a {@link #scratch} may
+   */
+  default Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
+      throws E2dException {
+    return Optional.empty();
   }
 
   /** How soon a temporary etcd ends leases and gives up requests. */
