@@ -1,0 +1,204 @@
+package sh.crit.e2d.spi.snapshot;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.RestoreView.Phase;
+
+/**
+ * Follows one restore through its phases, and estimates how long the rest will take. It also passes
+ * on the restore's other lines of progress.
+ *
+ * <p><b>Lifecycle.</b> One for each restore. <b>Threading.</b> Any thread. Lines are only passed on
+ * by the thread that created it, and by callers of {@link #accept} and {@link #tell}.
+ * <b>Errors.</b> None.
+ */
+public final class RestoreProgress implements Consumer<String> {
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final long BETWEEN_LINES = 5 * SECOND;
+
+  /** After this time the pace of a phase counts as much as what was expected of it. */
+  private static final double SETTLING = SECOND;
+
+  private final String backup;
+  private final String to;
+  private final Consumer<String> lines;
+  private final LongSupplier nanos;
+  private final Thread owner = Thread.currentThread();
+  private final long begun;
+  private final Map<Phase, Duration> expected = new EnumMap<>(Phase.class);
+  private final Map<Phase, Duration> worked = new EnumMap<>(Phase.class);
+  private Phase last = Phase.CREATING;
+  private Phase phase;
+  private long phaseBegun;
+  private long paused;
+  private long done;
+  private long total;
+  private int percent;
+  private long nextLine;
+
+  /**
+   * Starts the clock of a restore.
+   *
+   * @param backup as in {@link RestoreView}
+   * @param to as in {@link RestoreView}
+   * @param lines gets a line for each phase and every five seconds, after the first second
+   * @param nanos a monotonic clock
+   */
+  public RestoreProgress(String backup, String to, Consumer<String> lines, LongSupplier nanos) {
+    this.backup = backup;
+    this.to = to;
+    this.lines = lines;
+    this.nanos = nanos;
+    this.begun = nanos.getAsLong();
+  }
+
+  /** Returns one whose clock stands still, so that it only passes on the lines that it is given. */
+  public static RestoreProgress untimed(Consumer<String> lines) {
+    return new RestoreProgress("", "", lines, () -> 0);
+  }
+
+  @Override
+  public void accept(String line) {
+    lines.accept(line);
+  }
+
+  /** Sets how long phases are likely to take, in place of an earlier forecast. */
+  public synchronized void expect(Map<Phase, Duration> forecast) {
+    expected.clear();
+    expected.putAll(forecast);
+  }
+
+  /** Leaves the later phases out of the estimate, as when a backup is only verified. */
+  public synchronized void endsWith(Phase end) {
+    last = end;
+  }
+
+  /**
+   * Begins a phase, or begins it again.
+   *
+   * @param work how much there is to do, in any unit; 0 if it cannot be measured
+   */
+  public void begin(Phase next, long work) {
+    synchronized (this) {
+      phase = next;
+      phaseBegun = nanos.getAsLong();
+      paused = 0;
+      done = 0;
+      total = work;
+      nextLine = SECOND;
+    }
+    tellIfOwner();
+  }
+
+  /** Notes how much of the phase is done. Cheap enough for each block, or each revision. */
+  public void reached(long work) {
+    synchronized (this) {
+      done = work;
+      if (phase != null) {
+        worked.put(phase, Duration.ofNanos(nanos.getAsLong() - phaseBegun - paused));
+      }
+    }
+    tellIfOwner();
+  }
+
+  /** Notes that a restore test has waited in this phase, where a restore would have gone on. */
+  public synchronized void paused(Duration time) {
+    paused += time.toNanos();
+    worked.computeIfPresent(phase, (any, before) -> before.minus(time));
+  }
+
+  /** Returns how long a phase took up to its last {@link #reached}, without pauses. */
+  public synchronized Duration worked(Phase in) {
+    Duration time = worked.getOrDefault(in, Duration.ZERO);
+    return time.isNegative() ? Duration.ZERO : time;
+  }
+
+  private void tellIfOwner() {
+    if (Thread.currentThread().equals(owner)) {
+      tell();
+    }
+  }
+
+  /** Passes on a line if one is due. A timer calls this, for phases that report nothing. */
+  public void tell() {
+    due().map(RestoreView::summary).ifPresent(lines);
+  }
+
+  private synchronized Optional<RestoreView> due() {
+    long spent = nanos.getAsLong() - begun;
+    if (spent < nextLine) {
+      return Optional.empty();
+    }
+    nextLine = spent + BETWEEN_LINES;
+    return view();
+  }
+
+  /** Returns how far it is; empty before the first phase. Never waits for the restore. */
+  public synchronized Optional<RestoreView> view() {
+    if (phase == null) {
+      return Optional.empty();
+    }
+    long now = nanos.getAsLong();
+    long spent = now - begun;
+    double share = total > 0 ? Math.min(1, (double) done / total) : 0;
+    double left = leftOfPhase(now - phaseBegun, share);
+    long secondsLeft = -1;
+    if (left >= 0) {
+      left += later();
+      percent = Math.max(percent, (int) Math.min(99, 100.0 * spent / (spent + left)));
+      secondsLeft = Math.max(1, Math.round(left / SECOND));
+    }
+    int ofPhase = total > 0 ? (int) (100 * share) : -1;
+    String summary = summary(ofPhase, spent / SECOND, secondsLeft);
+    return Optional.of(
+        new RestoreView(backup, to, phase, ofPhase, percent, spent / SECOND, secondsLeft, summary));
+  }
+
+  /** Returns nanoseconds; less than 0 if nothing is measured and the forecast has passed. */
+  private double leftOfPhase(long spent, double share) {
+    double forecast = (double) expected.getOrDefault(phase, Duration.ZERO).toNanos();
+    if (share <= 0) {
+      return forecast > 0 ? forecast - spent : -1;
+    }
+    if (forecast == 0) {
+      return spent * (1 - share) / share;
+    }
+    // The forecast counts like one more second of work, so that a slow beginning distorts little.
+    double weight = Math.min(1, SETTLING / Math.max(1, spent)) * Math.min(SETTLING, forecast / 4);
+    return (1 - share) * (spent + weight) / (share + weight / forecast);
+  }
+
+  private double later() {
+    return expected.entrySet().stream()
+        .filter(each -> each.getKey().compareTo(phase) > 0 && each.getKey().compareTo(last) <= 0)
+        .mapToDouble(each -> (double) each.getValue().toNanos())
+        .sum();
+  }
+
+  private String summary(int ofPhase, long seconds, long secondsLeft) {
+    String doing =
+        switch (phase) {
+          case CHECKING -> "checking the changes";
+          case DOWNLOADING -> "downloading the backup";
+          case APPLYING -> "applying the changes";
+          case CREATING -> "making the data directory";
+        };
+    return "%s%% %s after %s, %s: %s%s"
+        .formatted(
+            percent + " ",
+            last == Phase.CREATING ? "done" : "verified",
+            time(seconds),
+            secondsLeft < 0 ? "time left unknown" : "about " + time(secondsLeft) + " left",
+            doing,
+            ofPhase < 0 ? "" : " (" + ofPhase + " %)");
+  }
+
+  private static String time(long seconds) {
+    return seconds < 120 ? seconds + " s" : Math.round(seconds / 60.0) + " min";
+  }
+}
