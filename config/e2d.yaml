@@ -85,14 +85,18 @@ listen:
 # How backups are made; without file there are none (live).
 #snapshot:
 #  file: file:///var/backups/etcd/snapshot
-#  interval: 5m
-  # How soon changes are stored between backups. Default: 0, never.
-#  deltaInterval: 2s
+  # auto stores every change, and makes a full backup when that pays. A duration makes full backups
+  # that often. Default: 5m.
+#  interval: auto
+  # How soon changes are stored between backups. Default: 10s with auto; otherwise 0, never.
+#  deltaInterval: 10s
   # How often the newest backup is restored for a trial. Default: 0, never.
 #  drillInterval: 24h
-  # none, gzip or zstd; what is encrypted does not get smaller.
+  # none, gzip or zstd.
 #  compression: none
 #  encryption: true
+  # Whether to compress what is encrypted, although sizes can reveal something about the content.
+#  compressEncrypted: false
   # sealed, or e2d for what the e2d that was written in Go restores.
 #  format: sealed
   # Every backup for so long, then the last of each hour, then the last of each day; and at least so
@@ -102,6 +106,8 @@ listen:
 #    hourly: 24h
 #    daily: 720h
 #    atLeast: 3
+    # For how long any second can be restored. Default: 7d with auto; otherwise 0.
+#    changes: 7d
   # Of an S3 server that is not Amazon's, or where it needs to be told. Credentials are given by the
   # environment or the machine, not here.
 #  s3:

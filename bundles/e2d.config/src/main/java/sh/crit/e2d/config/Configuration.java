@@ -182,6 +182,14 @@ public record Configuration(Map<Key<?>, Object> values) {
     MANUAL
   }
 
+  /**
+   * When full backups are made.
+   *
+   * @param period how often the leader's node brings the backups up to date; zero for never
+   * @param auto whether stored changes do for that, until a full backup pays
+   */
+  public record BackupInterval(Duration period, boolean auto) {}
+
   /** The compression of backups. */
   public enum Compression {
     NONE,

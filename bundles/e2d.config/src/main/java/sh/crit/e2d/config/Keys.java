@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration.AlertFormat;
+import sh.crit.e2d.config.Configuration.BackupInterval;
 import sh.crit.e2d.config.Configuration.Compression;
 import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Configuration.Listener;
@@ -348,7 +349,7 @@ public final class Keys {
               "The newest backup is stored at this URL. A node that finds a backup there"
                   + " never starts an empty cluster by itself.");
 
-  public static final Key<Duration> SNAPSHOT_INTERVAL =
+  public static final Key<BackupInterval> SNAPSHOT_INTERVAL =
       key(
               "snapshot.interval",
               "E2D_SNAPSHOT_INTERVAL",
@@ -358,17 +359,21 @@ public final class Keys {
           .property("intervalMillis", Pid.SNAPSHOT)
           .property("backupIntervalMillis", Pid.WEB)
           .means(
-              "A full backup is made this often. With `0`, backups are made only on"
+              "With `auto`, changes are stored all the time, and a full backup is made [when it pays](backups.md#when-a-full-backup-is-made)."
+                  + " With a duration, a full backup is made this often. With `0`, backups are made only on"
                   + " request. If `deltaInterval` is 5 minutes or more, the default is twice `deltaInterval`.");
 
   public static final Key<Duration> SNAPSHOT_DELTA_INTERVAL =
-      key("snapshot.deltaInterval", "E2D_SNAPSHOT_DELTA_INTERVAL", Syntax.DURATION_OR_OFF)
+      key(
+              "snapshot.deltaInterval",
+              "E2D_SNAPSHOT_DELTA_INTERVAL",
+              SnapshotValues.withAuto(Duration.ofSeconds(10)))
           .byDefault("0")
           .inAlpha()
           .property("deltaIntervalMillis", Pid.SNAPSHOT)
           .means(
               "The changes between two full backups are stored this often, for example"
-                  + " every `2s`. With `0`, they are not stored.");
+                  + " every `2s`. With `0`, they are not stored. With `interval: auto`, the default is `10s`.");
 
   public static final Key<Duration> SNAPSHOT_DRILL_INTERVAL =
       key("snapshot.drillInterval", "E2D_SNAPSHOT_DRILL_INTERVAL", Syntax.DURATION_OR_OFF)
@@ -380,13 +385,13 @@ public final class Keys {
       key(
               "snapshot.compression",
               "E2D_SNAPSHOT_COMPRESSION",
-              Syntax.parsed(LITERAL, SnapshotValues::compression))
+              new Syntax<>(LITERAL, SnapshotValues::compression))
           .byDefault("none")
           .inAlpha()
           .property("compression", Pid.SNAPSHOT)
           .means(
-              "The choices are `none`, `gzip` and `zstd`. This has no effect on encrypted"
-                  + " backups.");
+              "The choices are `none`, `gzip` and `zstd`. Encrypted backups are compressed only with"
+                  + " `compressEncrypted`, which makes `zstd` the default.");
 
   public static final Key<Boolean> SNAPSHOT_ENCRYPTION =
       key("snapshot.encryption", "E2D_SNAPSHOT_ENCRYPTION", Syntax.BOOLEAN)
@@ -397,6 +402,14 @@ public final class Keys {
               "With `true`, backups are encrypted with a key that is derived from"
                   + " `tls.caKey`.");
 
+  public static final Key<Boolean> COMPRESS_ENCRYPTED =
+      key("snapshot.compressEncrypted", "E2D_SNAPSHOT_COMPRESS_ENCRYPTED", Syntax.BOOLEAN)
+          .byDefault("false")
+          .property("compressEncrypted", Pid.SNAPSHOT)
+          .means(
+              "With `true`, backups and changes are compressed before they are encrypted. Their sizes"
+                  + " can then [reveal something about their content](backups.md#compression).");
+
   public static final Key<Format> SNAPSHOT_FORMAT =
       key("snapshot.format", "E2D_SNAPSHOT_FORMAT", Syntax.parsed(TEXT, SnapshotValues::format))
           .byDefault("sealed")
@@ -405,6 +418,17 @@ public final class Keys {
           .means(
               "The choices are `sealed` and `e2d`. With `e2d`, backups are written so that the [Go program](#v1alpha1) can"
                   + " restore them. The compression must then be `none` or `gzip`.");
+
+  public static final Key<Duration> KEEP_CHANGES =
+      key(
+              "snapshot.keep.changes",
+              "E2D_SNAPSHOT_KEEP_CHANGES",
+              SnapshotValues.withAuto(Duration.ofDays(7)))
+          .byDefault("0")
+          .property("keepChangesMillis", Pid.SNAPSHOT)
+          .means(
+              "Any second and any revision can be restored for this long. With `0`, changes are kept only as long"
+                  + " as the backup that they follow. With `interval: auto`, the default is `7d`.");
 
   public static final Key<Duration> KEEP_ALL =
       key("snapshot.keep.all", "E2D_SNAPSHOT_KEEP_ALL", Syntax.DURATION_OR_OFF)

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.config.Configuration.BackupInterval;
 import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Configuration.WebAddresses;
 import sh.crit.e2d.config.internal.model.MessageText;
@@ -47,6 +48,8 @@ public record Setting(String key, String value, String origin) {
       return new HostPort(listener.bindHost(), listener.port()).toString();
     } else if (value instanceof WebAddresses web) {
       return web.configured().or(web::loopback).map(HostPort::toString).orElse("off");
+    } else if (value instanceof BackupInterval interval) {
+      return interval.auto() ? "auto" : text(interval.period());
     } else if (value instanceof Enum<?> word) {
       return word.name().toLowerCase(Locale.ROOT);
     } else if (value instanceof List<?> list) {

@@ -96,7 +96,7 @@ class ConfigurationTest {
     assertEquals(Duration.ofMinutes(1), read.get(Keys.HEALTH_CHECK_INTERVAL));
     assertEquals(Duration.ofMinutes(5), read.get(Keys.HEALTH_CHECK_TIMEOUT));
     assertEquals("static", read.get(Keys.DISCOVERY_TYPE));
-    assertEquals(Duration.ofMinutes(5), read.get(Keys.SNAPSHOT_INTERVAL));
+    assertEquals(Duration.ofMinutes(5), read.get(Keys.SNAPSHOT_INTERVAL).period());
     assertTrue(read.get(Keys.SNAPSHOT_FILE).isEmpty());
     assertEquals(Configuration.Compression.NONE, read.get(Keys.SNAPSHOT_COMPRESSION));
     assertEquals(Configuration.Format.SEALED, read.get(Keys.SNAPSHOT_FORMAT));
@@ -168,7 +168,7 @@ class ConfigurationTest {
             new HostPort("node-1.example", 8980),
             new HostPort("fd00::1", 7)),
         read.get(Keys.INITIAL_PEERS));
-    assertEquals(Duration.ZERO, read.get(Keys.SNAPSHOT_INTERVAL));
+    assertEquals(Duration.ZERO, read.get(Keys.SNAPSHOT_INTERVAL).period());
     assertEquals(Configuration.Compression.GZIP, read.get(Keys.SNAPSHOT_COMPRESSION));
     assertEquals(Configuration.Format.E2D, read.get(Keys.SNAPSHOT_FORMAT));
     assertTrue(read.get(Keys.SNAPSHOT_ENCRYPTION));
@@ -255,7 +255,7 @@ class ConfigurationTest {
             + " | snapshot.s3.region: has no effect with DigitalOcean Spaces; remove it",
         "file: 'file:///b', compression: zstd, encryption: true"
             + " | snapshot.compression: has no effect on encrypted backups;"
-            + " remove it",
+            + " remove it, or set snapshot.compressEncrypted",
         "interval: 5m | snapshot.interval: has no effect: no backups are made without"
             + " snapshot.file; set it to the URL of the backup",
       })

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Configuration.BackupInterval;
 import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Configuration.WebAddresses;
 import sh.crit.e2d.config.Key;
@@ -52,6 +53,7 @@ public final class ConfigAdminProperties {
     putEtcdUrls(from.get(Keys.LISTEN_CLIENT), from.get(Keys.LISTEN_PEER));
     putGossip(from.get(Keys.LISTEN_GOSSIP));
     putWeb(from.get(Keys.LISTEN_WEB));
+    put(Pid.SNAPSHOT, "intervalAuto", from.get(Keys.SNAPSHOT_INTERVAL).auto());
     Timers timers = from.timers();
     put(Pid.VITALS, "quotaBytes", from.quotaBytes());
     put(Pid.VITALS, "heartbeatMillis", timers.heartbeatMillis());
@@ -115,6 +117,8 @@ public final class ConfigAdminProperties {
       return maybe.map(ConfigAdminProperties::property).orElse("");
     } else if (value instanceof Duration duration) {
       return duration.toMillis();
+    } else if (value instanceof BackupInterval interval) {
+      return property(interval.period());
     } else if (value instanceof Enum<?> word) {
       return word.name().toLowerCase(Locale.ROOT);
     } else if (value instanceof List<?> list) {

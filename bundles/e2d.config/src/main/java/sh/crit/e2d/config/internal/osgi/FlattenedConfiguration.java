@@ -46,6 +46,7 @@ final class FlattenedConfiguration {
           Map.entry("/etcd/defragment", "/defragmenting"),
           Map.entry("/etcd/user", "/etcdUser/name"),
           Map.entry("/etcd/password", "/etcdUser/password"),
+          Map.entry("/snapshot/interval/period", "/snapshot/interval"),
           Map.entry("/follow", "/snapshot/follow"),
           Map.entry("/plugins/signers", "/pluginSigners"));
 

@@ -1,10 +1,12 @@
 package sh.crit.e2d.config.internal.values;
 
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Configuration.BackupInterval;
 import sh.crit.e2d.config.Configuration.Compression;
 import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Key;
@@ -12,6 +14,8 @@ import sh.crit.e2d.config.Keys;
 
 /** Finds settings of backups that contradict each other or have no effect. */
 final class BackupContradictions {
+  private static final Duration LONGEST_AUTO_DELTA = Duration.ofHours(1);
+
   private final ValueParser values;
 
   BackupContradictions(ValueParser values) {
@@ -21,6 +25,7 @@ final class BackupContradictions {
   void check(Configuration configuration) {
     encryption(configuration);
     compression(configuration);
+    compressEncrypted(configuration);
     deltas(configuration);
     noBackups(configuration);
     s3(configuration);
@@ -49,31 +54,70 @@ final class BackupContradictions {
       values.refuse(
           Keys.SNAPSHOT_COMPRESSION,
           "zstd is not supported by the Go program; write gzip, or remove snapshot.format");
-    } else if (configuration.get(Keys.SNAPSHOT_ENCRYPTION)) {
-      values.warn(Keys.SNAPSHOT_COMPRESSION, "has no effect on encrypted backups; remove it");
+    } else if (configuration.get(Keys.SNAPSHOT_ENCRYPTION)
+        && !configuration.get(Keys.COMPRESS_ENCRYPTED)) {
+      values.warn(
+          Keys.SNAPSHOT_COMPRESSION,
+          "has no effect on encrypted backups; remove it, or set snapshot.compressEncrypted");
+    }
+  }
+
+  private void compressEncrypted(Configuration configuration) {
+    if (!configuration.get(Keys.COMPRESS_ENCRYPTED) || !values.isValid(Keys.SNAPSHOT_ENCRYPTION)) {
+      return;
+    }
+    if (!configuration.get(Keys.SNAPSHOT_ENCRYPTION)) {
+      values.warn(
+          Keys.COMPRESS_ENCRYPTED,
+          "has no effect without snapshot.encryption; to compress backups that are not encrypted, set snapshot.compression");
+    } else if (configuration.get(Keys.SNAPSHOT_FORMAT) == Format.E2D) {
+      values.refuse(
+          Keys.COMPRESS_ENCRYPTED,
+          "true is not supported by the Go program; remove it, or remove snapshot.format");
     }
   }
 
   private void deltas(Configuration configuration) {
-    boolean sound =
-        values.isValid(Keys.SNAPSHOT_DELTA_INTERVAL) && values.isValid(Keys.SNAPSHOT_INTERVAL);
-    if (!sound || configuration.get(Keys.SNAPSHOT_DELTA_INTERVAL).isZero()) {
+    Key<Duration> key = Keys.SNAPSHOT_DELTA_INTERVAL;
+    if (!values.isValid(key) || !values.isValid(Keys.SNAPSHOT_INTERVAL)) {
       return;
     }
-    if (configuration.get(Keys.SNAPSHOT_INTERVAL).isZero()) {
+    Duration deltas = configuration.get(key);
+    BackupInterval interval = configuration.get(Keys.SNAPSHOT_INTERVAL);
+    if (interval.auto()) {
+      auto(configuration, deltas);
+    } else if (deltas.isZero()) {
+      if (!configuration.get(Keys.KEEP_CHANGES).isZero()) {
+        values.warn(
+            Keys.KEEP_CHANGES,
+            "keeps nothing new, because no changes are stored; set snapshot.interval to auto, or set snapshot.deltaInterval");
+      }
+    } else if (interval.period().isZero()) {
+      values.refuse(
+          key, "needs scheduled backups, which snapshot.interval 0 disables; set that to auto");
+    } else if (deltas.compareTo(interval.period()) >= 0) {
+      values.refuse(
+          key,
+          "%s is not less than snapshot.interval, %s; write less, for example 2s"
+              .formatted(GoDuration.format(deltas), GoDuration.format(interval.period())));
+    }
+  }
+
+  private void auto(Configuration configuration, Duration deltas) {
+    if (deltas.isZero()) {
       values.refuse(
           Keys.SNAPSHOT_DELTA_INTERVAL,
-          "needs scheduled backups, which snapshot.interval 0 disables; set that to 5m");
-    } else if (configuration
-            .get(Keys.SNAPSHOT_DELTA_INTERVAL)
-            .compareTo(configuration.get(Keys.SNAPSHOT_INTERVAL))
-        >= 0) {
+          "0 stores no changes, but snapshot.interval auto relies on them; remove it, or set snapshot.interval to a duration such as 5m");
+    } else if (deltas.compareTo(LONGEST_AUTO_DELTA) > 0) {
       values.refuse(
           Keys.SNAPSHOT_DELTA_INTERVAL,
-          GoDuration.format(configuration.get(Keys.SNAPSHOT_DELTA_INTERVAL))
-              + " is not less than snapshot.interval, "
-              + GoDuration.format(configuration.get(Keys.SNAPSHOT_INTERVAL))
-              + "; write less, for example 2s");
+          GoDuration.format(deltas)
+              + " is too long for snapshot.interval auto; write at most 1h, for example 10s");
+    }
+    if (configuration.get(Keys.SNAPSHOT_FORMAT) == Format.E2D) {
+      values.warn(
+          Keys.SNAPSHOT_INTERVAL,
+          "auto leaves the Go program a backup that is up to a day old, because it restores no changes; write 5m as long as you need snapshot.format e2d");
     }
   }
 

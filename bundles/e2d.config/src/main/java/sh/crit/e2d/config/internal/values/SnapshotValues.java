@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import sh.crit.e2d.config.Configuration.BackupInterval;
 import sh.crit.e2d.config.Configuration.Compression;
 import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.MessageText;
+import sh.crit.e2d.config.internal.schema.ValueShape;
 import sh.crit.e2d.files.Spelling;
 
 /** Reads the settings of backups and of S3. */
@@ -28,10 +30,40 @@ public final class SnapshotValues {
   }
 
   /** A default gives way to the interval of changes, which must be shorter. */
-  public static Duration interval(ValueParser values, Key<?> key) {
+  public static BackupInterval interval(ValueParser values, Key<?> key) {
     Duration changes = values.get(Keys.SNAPSHOT_DELTA_INTERVAL);
-    Duration whole = Syntax.DURATION_OR_OFF.read(values, key);
-    return values.given(key) || changes.compareTo(whole) < 0 ? whole : changes.multipliedBy(2);
+    boolean auto = isAuto(values);
+    if (values.given(key) && !auto) {
+      return new BackupInterval(values.parsed(key, SnapshotValues::period), false);
+    }
+    Duration usual = period(key.fallback());
+    return new BackupInterval(changes.compareTo(usual) < 0 ? usual : changes.multipliedBy(2), auto);
+  }
+
+  private static Duration period(String text) {
+    if (text.matches("\\p{Alpha}+") && !ValueParser.NEVER.contains(text.toLowerCase(Locale.ROOT))) {
+      throw unknown(text, "is not an interval", "auto, or a duration such as 5m or 1h30m", "auto");
+    }
+    return Syntax.duration(text, true);
+  }
+
+  /** Other keys have the value {@code automatic}, so people write that here too. */
+  private static boolean isAuto(ValueParser values) {
+    return values
+        .draft()
+        .scalar(Keys.SNAPSHOT_INTERVAL)
+        .filter(value -> value.text().matches("(?i)auto(matic)?"))
+        .isPresent();
+  }
+
+  /** A duration that may be off, and has another default with {@code snapshot.interval: auto}. */
+  public static Syntax<Duration> withAuto(Duration fallback) {
+    return new Syntax<>(
+        ValueShape.LITERAL,
+        (values, key) ->
+            isAuto(values) && !values.given(key)
+                ? fallback
+                : Syntax.DURATION_OR_OFF.read(values, key));
   }
 
   /** At least one, so that a node that was off for a long time still has a backup. */
@@ -42,8 +74,18 @@ public final class SnapshotValues {
     return Integer.parseInt(text);
   }
 
+  /** Whoever allows the compression of encrypted backups wants it. */
+  public static Compression compression(ValueParser values, Key<?> key) {
+    boolean implied =
+        !values.given(key)
+            && values.get(Keys.COMPRESS_ENCRYPTED)
+            && values.get(Keys.SNAPSHOT_ENCRYPTION)
+            && values.get(Keys.SNAPSHOT_FORMAT) == Format.SEALED;
+    return implied ? Compression.ZSTD : values.parsed(key, SnapshotValues::compressionNamed);
+  }
+
   /** In the Go version this is a boolean, and true means gzip. */
-  public static Compression compression(String text) {
+  private static Compression compressionNamed(String text) {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "none", "false", "no", "off" -> Compression.NONE;
       case "gzip", "true", "yes", "on" -> Compression.GZIP;

@@ -82,7 +82,7 @@ public record Syntax<T>(ValueShape shape, BiFunction<ValueParser, Key<?>, T> rea
     return text;
   }
 
-  private static Duration duration(String text, boolean zeroAllowed) {
+  static Duration duration(String text, boolean zeroAllowed) {
     Duration duration =
         zeroAllowed && ValueParser.NEVER.contains(text.toLowerCase(Locale.ROOT))
             ? Duration.ZERO

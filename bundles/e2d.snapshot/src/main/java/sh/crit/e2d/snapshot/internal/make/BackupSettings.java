@@ -17,11 +17,16 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
  * How this node makes and keeps backups. An interval of zero disables its work.
  *
  * @param url the configuration's {@code snapshot.file}
+ * @param interval how often the backups are brought up to date
  * @param caKey PEM file of the CA's key
  * @param files the node's files, which include scratch files
  * @param clientUrl of the node's own etcd
  * @param drillInterval between restore tests
  * @param deltaInterval between two writes of changes
+ * @param auto whether stored changes bring the backups up to date, until a full backup pays
+ * @param keepChanges for how long any revision can be restored; zero to keep changes only as long
+ *     as their backup
+ * @param compressEncrypted whether data may be compressed before it is encrypted
  */
 public record BackupSettings(
     String url,
@@ -32,11 +37,44 @@ public record BackupSettings(
     String clientUrl,
     Duration drillInterval,
     RetentionPolicy retention,
-    Duration deltaInterval) {
+    Duration deltaInterval,
+    boolean auto,
+    Duration keepChanges,
+    boolean compressEncrypted) {
   /** The lowest levels, to leave the processor to etcd. */
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
 
   private static final CompressionSettings ZSTD = new CompressionSettings(Compression.ZSTD, 1);
+
+  private static final Duration AUTO_DELTA_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration AUTO_KEEP_CHANGES = Duration.ofDays(7);
+  private static final long NOT_SET = -1;
+
+  /** Settings with full backups at a fixed interval, and the defaults that go with that. */
+  public BackupSettings(
+      String url,
+      Duration interval,
+      BackupFormat form,
+      Optional<Path> caKey,
+      NodeFiles files,
+      String clientUrl,
+      Duration drillInterval,
+      RetentionPolicy retention,
+      Duration deltaInterval) {
+    this(
+        url,
+        interval,
+        form,
+        caKey,
+        files,
+        clientUrl,
+        drillInterval,
+        retention,
+        deltaInterval,
+        false,
+        Duration.ZERO,
+        false);
+  }
 
   /**
    * Converts the properties of Config Admin.
@@ -52,6 +90,9 @@ public record BackupSettings(
     Duration interval = interval("snapshot.interval", config.intervalMillis());
     Duration drills = interval("snapshot drill interval", config.drillIntervalMillis());
     Duration deltas = interval("snapshot.deltaInterval", config.deltaIntervalMillis());
+    if (interval.isZero() && config.intervalAuto()) {
+      throw wrong("snapshot.interval", "auto", "needs an intervalMillis above 0; leave that out");
+    }
     if (interval.isZero() && !deltas.isZero()) {
       throw wrong(
           "snapshot.deltaInterval",
@@ -67,7 +108,17 @@ public record BackupSettings(
         config.clientUrl(),
         drills,
         retention(config),
-        deltas);
+        deltas.isZero() && config.intervalAuto() ? AUTO_DELTA_INTERVAL : deltas,
+        config.intervalAuto(),
+        keepChanges(config),
+        config.compressEncrypted());
+  }
+
+  private static Duration keepChanges(SnapshotConfig config) throws E2dException {
+    if (config.keepChangesMillis() == NOT_SET) {
+      return config.intervalAuto() ? AUTO_KEEP_CHANGES : Duration.ZERO;
+    }
+    return interval("snapshot.keep.changes", config.keepChangesMillis());
   }
 
   private static Duration interval(String key, long millis) throws E2dException {
@@ -98,6 +149,9 @@ public record BackupSettings(
           "snapshot.compression",
           "zstd",
           "cannot be read by the Go program; use gzip with format e2d");
+    }
+    if (family == BackupFormat.Family.E2D && config.encryption() && config.compressEncrypted()) {
+      throw wrong("snapshot.compressEncrypted", "true", "cannot be read by the Go program");
     }
     return new BackupFormat(family, config.encryption(), packing);
   }
@@ -169,5 +223,18 @@ public record BackupSettings(
     @AttributeDefinition(
         description = "how soon changes are stored between backups, for example 2000; 0 for never")
     long deltaIntervalMillis();
+
+    @AttributeDefinition(
+        description =
+            "snapshot.interval auto: full backups only when they pay; a deltaIntervalMillis of 0 then means 10 s")
+    boolean intervalAuto() default false;
+
+    @AttributeDefinition(
+        description =
+            "how long any revision can be restored; -1 for 7 days with intervalAuto, and else 0")
+    long keepChangesMillis() default NOT_SET;
+
+    @AttributeDefinition(description = "whether data may be compressed before it is encrypted")
+    boolean compressEncrypted() default false;
   }
 }

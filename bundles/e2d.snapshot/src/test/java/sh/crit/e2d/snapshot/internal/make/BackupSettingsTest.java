@@ -66,6 +66,22 @@ class BackupSettingsTest {
   }
 
   @Test
+  void autoBringsItsOwnDefaults() throws Exception {
+    assertEquals(Duration.ZERO, read().keepChanges());
+    values.put("intervalAuto", true);
+    assertEquals(Duration.ofSeconds(10), read().deltaInterval());
+    assertEquals(Duration.ofDays(7), read().keepChanges());
+    values.putAll(Map.of("deltaIntervalMillis", 2_000L, "keepChangesMillis", 0L));
+    assertEquals(Duration.ofSeconds(2), read().deltaInterval());
+    assertEquals(Duration.ZERO, read().keepChanges());
+    refused("keepChangesMillis", -2L, "snapshot.keep.changes: '-2 ms' is negative");
+    refused(
+        "intervalMillis",
+        0L,
+        "snapshot.interval: 'auto' needs an intervalMillis above 0; leave that out");
+  }
+
+  @Test
   void invalidValuesAreNamed() {
     refused("format", "tar", "snapshot.format: 'tar' must be sealed or e2d");
     refused("compression", "lz4", "snapshot.compression: 'lz4' must be none, gzip or zstd");
