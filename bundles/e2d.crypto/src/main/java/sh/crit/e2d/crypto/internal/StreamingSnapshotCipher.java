@@ -58,7 +58,13 @@ public final class StreamingSnapshotCipher implements SnapshotCipher {
 
   @Override
   public FinishingOutputStream seal(Path caKey, OutputStream to) throws E2dException, IOException {
-    return new SealingStream(key(caKey), draw(SealingStream.saltBytes()), to);
+    return new SealingStream(key(caKey), draw(SealingStream.saltBytes()), false, to);
+  }
+
+  @Override
+  public FinishingOutputStream sealPadded(Path caKey, OutputStream to)
+      throws E2dException, IOException {
+    return new SealingStream(key(caKey), draw(SealingStream.saltBytes()), true, to);
   }
 
   @Override

@@ -14,6 +14,9 @@ public enum SealFormat {
   /** How many bytes at the beginning of an object identify its format. */
   public static final int HEAD_BYTES = 10;
 
+  /** The version of {@link #SEALED} that {@link SnapshotCipher#sealPadded} writes. */
+  public static final int PADDED_VERSION = 3;
+
   private final String magic;
   private final int version;
 
@@ -22,9 +25,14 @@ public enum SealFormat {
     this.version = version;
   }
 
-  /** The version that is written, and the newest that is read; 0 for a format without versions. */
+  /** The version that is written without padding; 0 for a format without versions. */
   public int version() {
     return version;
+  }
+
+  /** The newest version that is read; 0 for a format without versions. */
+  public int newestVersion() {
+    return this == SEALED ? PADDED_VERSION : version;
   }
 
   /** The bytes that an object of this format begins with. */

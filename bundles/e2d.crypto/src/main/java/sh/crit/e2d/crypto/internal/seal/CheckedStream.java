@@ -25,10 +25,10 @@ abstract class CheckedStream extends OpenedInputStream {
    */
   abstract boolean advance() throws IOException;
 
-  final void offer(byte[] bytes, int length) {
+  final void offer(byte[] bytes, int offset, int length) {
     piece = bytes;
-    next = 0;
-    end = length;
+    next = offset;
+    end = offset + length;
   }
 
   final UnusableObjectException damaged(String what) {

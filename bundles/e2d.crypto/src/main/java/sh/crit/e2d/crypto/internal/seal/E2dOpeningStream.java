@@ -63,7 +63,7 @@ public final class E2dOpeningStream extends CheckedStream {
     if (left == 0) {
       verify();
     }
-    offer(plain, want);
+    offer(plain, 0, want);
     return true;
   }
 

@@ -43,7 +43,7 @@ final class ObjectKeys {
     return Primitives.hmacSha256(header).doFinal(plain);
   }
 
-  /** The chunks of the current version. */
+  /** The chunks of the versions that are written. */
   GcmChunks gcmChunks(byte[] headerCode) {
     return new GcmChunks(cipher, headerCode);
   }

@@ -13,6 +13,7 @@ public final class OpeningStream extends CheckedStream {
   private final int chunkBytes;
   private final byte[] chunk;
   private final byte[] plain;
+  private final boolean padded;
   private long number;
   private boolean last;
 
@@ -27,6 +28,7 @@ public final class OpeningStream extends CheckedStream {
     SealHeader.Opened opened = SealHeader.read(sealed, keys, object);
     this.keyId = opened.key().name();
     this.sealed = sealed;
+    this.padded = opened.header().isPadded();
     this.chunks = opened.keys().chunks(opened.header().code(opened.keys()));
     this.chunkBytes = opened.header().chunkBytes();
     this.chunk = new byte[Chunks.WORD_BYTES + chunkBytes + chunks.codeBytes()];
@@ -36,6 +38,11 @@ public final class OpeningStream extends CheckedStream {
   @Override
   public String keyId() {
     return keyId;
+  }
+
+  @Override
+  public boolean isPadded() {
+    return padded;
   }
 
   @Override
@@ -57,9 +64,14 @@ public final class OpeningStream extends CheckedStream {
     if (!chunks.open(chunk, length, plain)) {
       throw altered();
     }
+    int offset = padded ? Padding.COUNT_BYTES : 0;
+    int content = padded ? ByteBuffer.wrap(plain).getInt() : length;
+    if (content < 0 || content > length - offset) {
+      throw altered();
+    }
     last = isLast;
     number++;
-    offer(plain, length);
+    offer(plain, offset, content);
     return true;
   }
 

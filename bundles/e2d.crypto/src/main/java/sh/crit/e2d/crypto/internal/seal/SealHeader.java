@@ -27,7 +27,7 @@ final class SealHeader {
   /** Written by the first releases, with HMAC for the chunks. */
   static final int VERSION_HMAC = 1;
 
-  static final int VERSION = SealFormat.SEALED.version();
+  private static final int NEWEST_VERSION = SealFormat.SEALED.newestVersion();
 
   private static final byte[] MAGIC = SealFormat.SEALED.magic();
   private static final int PLAIN_BYTES = MAGIC.length + 8 + KEY_ID_BYTES + SALT_BYTES;
@@ -51,6 +51,10 @@ final class SealHeader {
     this.chunkBytes = chunkBytes;
     this.keyId = keyId;
     this.salt = salt;
+  }
+
+  boolean isPadded() {
+    return version == SealFormat.PADDED_VERSION;
   }
 
   int chunkBytes() {
@@ -89,14 +93,14 @@ final class SealHeader {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     byte[] magic = take(buffer, MAGIC.length);
     int version = buffer.getInt();
-    if (!Arrays.equals(magic, MAGIC) || version < VERSION_HMAC || version > VERSION) {
+    if (!Arrays.equals(magic, MAGIC) || version < VERSION_HMAC || version > NEWEST_VERSION) {
       throw new UnusableObjectException(
           ErrorCode.SNAPSHOT_UNSUPPORTED,
           object,
           "is encrypted in format version "
               + Integer.toUnsignedString(version)
               + ", but this e2d only reads versions up to "
-              + VERSION
+              + NEWEST_VERSION
               + ": it is damaged or needs a newer e2d");
     }
     SealHeader header =

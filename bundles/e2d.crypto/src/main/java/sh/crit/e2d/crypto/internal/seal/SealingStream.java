@@ -3,8 +3,10 @@ package sh.crit.e2d.crypto.internal.seal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Objects;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
+import sh.crit.e2d.spi.crypto.SealFormat;
 
 /** Writes e2d's own format: the header, then chunks. */
 public final class SealingStream extends FinishingOutputStream {
@@ -14,6 +16,8 @@ public final class SealingStream extends FinishingOutputStream {
   private final GcmChunks chunks;
   private final byte[] plain = new byte[CHUNK_BYTES];
   private final byte[] chunk;
+  private final boolean padded;
+  private long emitted;
   private int filled;
   private boolean finished;
 
@@ -21,11 +25,16 @@ public final class SealingStream extends FinishingOutputStream {
    * Creates it.
    *
    * @param salt random, for this object only
+   * @param padded whether to add {@link Padding}
    */
-  public SealingStream(SealingKey key, byte[] salt, OutputStream to) throws IOException {
+  public SealingStream(SealingKey key, byte[] salt, boolean padded, OutputStream to)
+      throws IOException {
     this.to = to;
-    SealHeader header = new SealHeader(SealHeader.VERSION, CHUNK_BYTES, key.id(), salt);
-    ObjectKeys keys = key.keysOf(salt, SealHeader.VERSION);
+    this.padded = padded;
+    this.filled = contentOffset();
+    int version = padded ? SealFormat.PADDED_VERSION : SealFormat.SEALED.version();
+    SealHeader header = new SealHeader(version, CHUNK_BYTES, key.id(), salt);
+    ObjectKeys keys = key.keysOf(salt, version);
     this.chunks = keys.gcmChunks(header.code(keys));
     this.chunk = new byte[Chunks.WORD_BYTES + CHUNK_BYTES + chunks.codeBytes()];
     to.write(header.encode(keys));
@@ -47,7 +56,7 @@ public final class SealingStream extends FinishingOutputStream {
     while (from < end) {
       // A full chunk is written when more data follows, because the last one must be marked.
       if (filled == plain.length) {
-        emit(0);
+        emit(CHUNK_BYTES, 0);
       }
       int take = Math.min(end - from, plain.length - filled);
       System.arraycopy(bytes, from, plain, filled, take);
@@ -60,7 +69,11 @@ public final class SealingStream extends FinishingOutputStream {
   public void finish() throws IOException {
     if (!finished) {
       finished = true;
-      emit(Chunks.LAST);
+      long total = padded ? Padding.padded(emitted + filled) : emitted + filled;
+      while (total - emitted > CHUNK_BYTES) {
+        emit(CHUNK_BYTES, 0);
+      }
+      emit((int) (total - emitted), Chunks.LAST);
       to.flush();
     }
   }
@@ -71,10 +84,19 @@ public final class SealingStream extends FinishingOutputStream {
     finished = true;
   }
 
-  private void emit(int flag) throws IOException {
-    ByteBuffer.wrap(chunk).putInt(filled | flag);
-    chunks.seal(plain, filled, chunk);
-    to.write(chunk, 0, Chunks.WORD_BYTES + filled + chunks.codeBytes());
-    filled = 0;
+  private int contentOffset() {
+    return padded ? Padding.COUNT_BYTES : 0;
+  }
+
+  private void emit(int length, int flag) throws IOException {
+    if (padded) {
+      ByteBuffer.wrap(plain).putInt(filled - Padding.COUNT_BYTES);
+      Arrays.fill(plain, filled, length, (byte) 0);
+    }
+    ByteBuffer.wrap(chunk).putInt(length | flag);
+    chunks.seal(plain, length, chunk);
+    to.write(chunk, 0, Chunks.WORD_BYTES + length + chunks.codeBytes());
+    emitted += length;
+    filled = contentOffset();
   }
 }

@@ -30,6 +30,40 @@ public final class Codecs {
   }
 
   /**
+   * Puts a compression in front of another layer, on one thread. Finishing or closing the result
+   * does the same to that layer, which is also closed if this fails.
+   */
+  public static FinishingOutputStream packInto(
+      CompressionSettings packing, String object, FinishingOutputStream layer) throws IOException {
+    FinishingOutputStream packed;
+    try {
+      packed = pack(packing, object, layer, 1);
+    } catch (IOException e) {
+      layer.close();
+      throw e;
+    }
+    return new FinishingOutputStream() {
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        packed.write(bytes, offset, length);
+      }
+
+      @Override
+      public void finish() throws IOException {
+        packed.finish();
+        layer.finish();
+      }
+
+      @Override
+      public void close() throws IOException {
+        try (layer) {
+          packed.close();
+        }
+      }
+    };
+  }
+
+  /**
    * Opens the backup in an object, whatever is around it: gzip, zstd, a zip or tar archive, or
    * several of these. The stream ends with {@code -1} only if all of them are complete.
    *

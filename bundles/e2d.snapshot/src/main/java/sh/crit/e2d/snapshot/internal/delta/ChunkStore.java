@@ -21,6 +21,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedOutput;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -35,13 +36,14 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * Stores chunks compressed, and encrypted if backups are. Safe for several threads.
+ * Stores chunks, encrypted if backups are. Safe for several threads.
  *
- * @param encrypted whether to encrypt new chunks; existing ones are recognised by their content
+ * @param form that of backups, which new chunks follow; existing ones are recognised by their
+ *     content
  * @param spool the directory for revisions that are too large for the heap
  */
 public record ChunkStore(
-    SnapshotCipher cipher, Optional<Path> caKey, boolean encrypted, Path spool) {
+    SnapshotCipher cipher, Optional<Path> caKey, BackupFormat form, Path spool) {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStore.class);
 
   /** The length of the header of encrypted objects, which its last bytes authenticate. */
@@ -49,19 +51,28 @@ public record ChunkStore(
 
   private static final int HIGHEST_VERSION = 31;
 
-  private static final CompressionSettings PACKING = new CompressionSettings(Compression.GZIP, 1);
+  private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
 
   /** Keeps large revisions in the system's directory for temporary files. */
   public ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean encrypted) {
-    this(cipher, caKey, encrypted, Path.of(System.getProperty("java.io.tmpdir")));
+    this(
+        cipher,
+        caKey,
+        new BackupFormat(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE),
+        Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  /** Whether new chunks are encrypted. */
+  public boolean encrypted() {
+    return form.encrypted();
   }
 
   /**
    * Whether chunks are to be encrypted with another key than the backup that they follow, or not.
    */
   boolean hasOtherFormThan(Entry base) throws E2dException {
-    return encrypted != base.seal().isPresent()
-        || (encrypted && base.hasOtherKey(Optional.of(cipher.keyId(caKey.orElseThrow()))));
+    return encrypted() != base.seal().isPresent()
+        || (encrypted() && base.hasOtherKey(Optional.of(cipher.keyId(caKey.orElseThrow()))));
   }
 
   /**
@@ -81,12 +92,9 @@ public record ChunkStore(
     String object = catalog.names().chunk(head.place());
     String url = catalog.store().url(object);
     try (Upload upload = catalog.store().write(object);
-        FinishingOutputStream sealed =
-            seal(url, base.seal().isPresent(), new CountedOutput(upload.stream(), url));
-        FinishingOutputStream packed = Codecs.pack(PACKING, url, sealed, 1)) {
+        FinishingOutputStream packed = pack(url, base, upload.stream())) {
       String sha256 = ChunkWriter.write(head, leases, revisions, packed);
       packed.finish();
-      sealed.finish();
       upload.complete(Condition.ABSENT);
       return sha256;
     } catch (IOException e) {
@@ -94,10 +102,29 @@ public record ChunkStore(
     }
   }
 
+  /**
+   * Opens the layers around a chunk. Earlier versions of e2d take a chunk without gzip for damaged,
+   * so gzip of level 0 wraps what it is not to compress. They do not open a padded chunk at all.
+   */
+  private FinishingOutputStream pack(String url, Entry base, OutputStream upload)
+      throws IOException, E2dException {
+    OutputStream to = new CountedOutput(upload, url);
+    if (form.padded()) {
+      return Codecs.packInto(form.packing(), url, cipher.sealPadded(Restore.key(caKey, url), to));
+    }
+    if (encrypted() || base.seal().isPresent()) {
+      return Codecs.packInto(CompressionSettings.GZIP_STORED, url, seal(url, true, to));
+    }
+    return form.packing().compression() == Compression.ZSTD
+        ? Codecs.packInto(
+            form.packing(), url, Codecs.pack(CompressionSettings.GZIP_STORED, url, to, 1))
+        : Codecs.pack(GZIP, url, to, 1);
+  }
+
   /** Encrypts if this node does, or if readers expect it. */
   public FinishingOutputStream seal(String url, boolean expected, OutputStream to)
       throws IOException, E2dException {
-    return encrypted || expected
+    return encrypted() || expected
         ? cipher.seal(Restore.key(caKey, url), to)
         : Codecs.pack(CompressionSettings.NONE, url, to, 1);
   }
@@ -145,10 +172,10 @@ public record ChunkStore(
    */
   private boolean isAltered(Path key, String url, byte[] header) throws IOException, E2dException {
     int found = ByteBuffer.wrap(header).getInt(SealFormat.SEALED.magic().length);
-    if (found <= SealFormat.SEALED.version() || found > HIGHEST_VERSION) {
+    if (found <= SealFormat.SEALED.newestVersion() || found > HIGHEST_VERSION) {
       return true;
     }
-    for (int version = 1; version <= SealFormat.SEALED.version(); version++) {
+    for (int version = 1; version <= SealFormat.SEALED.newestVersion(); version++) {
       ByteBuffer.wrap(header).putInt(SealFormat.SEALED.magic().length, version);
       try {
         cipher.open(SealFormat.SEALED, key, url, new ByteArrayInputStream(header)).close();
@@ -188,7 +215,7 @@ public record ChunkStore(
 
   private static InputStream unpack(String url, InputStream opened) throws IOException {
     BufferedInputStream packed = new BufferedInputStream(opened);
-    if (Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES)) != Compression.GZIP) {
+    if (Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES)) == Compression.NONE) {
       throw UnusableObjectException.damaged(url, "is not a chunk of changes");
     }
     return Codecs.unpack(url, packed);

@@ -277,6 +277,7 @@ public final class BackupMaker {
     return own.origin().revision() == now.revision()
         && own.verified().isPresent()
         && own.seal().isPresent() == settings.form().encrypted()
+        && own.report().isPadded() == settings.form().padded()
         && !own.hasOtherKey(keyId);
   }
 
@@ -345,7 +346,7 @@ public final class BackupMaker {
   }
 
   private static String suffix(BackupFormat form) {
-    Compression compression = form.packing().compression();
+    Compression compression = form.outerPacking().compression();
     String packed =
         switch (compression) {
           case NONE -> "";

@@ -26,7 +26,6 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
  * @param auto whether stored changes bring the backups up to date, until a full backup pays
  * @param keepChanges for how long any revision can be restored; zero to keep changes only as long
  *     as their backup
- * @param compressEncrypted whether data may be compressed before it is encrypted
  */
 public record BackupSettings(
     String url,
@@ -39,8 +38,7 @@ public record BackupSettings(
     RetentionPolicy retention,
     Duration deltaInterval,
     boolean auto,
-    Duration keepChanges,
-    boolean compressEncrypted) {
+    Duration keepChanges) {
   /** The lowest levels, to leave the processor to etcd. */
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
 
@@ -72,8 +70,7 @@ public record BackupSettings(
         retention,
         deltaInterval,
         false,
-        Duration.ZERO,
-        false);
+        Duration.ZERO);
   }
 
   /**
@@ -110,8 +107,7 @@ public record BackupSettings(
         retention(config),
         deltas.isZero() && config.intervalAuto() ? AUTO_DELTA_INTERVAL : deltas,
         config.intervalAuto(),
-        keepChanges(config),
-        config.compressEncrypted());
+        keepChanges(config));
   }
 
   private static Duration keepChanges(SnapshotConfig config) throws E2dException {
@@ -153,7 +149,11 @@ public record BackupSettings(
     if (family == BackupFormat.Family.E2D && config.encryption() && config.compressEncrypted()) {
       throw wrong("snapshot.compressEncrypted", "true", "cannot be read by the Go program");
     }
-    return new BackupFormat(family, config.encryption(), packing);
+    boolean padded =
+        config.encryption()
+            && config.compressEncrypted()
+            && packing.compression() != Compression.NONE;
+    return new BackupFormat(family, config.encryption(), packing, padded);
   }
 
   private static RetentionPolicy retention(SnapshotConfig config) throws E2dException {

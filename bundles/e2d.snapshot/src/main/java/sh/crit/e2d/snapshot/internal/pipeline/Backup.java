@@ -11,7 +11,6 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
-import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
@@ -60,12 +59,14 @@ public record Backup(SnapshotCipher cipher, int cores) {
     BackgroundDigest hash = new BackgroundDigest(cipher.sha256());
     CountedOutput out =
         form.bare() ? new CountedOutput(sink, object) : new CountedOutput(sink, object, hash);
-    try (FinishingOutputStream packed = Codecs.pack(form.packing(), object, out, cores);
-        FinishingOutputStream sealed = seal(order, packed)) {
-      DatabaseStream database = new DatabaseStream(rules(order), cipher.sha256(), sealed);
+    try (FinishingOutputStream packed = Codecs.pack(form.outerPacking(), object, out, cores);
+        FinishingOutputStream sealed = seal(order, packed);
+        FinishingOutputStream plain = Codecs.pack(form.innerPacking(), object, sealed, cores)) {
+      DatabaseStream database = new DatabaseStream(rules(order), cipher.sha256(), plain);
       database.copy(in, watch, in, out);
       // Before any trailer is written, because unproven data must not look complete.
       DbDigest proven = database.end();
+      plain.finish();
       sealed.finish();
       packed.finish();
       watch.moved(in.count(), out.count());
@@ -74,7 +75,7 @@ public record Backup(SnapshotCipher cipher, int cores) {
           new Stored(out.count(), form.bare() ? database.passedOn() : hash.hex()),
           form.packing().compression(),
           form.seal(),
-          form.seal().map(SealFormat::version).orElse(0),
+          form.sealVersion(),
           keyId(form, order.caKey()));
     } catch (IOException e) {
       throw Failures.of(OPERATION, object, e);
@@ -85,6 +86,9 @@ public record Backup(SnapshotCipher cipher, int cores) {
       throws IOException, E2dException {
     if (!order.form().encrypted()) {
       return Codecs.pack(CompressionSettings.NONE, order.object(), to, 1);
+    }
+    if (order.form().padded()) {
+      return cipher.sealPadded(order.caKey().orElseThrow(), to);
     }
     return switch (order.form().family()) {
       case OWN -> cipher.seal(order.caKey().orElseThrow(), to);

@@ -9,9 +9,11 @@ import sh.crit.e2d.spi.crypto.SealFormat;
  * The format of a backup.
  *
  * @param family the programs that can read it
- * @param packing the compression; encrypted data does not shrink, so gzip only stores it
+ * @param packing the compression; around encrypted data, which does not shrink, gzip only stores
+ * @param padded whether the data is compressed and padded before it is encrypted
  */
-public record BackupFormat(Family family, boolean encrypted, CompressionSettings packing) {
+public record BackupFormat(
+    Family family, boolean encrypted, CompressionSettings packing, boolean padded) {
 
   public enum Family {
     /** e2d's own format, with etcd's hash at the end of the database. */
@@ -24,9 +26,32 @@ public record BackupFormat(Family family, boolean encrypted, CompressionSettings
     if (family == Family.E2D && packing.compression() == Compression.ZSTD) {
       throw new IllegalArgumentException("the Go program cannot read zstd");
     }
-    if (encrypted && packing.compression() != Compression.NONE) {
+    if (padded
+        && (!encrypted || family == Family.E2D || packing.compression() == Compression.NONE)) {
+      throw new IllegalArgumentException("only compressed and sealed backups are padded");
+    }
+    if (encrypted && !padded && packing.compression() != Compression.NONE) {
       packing = CompressionSettings.GZIP_STORED;
     }
+  }
+
+  /** A format in which nothing is compressed before it is encrypted. */
+  public BackupFormat(Family family, boolean encrypted, CompressionSettings packing) {
+    this(family, encrypted, packing, false);
+  }
+
+  /** The compression that is the outermost layer of the object. */
+  public CompressionSettings outerPacking() {
+    return padded ? CompressionSettings.NONE : packing;
+  }
+
+  /** The compression inside of the encryption. */
+  CompressionSettings innerPacking() {
+    return padded ? packing : CompressionSettings.NONE;
+  }
+
+  int sealVersion() {
+    return padded ? SealFormat.PADDED_VERSION : seal().map(SealFormat::version).orElse(0);
   }
 
   public Optional<SealFormat> seal() {

@@ -24,8 +24,13 @@ public record Report(
         DbDigest.UNKNOWN, new Stored(bytes, ""), compression, seal, 0, Optional.empty());
   }
 
+  /** Whether it was compressed and padded before it was encrypted. */
+  public boolean isPadded() {
+    return sealVersion == SealFormat.PADDED_VERSION;
+  }
+
   /** Whether only a newer version of this program can decrypt it. */
   public boolean isOfNewerVersion() {
-    return seal.filter(format -> sealVersion > format.version()).isPresent();
+    return seal.filter(format -> sealVersion > format.newestVersion()).isPresent();
   }
 }

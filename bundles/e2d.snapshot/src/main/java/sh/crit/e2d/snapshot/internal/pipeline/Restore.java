@@ -104,23 +104,40 @@ public record Restore(SnapshotCipher cipher) {
       BufferedInputStream sealed = new BufferedInputStream(unpacked);
       byte[] head = Codecs.peek(sealed, HEAD_BYTES);
       Optional<SealFormat> seal = SealFormat.of(head);
-      Optional<String> keyId = Optional.empty();
       DatabaseStream database = new DatabaseStream(rules(order, seal, head), cipher.sha256(), out);
-      InputStream plain = sealed;
-      if (seal.isPresent()) {
-        OpenedInputStream opened = cipher.open(seal.get(), key(order.caKey(), name), name, sealed);
-        keyId = Optional.of(opened.keyId());
-        plain = opened;
+      Content content = open(order, seal, sealed, Compression.of(first));
+      try (InputStream plain = content.stream()) {
+        database.copy(plain, watch, in, out);
       }
-      database.copy(plain, watch, in, out);
       DbDigest found = database.end();
       String sha256 = bare ? database.passedOn() : hash.hex();
       Stored counted = new Stored(in.count(), known.orElse(sha256));
       requireSame(order, counted);
       out.flush();
       watch.moved(in.count(), out.count());
-      return new Report(found, counted, Compression.of(first), seal, 0, keyId);
+      return new Report(
+          found, counted, content.compression(), seal, content.sealVersion(), content.keyId());
     }
+  }
+
+  /** The database in an object, and what opening it has shown for the {@link Report}. */
+  private record Content(
+      InputStream stream, Compression compression, int sealVersion, Optional<String> keyId) {}
+
+  private Content open(Order order, Optional<SealFormat> seal, InputStream in, Compression outer)
+      throws IOException, E2dException {
+    if (seal.isEmpty()) {
+      return new Content(in, outer, 0, Optional.empty());
+    }
+    String name = order.object();
+    OpenedInputStream opened = cipher.open(seal.get(), key(order.caKey(), name), name, in);
+    Optional<String> keyId = Optional.of(opened.keyId());
+    if (!opened.isPadded()) {
+      return new Content(opened, outer, 0, keyId);
+    }
+    BufferedInputStream packed = new BufferedInputStream(opened);
+    Compression inner = Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES));
+    return new Content(Codecs.unpack(name, packed), inner, SealFormat.PADDED_VERSION, keyId);
   }
 
   public static Path key(Optional<Path> caKey, String object) throws E2dException {

@@ -105,7 +105,7 @@ public final class BackupNode {
     boolean encrypted = settings.form().encrypted();
     BackupReader reader = new BackupReader(parts.cipher(), settings.caKey());
     ChunkStore chunks =
-        new ChunkStore(parts.cipher(), settings.caKey(), encrypted, settings.files().home());
+        new ChunkStore(parts.cipher(), settings.caKey(), settings.form(), settings.files().home());
     Chains chains = new Chains(chunks);
     Points points = new Points(chains, chunks);
     Pruner pruner = new Pruner(settings.retention(), points, timing);

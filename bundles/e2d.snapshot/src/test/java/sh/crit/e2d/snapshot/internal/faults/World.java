@@ -145,8 +145,7 @@ final class World {
 
   Recorder recorder(Failures.Attempt<Store> opening) {
     CatalogCache cache = new CatalogCache();
-    ChunkStore chunks =
-        new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, form.encrypted());
+    ChunkStore chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, form, dir);
     return new Recorder(
         TURN,
         new Recorder.Sources(

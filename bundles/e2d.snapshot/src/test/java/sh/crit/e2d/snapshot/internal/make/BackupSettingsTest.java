@@ -1,7 +1,9 @@
 package sh.crit.e2d.snapshot.internal.make;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -98,5 +100,16 @@ class BackupSettingsTest {
         "compression",
         "zstd",
         "snapshot.compression: 'zstd' cannot be read by the Go program; use gzip with format e2d");
+  }
+
+  @Test
+  void encryptedBackupsAreCompressedOnlyOnRequest() throws Exception {
+    values.put("compressEncrypted", true);
+    assertFalse(read().form().padded());
+    values.putAll(Map.of("encryption", true, "caKey", "ca.key"));
+    assertTrue(read().form().padded());
+    values.remove("compressEncrypted");
+    assertFalse(read().form().padded());
+    assertEquals(CompressionSettings.GZIP_STORED, read().form().packing());
   }
 }

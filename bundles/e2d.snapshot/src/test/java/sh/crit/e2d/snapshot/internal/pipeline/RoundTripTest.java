@@ -68,7 +68,7 @@ class RoundTripTest {
             written.stored(),
             written.compression(),
             form.seal(),
-            0,
+            form.padded() ? 3 : 0,
             written.keyId()),
         read);
   }
@@ -117,10 +117,11 @@ class RoundTripTest {
   }
 
   @Test
-  void compressionWithoutEncryptionCompresses() throws Exception {
+  void compressesUnlessEncryptionForbidsIt() throws Exception {
     byte[] snapshot = SampleSnapshots.withHash(database);
     for (BackupFormat form : SampleSnapshots.forms()) {
-      if (!form.encrypted() && form.packing().compression() != Compression.NONE) {
+      if (form.padded()
+          || (!form.encrypted() && form.packing().compression() != Compression.NONE)) {
         assertTrue(
             SampleSnapshots.backup(form, snapshot).length < snapshot.length * 0.6, form::toString);
       }

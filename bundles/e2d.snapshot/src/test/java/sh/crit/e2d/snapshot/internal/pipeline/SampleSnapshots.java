@@ -87,7 +87,9 @@ public final class SampleSnapshots {
         new BackupFormat(BackupFormat.Family.E2D, false, CompressionSettings.NONE),
         new BackupFormat(BackupFormat.Family.E2D, false, GZIP),
         new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
-        new BackupFormat(BackupFormat.Family.E2D, true, GZIP));
+        new BackupFormat(BackupFormat.Family.E2D, true, GZIP),
+        new BackupFormat(BackupFormat.Family.OWN, true, GZIP, true),
+        new BackupFormat(BackupFormat.Family.OWN, true, ZSTD, true));
   }
 
   /** Returns data that is half noise and half repetition. */

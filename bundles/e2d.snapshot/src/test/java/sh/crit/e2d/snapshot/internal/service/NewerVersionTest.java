@@ -40,11 +40,11 @@ class NewerVersionTest {
     Files.delete(bench.newest());
   }
 
-  private void writeVersion3IntoTheObject() throws Exception {
+  private void writeVersion4IntoTheObject() throws Exception {
     Path object = bench.history(second.id(), ".db.enc");
     byte[] bytes = Files.readAllBytes(object);
     assertEquals(2, bytes[VERSION_AT]);
-    bytes[VERSION_AT] = 3;
+    bytes[VERSION_AT] = 4;
     Files.write(object, bytes);
   }
 
@@ -58,8 +58,8 @@ class NewerVersionTest {
 
   @Test
   void aBackupByANewerVersionIsNeitherDamagedNorSkippedNorDeleted() throws Exception {
-    writeVersion3IntoTheObject();
-    writeIntoTheSidecar("\"encryptionVersion\": 3,");
+    writeVersion4IntoTheObject();
+    writeIntoTheSidecar("\"encryptionVersion\": 4,");
     String described = Files.readString(sidecar());
     String message = second.url() + " was made by a newer version of e2d: upgrade this node";
     Path to = dir.resolve("restored");
@@ -94,8 +94,8 @@ class NewerVersionTest {
 
   @Test
   void aClusterThatHasNotChangedGetsABackupThatThisNodeCanRead() throws Exception {
-    writeVersion3IntoTheObject();
-    writeIntoTheSidecar("\"encryptionVersion\": 3,");
+    writeVersion4IntoTheObject();
+    writeIntoTheSidecar("\"encryptionVersion\": 4,");
     BackupNode node = bench.node();
 
     BackupView made = node.service().make(false, line -> {});
@@ -107,7 +107,7 @@ class NewerVersionTest {
 
   @Test
   void anotherVersionThanTheSidecarNamesIsDamage() throws Exception {
-    writeVersion3IntoTheObject();
+    writeVersion4IntoTheObject();
     BackupNode node = bench.node();
 
     E2dException thrown =
