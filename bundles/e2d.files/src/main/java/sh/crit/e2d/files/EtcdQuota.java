@@ -19,6 +19,17 @@ public final class EtcdQuota {
     return bytes == 0 ? DEFAULT : bytes < 0 ? Long.MAX_VALUE : bytes;
   }
 
+  /** The same for an etcd with these flags, each as name=value. The last one counts. */
+  public static long among(String... flags) {
+    String value = "";
+    for (String flag : flags) {
+      if (flag.startsWith(FLAG + "=")) {
+        value = flag.substring(FLAG.length() + 1);
+      }
+    }
+    return of(value);
+  }
+
   /** Go also reads hexadecimal and octal numbers, and underscores between digits. */
   private static long number(String value) {
     try {

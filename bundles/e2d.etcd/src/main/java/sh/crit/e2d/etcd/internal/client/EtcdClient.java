@@ -4,7 +4,6 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.kv.GetResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +27,6 @@ import sh.crit.e2d.spi.etcd.EtcdStatistics;
 
 /** Manages the members of clusters, and provides the other clients over the same connections. */
 public final class EtcdClient implements EtcdCluster, AutoCloseable {
-  private static final String QUOTA_FLAG = EtcdQuota.FLAG + "=";
 
   /** Field 12 of a status, {@code dbSizeQuota}, which etcd sends since version 3.6. */
   private static final int QUOTA_FIELD = 12;
@@ -84,12 +82,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
 
   /** The quota of an etcd with these flags, 0 for none. All members should have the same. */
   private static long quota(String... flags) {
-    long bytes =
-        Arrays.stream(flags)
-            .filter(flag -> flag.startsWith(QUOTA_FLAG))
-            .reduce((one, last) -> last)
-            .map(flag -> EtcdQuota.of(flag.substring(QUOTA_FLAG.length())))
-            .orElseGet(() -> EtcdQuota.of(""));
+    long bytes = EtcdQuota.among(flags);
     return bytes == Long.MAX_VALUE ? 0 : bytes;
   }
 

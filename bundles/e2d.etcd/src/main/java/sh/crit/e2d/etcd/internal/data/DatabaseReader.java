@@ -16,13 +16,13 @@ import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 
 /** Reads the metadata that e2d needs from etcd's database, however large it is. */
-final class DatabaseReader {
+public final class DatabaseReader {
   /** A revision is written as 8 bytes, an underscore and 8 bytes; 't' follows a deletion. */
-  static final int REVISION_BYTES = 17;
+  public static final int REVISION_BYTES = 17;
 
   private final Path path;
 
-  DatabaseReader(Path path) {
+  public DatabaseReader(Path path) {
     this.path = path;
   }
 
@@ -65,7 +65,7 @@ final class DatabaseReader {
   }
 
   /** A compaction may have removed the newest revision; etcd continues after the compacted one. */
-  long revision(BoltBucket root, Optional<BoltBucket> meta)
+  public long revision(BoltBucket root, Optional<BoltBucket> meta)
       throws IOException, CorruptDataException {
     Optional<BoltBucket> keys = root.bucket("key");
     if (keys.isEmpty()) {

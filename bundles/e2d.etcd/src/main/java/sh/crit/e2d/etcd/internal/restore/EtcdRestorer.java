@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.internal.restore;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.DoubleConsumer;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -11,8 +12,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
+import sh.crit.e2d.etcd.internal.writer.DirectWriter;
+import sh.crit.e2d.files.EtcdQuota;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.files.SearchPath;
+import sh.crit.e2d.spi.etcd.DatabaseWriter;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 
 /**
@@ -28,11 +32,17 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   private final PreparedData prepared;
   private final ScratchRunner scratches;
   private final LeaseExpiry leases;
+  private final FreeSpace space;
+  private final long quota;
 
   /** Begins with {@link #tidy}. */
   @Activate
   public EtcdRestorer(BundleContext context, EtcdConfig config) {
-    this(new NodeFiles(Path.of(config.dataDir())), locator(context, config), FreeSpace::ofSystem);
+    this(
+        new NodeFiles(Path.of(config.dataDir())),
+        locator(context, config),
+        FreeSpace::ofSystem,
+        EtcdQuota.among(config.flags()));
     tidy();
   }
 
@@ -41,7 +51,9 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
    *
    * @param etcd locates the etcd whose directory also has the restore tool
    */
-  EtcdRestorer(NodeFiles files, BinaryLocator etcd, FreeSpace space) {
+  EtcdRestorer(NodeFiles files, BinaryLocator etcd, FreeSpace space, long quota) {
+    this.space = space;
+    this.quota = quota;
     MemberRestorer restorer = new MemberRestorer(etcd, space);
     prepared = new PreparedData(files);
     scratches =
@@ -86,6 +98,12 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   public Scratch scratch(Path database, boolean hashed, Path workDir, Pace pace)
       throws E2dException {
     return scratches.run(database, hashed, workDir, pace);
+  }
+
+  @Override
+  public Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
+      throws E2dException {
+    return DirectWriter.open(database, quota, space, gentle, progress).map(writer -> writer);
   }
 
   /** Ends the running scratch etcds. */

@@ -33,7 +33,8 @@ final class RestoreBench {
             Optional.empty(),
             SearchPath.parse(System.getenv("PATH")),
             new NodeFiles(dataDir).etcdLaunch()),
-        space);
+        space,
+        Long.MAX_VALUE);
   }
 
   static EtcdRestorer restorer(Path dataDir) {

@@ -2,7 +2,9 @@ package sh.crit.e2d.etcd.internal.data.bbolt;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 
@@ -81,6 +83,23 @@ public final class BoltBucket {
     return true;
   }
 
+  /** Returns the keys of a bucket that must hold nothing but buckets. */
+  public List<String> bucketNames() throws IOException, CorruptDataException {
+    List<String> names = new ArrayList<>();
+    EntrySink sink =
+        (bytes, at, key, value) -> names.add(new String(bytes, at, key, StandardCharsets.UTF_8));
+    new Pass(true, sink).over(root, 0);
+    return names;
+  }
+
+  /**
+   * Passes on all entries of a bucket that must hold no buckets, and checks their order. This is
+   * the fastest way to read. The sink must not read from the same file.
+   */
+  public void passTo(EntrySink sink) throws IOException, CorruptDataException {
+    new Pass(false, sink).over(root, 0);
+  }
+
   private Optional<Place> find(String key) throws IOException, CorruptDataException {
     byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
     BoltPage page = root;
@@ -148,6 +167,41 @@ public final class BoltBucket {
   public interface Reader {
     /** Handles one key and its value, and returns whether it wants the next. */
     boolean take(byte[] key, byte[] value) throws CorruptDataException;
+  }
+
+  /** A walk that reads each page once. */
+  private final class Pass implements EntrySink {
+    private final Budget budget = new Budget();
+    private final boolean buckets;
+    private final EntrySink sink;
+    private byte[] last = NO_KEY;
+
+    Pass(boolean buckets, EntrySink sink) {
+      this.buckets = buckets;
+      this.sink = sink;
+    }
+
+    void over(BoltPage page, int depth) throws IOException, CorruptDataException {
+      spend(budget, depth);
+      if (page.isLeaf()) {
+        page.pass(buckets, this);
+        return;
+      }
+      for (long child : page.children()) {
+        over(file.page(child), depth + 1);
+      }
+    }
+
+    @Override
+    public void take(byte[] bytes, int at, int keyLength, int valueLength)
+        throws IOException, CorruptDataException {
+      byte[] key = Arrays.copyOfRange(bytes, at, at + keyLength);
+      if (Arrays.compareUnsigned(last, key) >= 0) {
+        throw file.corrupt("has keys that are out of order");
+      }
+      last = key;
+      sink.take(bytes, at, keyLength, valueLength);
+    }
   }
 
   private record Place(BoltPage page, int index) {

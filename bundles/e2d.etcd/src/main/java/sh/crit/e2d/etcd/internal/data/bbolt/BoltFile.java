@@ -24,6 +24,7 @@ public final class BoltFile implements AutoCloseable {
   private final FileChannel channel;
   private final long size;
   private final byte[] block = new byte[BLOCK];
+  private byte[] entry = {};
   private long blockOffset = -1;
   private Meta meta;
 
@@ -116,6 +117,11 @@ public final class BoltFile implements AutoCloseable {
     }
   }
 
+  /** Returns the size of a page in bytes. */
+  public int pageSize() {
+    return meta.pageSize();
+  }
+
   /** Returns the number of pages. */
   long pages() {
     return meta.pages();
@@ -157,6 +163,21 @@ public final class BoltFile implements AutoCloseable {
       blockOffset = start;
     }
     return bytes.put(0, block, (int) (offset - start), length);
+  }
+
+  /** Passes on a key and the value that follows it, without making a new array for each. */
+  void pass(long offset, int keyLength, int valueLength, EntrySink sink)
+      throws IOException, CorruptDataException {
+    int length = keyLength + valueLength;
+    if (blockOffset >= 0 && offset >= blockOffset && offset + length <= blockOffset + BLOCK) {
+      sink.take(block, (int) (offset - blockOffset), keyLength, valueLength);
+      return;
+    }
+    if (entry.length < length) {
+      entry = new byte[length];
+    }
+    fill(ByteBuffer.wrap(entry, 0, length), offset);
+    sink.take(entry, 0, keyLength, valueLength);
   }
 
   private void fill(ByteBuffer bytes, long offset) throws IOException {

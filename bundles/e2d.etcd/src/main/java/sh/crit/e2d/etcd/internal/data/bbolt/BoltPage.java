@@ -16,17 +16,21 @@ final class BoltPage {
   /** Offset of the page type in the header; the number of elements follows. */
   static final int FLAGS = 8;
 
-  private static final int ELEMENT = 16;
-  private static final int BRANCH = 1;
+  static final int ELEMENT = 16;
+  static final int BRANCH = 1;
   static final int LEAF = 2;
-  private static final int BUCKET_VALUE = 1;
-  private static final int BUCKET_HEADER = 16;
+  static final int BUCKET_VALUE = 1;
+  static final int BUCKET_HEADER = 16;
 
   /** bbolt's own limit. */
   private static final int LONGEST_KEY = 32768;
 
   /** Far more than the values that are read here need; protects the heap from damaged lengths. */
   private static final int LONGEST_VALUE = 1 << 20;
+
+  /** A copy of a database holds an entry in a few buffers at once. */
+  private static final long LONGEST_PASSED =
+      Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
 
   private final BoltFile file;
   private final long base;
@@ -80,6 +84,34 @@ final class BoltPage {
   /** Returns the child page of a branch element. */
   BoltPage child(int index) throws IOException, CorruptDataException {
     return file.page(element(index).getLong(8));
+  }
+
+  /** Returns the numbers of all child pages of a branch. */
+  long[] children() throws IOException, CorruptDataException {
+    ByteBuffer elements = file.read(elementOffset(0), count * ELEMENT);
+    long[] numbers = new long[count];
+    Arrays.setAll(numbers, i -> elements.getLong(i * ELEMENT + 8));
+    return numbers;
+  }
+
+  /** Passes on all entries of a leaf, which must all be buckets or all be plain values. */
+  void pass(boolean buckets, EntrySink sink) throws IOException, CorruptDataException {
+    ByteBuffer elements = file.read(elementOffset(0), count * ELEMENT);
+    for (int i = 0; i < count; i++) {
+      int at = i * ELEMENT;
+      long offset = elementOffset(i) + Integer.toUnsignedLong(elements.getInt(at + 4));
+      long key = Integer.toUnsignedLong(elements.getInt(at + 8));
+      long value = Integer.toUnsignedLong(elements.getInt(at + 12));
+      if (elements.getInt(at) != (buckets ? BUCKET_VALUE : 0)
+          || key > LONGEST_KEY
+          || offset + key + value > end) {
+        throw file.corrupt("the page at offset " + base + " holds an unexpected element");
+      }
+      if (value > LONGEST_PASSED) {
+        throw file.corrupt("has a value of " + value + " bytes, which is too large for the heap");
+      }
+      file.pass(offset, (int) key, (int) value, sink);
+    }
   }
 
   boolean holdsBucket(int index) throws IOException, CorruptDataException {

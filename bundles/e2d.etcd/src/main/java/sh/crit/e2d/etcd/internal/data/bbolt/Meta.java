@@ -49,6 +49,13 @@ record Meta(int pageSize, long rootPage, long pages, long transaction) {
         : Optional.empty();
   }
 
+  /** Writes the 64 bytes, for a database whose list of free pages is on that page. */
+  void write(ByteBuffer raw, long freeListPage) {
+    raw.putInt(0, MAGIC).putInt(4, VERSION).putInt(8, pageSize).putLong(16, rootPage);
+    raw.putLong(32, freeListPage).putLong(40, pages).putLong(48, transaction);
+    raw.putLong(HASHED_BYTES, hash(raw));
+  }
+
   /** Computes the checksum, FNV-1a with 64 bits. */
   private static long hash(ByteBuffer raw) {
     long hash = FNV_OFFSET_BASIS;

@@ -1,0 +1,83 @@
+package sh.crit.e2d.etcd.internal.writer;
+
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Sorts keys by their leases and then by name, on the disk. An entry is a lease, the length of a
+ * key, and the key, filled up with zeros to whole numbers.
+ */
+final class ExpiredKeys {
+  private static final int LENGTH = 1;
+  private static final int KEY = 2;
+
+  private final WorkFiles files;
+  private final WorkFiles.Handle file;
+  private final DataOutputStream out;
+  private long count;
+
+  /** Receives the keys in order. */
+  interface Taker {
+    /** Handles a key, which has this number among those of its lease, from 0. */
+    void take(long number, byte[] key) throws IOException;
+  }
+
+  ExpiredKeys(WorkFiles files) throws IOException {
+    this.files = files;
+    file = files.unnamed();
+    out = new DataOutputStream(new BufferedOutputStream(file, WorkFiles.BUFFER));
+  }
+
+  void add(long lease, byte[] key) throws IOException {
+    out.writeLong(lease);
+    out.writeLong(key.length);
+    out.write(Arrays.copyOf(key, words(key.length) * Long.BYTES));
+    count++;
+  }
+
+  /** Passes on all keys, and frees the files. */
+  void drainTo(Taker taker) throws IOException {
+    out.flush();
+    try (DiskArray entries = new DiskArray(file);
+        DiskQueue queue = new DiskQueue(files, count, (a, b) -> compare(entries, a, b))) {
+      for (long i = 0, at = 0; i < count; i++) {
+        queue.add(at);
+        at += KEY + (long) words(entries.get(at + LENGTH));
+      }
+      long lease = 0;
+      long number = 0;
+      while (!queue.isEmpty()) {
+        long at = queue.removeLeast();
+        number = entries.get(at) == lease ? number + 1 : 0;
+        lease = entries.get(at);
+        taker.take(number, key(entries, at));
+      }
+    }
+  }
+
+  private static int compare(DiskArray entries, long one, long other) {
+    int order = Long.compare(entries.get(one), entries.get(other));
+    long length = entries.get(one + LENGTH);
+    long otherLength = entries.get(other + LENGTH);
+    for (int i = 0; order == 0 && i < words(Math.min(length, otherLength)); i++) {
+      order = Long.compareUnsigned(entries.get(one + KEY + i), entries.get(other + KEY + i));
+    }
+    return order == 0 ? Long.compare(length, otherLength) : order;
+  }
+
+  private static byte[] key(DiskArray entries, long at) {
+    int length = (int) entries.get(at + LENGTH);
+    ByteBuffer key = ByteBuffer.allocate(words(length) * Long.BYTES);
+    for (int i = 0; key.hasRemaining(); i++) {
+      key.putLong(entries.get(at + KEY + i));
+    }
+    return Arrays.copyOf(key.array(), length);
+  }
+
+  private static int words(long bytes) {
+    return (int) ((bytes + Long.BYTES - 1) / Long.BYTES);
+  }
+}

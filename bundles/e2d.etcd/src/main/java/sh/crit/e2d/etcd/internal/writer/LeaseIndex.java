@@ -1,0 +1,152 @@
+package sh.crit.e2d.etcd.internal.writer;
+
+import com.google.protobuf.CodedOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.LongPredicate;
+import sh.crit.e2d.etcd.internal.data.CorruptDataException;
+import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
+import sh.crit.e2d.etcd.internal.data.bbolt.BucketWriter;
+import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
+import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
+
+/**
+ * The leases of the backup, and those that were granted for its changes.
+ *
+ * <p>The end of a lease is not recorded, so leases stay without their keys. They do so in a replay
+ * by an earlier e2d too, and all founders of a cluster need the same leases.
+ */
+final class LeaseIndex {
+  /**
+   * If more were granted, those without keys are left out. Clients may use a new lease for each
+   * write, and all of them would fill the quota.
+   */
+  static final int MOST_GRANTED = 100_000;
+
+  private static final int SECONDS = 0;
+  private static final int STATE = 1;
+
+  /** The states. A granted lease counts as unused until the keys are looked through. */
+  private static final int STORED = 1;
+
+  private static final int UNUSED = 2;
+  private static final int USED = 3;
+
+  /** The fields of etcd's message Lease. */
+  private static final int ID_FIELD = 1;
+
+  private static final int TTL_FIELD = 2;
+
+  private final WorkFiles files;
+  private final DiskTable table;
+  private long granted;
+
+  LeaseIndex(WorkFiles files) throws IOException {
+    this.files = files;
+    table = new DiskTable(files, STATE + 1);
+  }
+
+  /** Takes a lease of the backup as an {@link EntrySink} gets it; false if it is not understood. */
+  boolean load(byte[] bytes, int at, int keyLength, int valueLength) throws IOException {
+    try {
+      MessageFields lease =
+          new MessageFields(
+              Arrays.copyOfRange(bytes, at + keyLength, at + keyLength + valueLength));
+      long id = lease.number(ID_FIELD);
+      if (id == 0 || keyLength != Long.BYTES || id != ByteBuffer.wrap(bytes).getLong(at)) {
+        return false;
+      }
+      add(id, lease.number(TTL_FIELD), STORED);
+      return true;
+    } catch (MalformedMessageException e) {
+      return false;
+    }
+  }
+
+  void grant(long id, long seconds) throws IOException {
+    if (!allows(id)) {
+      add(id, seconds, UNUSED);
+      granted++;
+    }
+  }
+
+  private void add(long id, long seconds, int state) throws IOException {
+    long row = table.findOrAdd(id, 0);
+    table.set(row, SECONDS, seconds);
+    table.set(row, STATE, state);
+  }
+
+  /** Whether a key can have this lease, or 0 for none. */
+  boolean allows(long id) {
+    return id == 0 || is(id, row -> true);
+  }
+
+  boolean endsWithin(long id, long seconds) {
+    return is(id, row -> table.get(row, SECONDS) <= seconds);
+  }
+
+  /** Returns how many it has removed. */
+  long removeEndingWithin(long seconds) {
+    long before = table.size();
+    table.removeIf(row -> table.get(row, SECONDS) <= seconds);
+    return before - table.size();
+  }
+
+  private boolean is(long id, LongPredicate test) {
+    long row = table.find(id, 0);
+    return row != DiskTable.MISSING && test.test(row);
+  }
+
+  /** Removes the granted leases without keys, if there are too many. */
+  void thinOut(KeyIndex keys) {
+    if (granted > MOST_GRANTED) {
+      LongPredicate unused = row -> table.get(row, STATE) == UNUSED;
+      keys.forEachLease(
+          id -> {
+            if (is(id, unused)) {
+              table.set(table.find(id, 0), STATE, USED);
+            }
+          });
+      table.removeIf(unused);
+    }
+  }
+
+  /** Copies the backup's leases that are left, with the granted ones between them. */
+  void write(BoltBucket backup, BucketWriter out) throws IOException, CorruptDataException {
+    LongPredicate stored = row -> table.get(row, STATE) == STORED;
+    try (DiskQueue ids = new DiskQueue(files, table.size(), Long::compareUnsigned)) {
+      table.forEach(
+          row -> {
+            if (!stored.test(row)) {
+              ids.add(table.name(row));
+            }
+          });
+      backup.passTo(
+          (bytes, at, key, value) -> {
+            long next = ByteBuffer.wrap(bytes).getLong(at);
+            while (!ids.isEmpty() && Long.compareUnsigned(ids.least(), next) < 0) {
+              writeGranted(ids.removeLeast(), out);
+            }
+            if (is(next, stored)) {
+              out.take(bytes, at, key, value);
+            }
+          });
+      while (!ids.isEmpty()) {
+        writeGranted(ids.removeLeast(), out);
+      }
+    }
+  }
+
+  private void writeGranted(long id, BucketWriter out) throws IOException {
+    long seconds = table.get(table.find(id, 0), SECONDS);
+    int length =
+        CodedOutputStream.computeInt64Size(ID_FIELD, id)
+            + CodedOutputStream.computeInt64Size(TTL_FIELD, seconds);
+    byte[] entry = ByteBuffer.allocate(Long.BYTES + length).putLong(id).array();
+    CodedOutputStream message = CodedOutputStream.newInstance(entry, Long.BYTES, length);
+    message.writeInt64(ID_FIELD, id);
+    message.writeInt64(TTL_FIELD, seconds);
+    out.take(entry, 0, Long.BYTES, length);
+  }
+}
