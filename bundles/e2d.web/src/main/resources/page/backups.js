@@ -10,6 +10,8 @@ const WEEKDAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 /** Newest first. */
 let backups = [];
 let summary;
+let restorable;
+let traffic;
 let dataDir;
 /** Up to where the node that records the changes has stored them; empty if none does. */
 let reach = "";
@@ -48,15 +50,39 @@ function lastTest() {
     : ["none of these backups has had one: ", el("code", {}, "e2d snapshot drill")];
 }
 
+function anySecond() {
+  return restorable?.fromTime && `any second from ${dateTime(restorable.fromTime)} to ${dateTime(restorable.toTime)} UTC`;
+}
+
+function restoreTime() {
+  if (!restorable) return "";
+  if (!restorable.testTime) return "not measured yet: run e2d snapshot drill, or set snapshot.drillInterval";
+  const changes = restorable.changesSize > 0 ? ` with ${bytes(restorable.changesSize)} of changes` : "";
+  const time = duration(Math.max(1, restorable.restoreMillis / 1000));
+  return `about ${time}${changes}, scaled from the restore test of ${dateTime(restorable.testTime)}`;
+}
+
+function lastDay() {
+  if (!traffic) return "";
+  const parts = [
+    `${bytes(traffic.uploaded)} uploaded, ${bytes(traffic.downloaded)} downloaded, ${count(traffic.requests, "request")}`,
+    traffic.sinceTime && `complete only since ${dateTime(traffic.sinceTime)}`,
+    traffic.missing.length > 0 && `without ${traffic.missing.join(", ")}`,
+  ];
+  return parts.filter(Boolean).join("; ");
+}
+
 function showSummary() {
   // The bar of the promise grows with the time.
   const step = summary?.lacksSince && summary.promise > 0 && Math.floor(now() / summary.promise / 50);
-  render("backups", [summary ?? null, reach, backups.map((backup) => backup.drilled), step], () => {
+  const outlook = [anySecond(), restoreTime(), lastDay()];
+  render("backups", [summary ?? null, reach, outlook, backups.map((backup) => backup.drilled), step], () => {
     if (!summary) return el("p", { class: "bad" }, "No backups are configured: set snapshot.file.");
     if (!summary.read) return el("p", {}, `Reading ${summary.url}…`);
     return terms([
+      ["Restorable", anySecond()],
       [
-        "Newest verified",
+        restorable?.fromTime ? "Last full backup" : "Newest verified",
         summary.verified
           ? [`${dateTime(summary.verified)} UTC, `, age(summary.verified)]
           : el("span", { class: "bad" }, "none"),
@@ -67,7 +93,9 @@ function showSummary() {
       ["Later changes", reach],
       ["Next", summary.next && age(summary.next)],
       ["Restore test", lastTest()],
+      ["Restore time", restoreTime()],
       ["Store", summary.url],
+      ["Last 24 hours", lastDay()],
     ]);
   });
 }
@@ -191,7 +219,8 @@ function option(backup) {
 function showRestore() {
   byId("restore").hidden = !summary || backups.length === 0;
   if (byId("restore").hidden) return;
-  if (!picked) byId("at").value = secondAfter(backups[0]);
+  const latest = Math.max(millis(backups[0].time), millis(restorable?.toTime) || 0);
+  if (!picked) byId("at").value = secondAfter({ time: latest });
   const at = millis(`${byId("at").value}Z`);
   const base = backups.find((backup) => millis(backup.time) <= at && !backup.problem);
   const chosen = day(at);
@@ -204,6 +233,8 @@ function showRestore() {
 export function showBackups(details, directory) {
   dataDir = directory;
   summary = details.backups;
+  restorable = details.restorable;
+  traffic = details.traffic;
   const recorder = details.nodes.find((node) => node.report.reach && !node.report.backupLate);
   reach = summary?.reach || (recorder?.report.reach ?? "");
   showSummary();

@@ -1,7 +1,7 @@
 // Keeps the connection to the node, and hands what it sends to the parts of the page.
 
 import { showBackups, showCalendar } from "./backups.js";
-import { age, byId, command, el, list, refreshAges, render, table, terms } from "./dom.js";
+import { age, bar, byId, command, el, list, refreshAges, render, table, terms } from "./dom.js";
 import { count, dateTime, day, duration, now, sentence, setNodeTime } from "./format.js";
 import { showMembers } from "./members.js";
 import { showHistory } from "./timeline.js";
@@ -29,6 +29,18 @@ function showHeadline({ headline, since }) {
     ],
   ]);
   document.title = `${headline.text} · e2d`;
+}
+
+function showProgress(nodes) {
+  const running = nodes
+    .filter((node) => node.heard)
+    .flatMap((node) => node.report.restores.map((restore) => ({ node: node.name, ...restore })));
+  const row = (each) => [
+    each.node,
+    [each.summary, each.aside && ", beside the cluster", bar(["used", each.percent / 100])],
+  ];
+  byId("progress-section").hidden = running.length === 0;
+  render("progress", running, () => terms(running.map(row)));
 }
 
 function showPlan(plan) {
@@ -105,6 +117,7 @@ function show(overview) {
     [details.cluster, details.node],
     ([cluster, node]) => `${cluster ? `Cluster ${cluster}` : "No cluster"}, seen from ${node}`,
   );
+  showProgress(details.nodes);
   showMembers(details);
   showPlan(details.plan);
   showStandby(details.standby);

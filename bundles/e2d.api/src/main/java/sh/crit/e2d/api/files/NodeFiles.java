@@ -68,6 +68,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("contradicted");
   }
 
+  /** What this node has asked of the store of its backups in the last day. */
+  public Path storeTraffic() {
+    return home().resolve("store-traffic.json");
+  }
+
   /** The {@link ProcessRecord} of the appliance. */
   public Path appliancePid() {
     return home().resolve("appliance.pid");

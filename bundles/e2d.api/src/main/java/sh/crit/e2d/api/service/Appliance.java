@@ -55,6 +55,11 @@ public interface Appliance {
     return List.of();
   }
 
+  /** The restores that are under way on this node, that of the cluster first. Never blocks. */
+  default List<RestoreView> restores() {
+    return List.of();
+  }
+
   /** What this node has last measured. Never blocks. */
   default Vitals vitals() {
     return Vitals.NONE;

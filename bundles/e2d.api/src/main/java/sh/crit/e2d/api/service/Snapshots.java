@@ -1,6 +1,7 @@
 package sh.crit.e2d.api.service;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -19,6 +20,27 @@ import sh.crit.e2d.api.error.E2dException;
 public interface Snapshots {
   /** The state of backups on this node, without using the store. */
   State state();
+
+  /** A revision that the stored changes are known to reach, without using the store; 0 for none. */
+  default long changesRevision() {
+    return 0;
+  }
+
+  /** How far the calls of {@link #unpack} are that are under way. Never blocks. */
+  default List<RestoreView> unpacking() {
+    return List.of();
+  }
+
+  /**
+   * Tells what can be restored, how fast, and at what cost. The store and the other nodes are asked
+   * on another thread.
+   *
+   * @param age how old the last answer may be before they are asked again
+   * @param patience how long to wait for them; after that the last answer is returned
+   */
+  default BackupOutlook outlook(Duration age, Duration patience) {
+    return BackupOutlook.UNKNOWN;
+  }
 
   /**
    * Stores the changes that this node has recorded and still holds back, because its etcd is about

@@ -31,6 +31,7 @@ import sh.crit.e2d.api.model.NodeStatus;
  * @param alarms those of them for which etcd accepts no writes
  * @param standby the cluster's part beside a standby; empty if it has none and is none
  * @param ailments what is wrong with members that are alive, the most urgent first
+ * @param restores those that are under way on this node
  */
 public record StatusView(
     String node,
@@ -55,7 +56,8 @@ public record StatusView(
     List<String> warnings,
     List<String> alarms,
     Optional<StandbyView> standby,
-    List<Ailment> ailments) {
+    List<Ailment> ailments,
+    List<RestoreView> restores) {
 
   /**
    * The newest backup.
@@ -63,8 +65,15 @@ public record StatusView(
    * @param revision the store's revision in it
    * @param time when it was made, ISO-8601 in UTC
    * @param verified whether it was read back and verified
+   * @param changesRevision a later revision that this node knows the stored changes to reach; 0 for
+   *     none
    */
-  public record SnapshotView(long revision, String time, boolean verified) {}
+  public record SnapshotView(long revision, String time, boolean verified, long changesRevision) {
+    /** Without later changes. */
+    public SnapshotView(long revision, String time, boolean verified) {
+      this(revision, time, verified, 0);
+    }
+  }
 
   public StatusView {
     members = List.copyOf(members);
@@ -75,6 +84,59 @@ public record StatusView(
     warnings = List.copyOf(warnings);
     alarms = List.copyOf(alarms);
     ailments = List.copyOf(ailments);
+    restores = List.copyOf(restores);
+  }
+
+  /** Without restores. */
+  public StatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms,
+      Optional<StandbyView> standby,
+      List<Ailment> ailments) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        standby,
+        ailments,
+        List.of());
   }
 
   /** Without ailments. */
@@ -177,10 +239,11 @@ public record StatusView(
 
   /** The same with the cluster's part beside a standby. */
   public StatusView with(Optional<StandbyView> part) {
-    return with(part, ailments);
+    return with(part, ailments, restores);
   }
 
-  private StatusView with(Optional<StandbyView> part, List<Ailment> found) {
+  private StatusView with(
+      Optional<StandbyView> part, List<Ailment> found, List<RestoreView> running) {
     return new StatusView(
         node,
         state,
@@ -204,12 +267,18 @@ public record StatusView(
         warnings,
         alarms,
         part,
-        found);
+        found,
+        running);
   }
 
   /** The same with these ailments. */
   public StatusView withAilments(List<Ailment> found) {
-    return with(standby, found);
+    return with(standby, found, restores);
+  }
+
+  /** The same with these restores. */
+  public StatusView withRestores(List<RestoreView> running) {
+    return with(standby, ailments, running);
   }
 
   /** The ailment of this node's own member. */

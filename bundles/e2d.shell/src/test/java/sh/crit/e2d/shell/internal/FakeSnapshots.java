@@ -3,16 +3,37 @@ package sh.crit.e2d.shell.internal;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 
 /** Backups whose answers the test sets. Long work can be made to last until it is interrupted. */
 public final class FakeSnapshots implements Snapshots {
+  public static final BackupOutlook OUTLOOK =
+      new BackupOutlook(
+          Optional.of(
+              new BackupOutlook.Restorable(
+                  "2026-01-02T03:05:00Z",
+                  "2025-12-26T03:04:05Z",
+                  "2026-01-02T03:04:55Z",
+                  3 << 20,
+                  41_600,
+                  "2026-01-01T04:00:00Z")),
+          Optional.of(
+              new BackupOutlook.Traffic(
+                  12_345,
+                  1L << 30,
+                  2L << 30,
+                  "2026-01-01T09:00:00Z",
+                  List.of("n1", "n2"),
+                  List.of("n3"))));
+
   public static final BackupView SEALED =
       new BackupView(
           "000000000000126c-5f3a",

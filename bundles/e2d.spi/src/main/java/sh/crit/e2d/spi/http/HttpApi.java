@@ -54,6 +54,7 @@ public final class HttpApi implements AutoCloseable {
   private final CountDownLatch closing = new CountDownLatch(1);
   private final RetryAfter pauses = new RetryAfter(System::nanoTime);
   private final LazyHttpClient client;
+  private volatile Runnable counter = () -> {};
 
   /** Creates the request for each connection, with a valid token. */
   public interface Source {
@@ -108,6 +109,11 @@ public final class HttpApi implements AutoCloseable {
   /** Returns a client with the same connections and threads, which is closed on its own. */
   public HttpApi share() {
     return new HttpApi(operation, timeout, proxies, client);
+  }
+
+  /** Reports each request of this client from now on, also each repetition. */
+  public void countRequests(Runnable each) {
+    counter = each;
   }
 
   /**
@@ -320,6 +326,7 @@ public final class HttpApi implements AutoCloseable {
     RequestTimeout limit = new RequestTimeout(timeout, deadline);
     ResponseBody body = new ResponseBody(limit, running::remove);
     running.add(body);
+    counter.run();
     CompletableFuture<HttpResponse<ResponseBody>> answer =
         client.get().sendAsync(RequestBody.watched(withLogin(request), limit), info -> body);
     body.of(answer);

@@ -26,6 +26,11 @@ public interface Backups {
    */
   Optional<Offer> newest() throws E2dException;
 
+  /** The same, and tells how far the check of the changes is. */
+  default Optional<Offer> newest(RestoreProgress progress) throws E2dException {
+    return newest();
+  }
+
   /**
    * A number that changes while {@link #newest} makes progress, which takes as long as there are
    * changes to check. Returns at once.
@@ -57,6 +62,11 @@ public interface Backups {
    * @param to a file that does not exist yet; it is removed after a failure
    */
   Fetched fetch(String id, Path to) throws E2dException;
+
+  /** The same, and tells how far it is. */
+  default Fetched fetch(String id, Path to, RestoreProgress progress) throws E2dException {
+    return fetch(id, to);
+  }
 
   /**
    * Checks that {@link #fetch} is possible here: the store has the backup, the configured key opens

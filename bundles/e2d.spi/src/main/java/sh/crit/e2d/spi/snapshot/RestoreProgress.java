@@ -29,7 +29,7 @@ public final class RestoreProgress implements Consumer<String> {
   private final Consumer<String> lines;
   private final LongSupplier nanos;
   private final Thread owner = Thread.currentThread();
-  private final long begun;
+  private long begun;
   private final Map<Phase, Duration> expected = new EnumMap<>(Phase.class);
   private final Map<Phase, Duration> worked = new EnumMap<>(Phase.class);
   private Phase last = Phase.CREATING;
@@ -73,6 +73,22 @@ public final class RestoreProgress implements Consumer<String> {
     expected.putAll(forecast);
   }
 
+  /** Adds a forecast for making the data directory from that database, unless there is one. */
+  public synchronized void expectDatabase(long bytes) {
+    expected.putIfAbsent(Phase.CREATING, usualCreation(bytes));
+  }
+
+  /** Returns how long an ordinary machine takes to make a data directory from that database. */
+  public static Duration usualCreation(long bytes) {
+    return Duration.ofMillis(500 + bytes / 250_000);
+  }
+
+  /** Goes on from where the search for the newest state has ended. */
+  public synchronized void resume(RestoreView search) {
+    begun -= search.seconds() * SECOND;
+    percent = search.percent();
+  }
+
   /** Leaves the later phases out of the estimate, as when a backup is only verified. */
   public synchronized void endsWith(Phase end) {
     last = end;
@@ -85,12 +101,12 @@ public final class RestoreProgress implements Consumer<String> {
    */
   public void begin(Phase next, long work) {
     synchronized (this) {
+      nextLine = next == phase ? nextLine : SECOND;
       phase = next;
       phaseBegun = nanos.getAsLong();
       paused = 0;
       done = 0;
       total = work;
-      nextLine = SECOND;
     }
     tellIfOwner();
   }
@@ -188,9 +204,9 @@ public final class RestoreProgress implements Consumer<String> {
           case APPLYING -> "applying the changes";
           case CREATING -> "making the data directory";
         };
-    return "%s%% %s after %s, %s: %s%s"
+    return "%s %% %s after %s, %s: %s%s"
         .formatted(
-            percent + " ",
+            percent,
             last == Phase.CREATING ? "done" : "verified",
             time(seconds),
             secondsLeft < 0 ? "time left unknown" : "about " + time(secondsLeft) + " left",

@@ -364,6 +364,12 @@ public abstract class HttpStore implements Store {
   }
 
   @Override
+  public boolean countRequests(Runnable counter) {
+    http.countRequests(counter);
+    return true;
+  }
+
+  @Override
   public final void close() {
     uploads.forEach(Upload::close);
     http.close();

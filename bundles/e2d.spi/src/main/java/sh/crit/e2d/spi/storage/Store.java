@@ -79,6 +79,16 @@ public interface Store extends AutoCloseable {
     return false;
   }
 
+  /**
+   * Reports each request to the server from now on, including parts, pages and repetitions.
+   *
+   * @param counter is called on any thread, and returns at once
+   * @return false if this store does not do that; then each of its operations counts as one request
+   */
+  default boolean countRequests(Runnable counter) {
+    return false;
+  }
+
   @Override
   void close();
 }

@@ -9,6 +9,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreProgress;
 import sh.crit.e2d.spi.standby.Standbys;
 import sh.crit.e2d.standby.internal.Succession.Stage;
 
@@ -80,6 +81,11 @@ final class FollowedBackups implements Backups {
 
   /** The newest state in the store of a primary. */
   static Offer newest(StandbyParts parts, String url) throws E2dException {
+    return newest(parts, url, RestoreProgress.untimed(LOG::debug));
+  }
+
+  private static Offer newest(StandbyParts parts, String url, RestoreProgress progress)
+      throws E2dException {
     Succession record = parts.store().read(url).record();
     if (record.stage() == Stage.FOLLOWING) {
       throw missing(url, "is the store of a standby; follow its primary, " + record.successor());
@@ -89,7 +95,7 @@ final class FollowedBackups implements Backups {
             .store()
             .replication()
             .backups(url)
-            .newest()
+            .newest(progress)
             .orElseThrow(() -> missing(url, "has no backup to follow yet; " + MAKE));
     // A cluster that was just restored has not replaced the backups of its predecessor yet.
     if (isReplaced(parts, url, record, offer.clusterId())) {
@@ -124,11 +130,16 @@ final class FollowedBackups implements Backups {
 
   @Override
   public Optional<Offer> newest() throws E2dException {
+    return newest(RestoreProgress.untimed(LOG::debug));
+  }
+
+  @Override
+  public Optional<Offer> newest(RestoreProgress progress) throws E2dException {
     Optional<String> source = source(parts);
     if (source.isPresent()) {
-      return Optional.of(newest(parts, source.get()));
+      return Optional.of(newest(parts, source.get(), progress));
     }
-    Optional<Offer> offer = own.newest();
+    Optional<Offer> offer = own.newest(progress);
     if (offer.isEmpty() && !parts.node().follow().isEmpty()) {
       throw missing(parts.node().ownStore(), "has no backup of the cluster that has taken over");
     }
@@ -166,6 +177,11 @@ final class FollowedBackups implements Backups {
   @Override
   public Fetched fetch(String id, Path to) throws E2dException {
     return of(id).fetch(plain(id), to);
+  }
+
+  @Override
+  public Fetched fetch(String id, Path to, RestoreProgress progress) throws E2dException {
+    return of(id).fetch(plain(id), to, progress);
   }
 
   @Override

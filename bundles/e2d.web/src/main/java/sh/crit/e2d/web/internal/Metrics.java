@@ -43,6 +43,7 @@ final class Metrics {
     Optional<Snapshots> snapshots = sources.snapshots();
     metrics.gauge("e2d_backup_configured", "Whether backups are configured", snapshots);
     snapshots.ifPresent(backups -> backups(metrics, backups.state()));
+    snapshots.ifPresent(backups -> RestoreMetrics.outlook(metrics, backups));
     writer.write(out, metrics.all());
     return writer.getContentType();
   }
@@ -71,6 +72,7 @@ final class Metrics {
     counts(metrics, status);
     members(metrics, status);
     etcd(metrics, status);
+    RestoreMetrics.progress(metrics, status.restores());
     status.standby().ifPresent(part -> standby(metrics, part));
     core.space().ifPresent(space -> space(metrics, space));
     certificates(metrics, status.certificates());
@@ -306,7 +308,7 @@ final class Metrics {
                     time));
   }
 
-  private static Optional<Double> seconds(String time) {
+  static Optional<Double> seconds(String time) {
     try {
       return time.isEmpty()
           ? Optional.empty()

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.DiscoveryView;
@@ -23,6 +24,8 @@ import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StandbyView;
@@ -42,6 +45,7 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   public volatile boolean there = true;
   public volatile List<Ailment> ailments = List.of();
   public volatile Vitals vitals = Vitals.NONE;
+  private volatile List<RestoreView> restores = List.of();
   public volatile int situation = 2;
   public volatile boolean backups = true;
   public volatile boolean healthy = true;
@@ -176,7 +180,26 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
             List.of(words),
             List.of("not answering: " + words))
         .with(standby)
-        .withAilments(ailments);
+        .withAilments(ailments)
+        .withRestores(restores);
+  }
+
+  @Override
+  public List<RestoreView> restores() {
+    return restores;
+  }
+
+  /** Begins a restore, from a store of which all is known. */
+  void restore() {
+    restores = List.of(new RestoreView("b1@9", "", Phase.APPLYING, 40, 75, 30, 10, words));
+    String time = "2026-01-02T00:00:00Z";
+    store.outlook =
+        new BackupOutlook(
+            Optional.of(
+                new BackupOutlook.Restorable(
+                    time, "2026-01-01T00:00:00Z", time, 2048, 42_000, time)),
+            Optional.of(
+                new BackupOutlook.Traffic(7, 1024, 2048, "", List.of("n1"), List.of("n3"))));
   }
 
   @Override

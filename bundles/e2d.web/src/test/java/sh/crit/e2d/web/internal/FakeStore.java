@@ -2,12 +2,14 @@ package sh.crit.e2d.web.internal;
 
 import java.lang.annotation.Target;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 
@@ -38,6 +40,13 @@ public final class FakeStore implements Snapshots {
         made,
         drilled,
         problem);
+  }
+
+  volatile BackupOutlook outlook = BackupOutlook.UNKNOWN;
+
+  @Override
+  public BackupOutlook outlook(Duration age, Duration patience) {
+    return outlook;
   }
 
   @Override

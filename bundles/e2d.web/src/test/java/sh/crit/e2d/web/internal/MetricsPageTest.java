@@ -37,6 +37,7 @@ class MetricsPageTest {
   void ask() throws IOException {
     FakeSources sources = new FakeSources();
     sources.fallSick();
+    sources.restore();
     sources.remember("2026-01-03T00:00:00Z");
     sources.standby =
         Optional.of(new StandbyView(StandbyView.Role.STANDBY, "s3://east", 7, 2, 1.5, "", ""));

@@ -145,6 +145,16 @@ class StatusPageTest {
     assertTrue(primary.contains("with a standby") && !primary.contains("Lag"), primary);
   }
 
+  @Test
+  void showsARestoreAndWhatTheNextOneWouldTake() {
+    assertEquals("", browser.text("#progress-section"));
+    sources.restore();
+    browser.awaitText("#progress", "<img src=x");
+    browser.awaitText("#backups", "any second from 2026-01-01 00:00:00 to 2026-01-02 00:00:00");
+    browser.awaitText("#backups", "about 42 s with 2 KiB of changes");
+    browser.awaitText("#backups", "1 KiB uploaded, 2 KiB downloaded, 7 requests; without n3");
+  }
+
   private void reopen(StandbyView view) throws Exception {
     sources.standby = Optional.of(view);
     service.close();

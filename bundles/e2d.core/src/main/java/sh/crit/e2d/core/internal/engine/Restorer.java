@@ -7,6 +7,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.service.RestoreView;
 
 /**
  * The backup functions that the engine needs. All calls block, so they are not made on the decision
@@ -19,6 +20,11 @@ public interface Restorer {
   /** A number that changes while {@link #newest} makes progress. Does not block. */
   default long progress() {
     return 0;
+  }
+
+  /** How far the restore is that this node works on. Does not block. */
+  default Optional<RestoreView> underWay() {
+    return Optional.empty();
   }
 
   /**

@@ -118,6 +118,7 @@ final class CoreAssembly implements AutoCloseable {
     engine.start();
     scheduler.repeat("the watch over loops", Duration.ofSeconds(15), BRIEF, Loop::interruptStuck);
     scheduler.repeat("the check of the files", Duration.ofSeconds(5), BRIEF, this::checkFiles);
+    scheduler.repeat("the log of restores", Duration.ofSeconds(5), BRIEF, restorer::logProgress);
     scheduler.repeat(
         "the restart for new settings",
         Duration.ofSeconds(3),

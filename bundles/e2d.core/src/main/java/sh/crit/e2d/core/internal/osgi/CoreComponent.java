@@ -28,6 +28,7 @@ import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StatusView;
@@ -164,6 +165,11 @@ public final class CoreComponent implements Appliance {
   @Override
   public List<Ailment> ailments() {
     return appliance.ailments();
+  }
+
+  @Override
+  public List<RestoreView> restores() {
+    return appliance.restores();
   }
 
   @Override

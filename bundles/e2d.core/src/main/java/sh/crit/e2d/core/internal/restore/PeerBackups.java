@@ -26,6 +26,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Description;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Format;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Piece;
@@ -34,6 +35,7 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreProgress;
 
 /**
  * Gets backups that other nodes can read and this one cannot, as {@link SharedDatabase} serves
@@ -84,14 +86,18 @@ final class PeerBackups {
    * @param to a file that does not exist yet; deleted after a failure
    * @param own why this node cannot read the backup
    */
-  Backups.Fetched fetch(String backup, Path to, E2dException own) throws E2dException {
+  Backups.Fetched fetch(String backup, Path to, E2dException own, RestoreProgress progress)
+      throws E2dException {
     Holder holder = find(backup, own);
     Description database = holder.database();
     LOG.info("downloading backup {} from {}: {}", backup, holder.node().name(), own.getMessage());
     RestoreSpace.require(to, database.bytes(), backup);
+    // The other node has applied the changes already.
+    progress.expect(Map.of(Phase.CREATING, RestoreProgress.usualCreation(database.bytes())));
+    progress.begin(Phase.DOWNLOADING, database.bytes());
     boolean whole = false;
     try {
-      receive(backup, holder, to);
+      receive(backup, holder, to, progress);
       whole = true;
       return database.fetched();
     } finally {
@@ -185,7 +191,8 @@ final class PeerBackups {
             own);
   }
 
-  private void receive(String backup, Holder holder, Path to) throws E2dException {
+  private void receive(String backup, Holder holder, Path to, RestoreProgress progress)
+      throws E2dException {
     long bytes = holder.database().bytes();
     Format format = format(holder, backup);
     MessageDigest digest = Sha256.begin();
@@ -205,6 +212,7 @@ final class PeerBackups {
         while (piece.hasRemaining()) {
           out.write(piece);
         }
+        progress.reached(written);
       }
     } catch (IOException e) {
       throw RestoreWorkspace.unusable(to, e);

@@ -15,9 +15,12 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.Restorer;
@@ -26,6 +29,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreProgress;
 import sh.crit.e2d.spi.standby.Standbys;
 
 /** Restores backups with the services of the snapshot bundle. One call at a time. */
@@ -41,6 +45,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final PeerBackups peers;
   private final RestoreReadiness readiness;
   private final Listener listener;
+  private final RunningRestores running;
+  private final Supplier<Optional<Observation>> seen;
   private volatile Optional<BackupState.Offer> announced = Optional.empty();
 
   /** Learns which backup this node is about to start with. */
@@ -82,10 +88,12 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.restore = restore;
     this.content = content;
     this.listener = listener;
+    this.running = new RunningRestores(others.nanos());
+    this.seen = others.seen();
     this.shared =
         new SharedDatabase(
             files.restoreDatabase(),
-            (backup, to) -> backups().fetch(backup, to),
+            this::fetch,
             others.questions(),
             others.asker(),
             others.seen(),
@@ -96,13 +104,40 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             others.questions(),
             others.asker(),
             backup -> backups().probe(backup, files.restore()),
-            this::newest,
+            this::offered,
             files.restoreDatabase());
   }
 
   @Override
   public Optional<BackupState.Offer> newest() throws E2dException {
+    // A node that sees a cluster, or has data, is unlikely to restore what it finds.
+    boolean needless =
+        seen.get()
+            .filter(
+                s ->
+                    s.cluster().value().isPresent()
+                        || s.etcd().data().value().filter(DataDescriptor::isIntact).isPresent())
+            .isPresent();
+    return needless ? offered() : running.search(backups()::newest).map(PeerBackups::offer);
+  }
+
+  private Optional<BackupState.Offer> offered() throws E2dException {
     return backups().newest().map(PeerBackups::offer);
+  }
+
+  private Backups.Fetched fetch(String backup, Path to) throws E2dException {
+    return running.follow(
+        backup, Phase.APPLYING, progress -> backups().fetch(backup, to, progress));
+  }
+
+  @Override
+  public Optional<RestoreView> underWay() {
+    return running.view();
+  }
+
+  /** Logs how far a restore is, also while it waits for etcd's tool or for the store. */
+  public void logProgress() {
+    running.tell();
   }
 
   @Override
@@ -128,6 +163,16 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   /** Reads the backup from this node's store or, if that fails, from a node that can read it. */
   @Override
   public void prepare(Ballot ballot, String name) throws E2dException {
+    running.follow(
+        ballot.backup(),
+        Phase.CREATING,
+        progress -> {
+          prepare(ballot, name, progress);
+          return ballot;
+        });
+  }
+
+  private void prepare(Ballot ballot, String name, RestoreProgress progress) throws E2dException {
     directory.clear();
     announced = peers.announced(ballot.backup()).or(() -> announced);
     Optional<E2dException> unreadable =
@@ -135,7 +180,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             ballot.backup(),
             (database, fetched) -> {
               try {
-                make(ballot, name, database, fetched);
+                make(ballot, name, database, fetched, progress);
               } catch (E2dException e) {
                 reject(ballot.backup(), e);
                 throw e;
@@ -143,12 +188,14 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             });
     if (unreadable.isPresent()) {
       Path database = directory.prepared(ballot).resolveSibling("received.db");
-      make(ballot, name, database, peers.fetch(ballot.backup(), database, unreadable.get()));
+      Backups.Fetched fetched = peers.fetch(ballot.backup(), database, unreadable.get(), progress);
+      make(ballot, name, database, fetched, progress);
       RestoreWorkspace.delete(database);
     }
   }
 
-  private void make(Ballot ballot, String name, Path database, Backups.Fetched fetched)
+  private void make(
+      Ballot ballot, String name, Path database, Backups.Fetched fetched, RestoreProgress progress)
       throws E2dException {
     LOG.atInfo()
         .addKeyValue("bytes", fetched.bytes())
@@ -157,6 +204,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     if (!fetched.hashed()) {
       LOG.warn("backup {} has no etcd hash, so that check is skipped", ballot.backup());
     }
+    progress.expectDatabase(fetched.bytes());
+    progress.begin(Phase.CREATING, 0);
     // Its hash was checked while it was written. Checking again would cost as much as all the
     // rest.
     restore.restore(

@@ -27,6 +27,7 @@ import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StatusView;
@@ -90,7 +91,8 @@ public final class ApplianceService implements Appliance {
     this.parts = parts;
     this.engine = engine;
     this.orders = orders;
-    this.completion = new OrderCompletion(engine::snapshot, OrderWait.REAL);
+    this.completion =
+        new OrderCompletion(engine::snapshot, parts.restorer()::underWay, OrderWait.REAL);
     this.reconciler = new ConfigReconciler(parts, engine, orders);
     this.space = orders.space();
     this.status =
@@ -109,7 +111,7 @@ public final class ApplianceService implements Appliance {
 
   @Override
   public StatusView status() {
-    return engine.snapshot().map(this::status).orElseGet(status::starting);
+    return engine.snapshot().map(this::status).orElseGet(status::starting).withRestores(restores());
   }
 
   /**
@@ -148,7 +150,16 @@ public final class ApplianceService implements Appliance {
         .snapshot()
         .map(snapshot -> status.local(snapshot, stopping))
         .orElseGet(status::starting)
-        .withAilments(ailments());
+        .withAilments(ailments())
+        .withRestores(restores());
+  }
+
+  @Override
+  public List<RestoreView> restores() {
+    return Stream.concat(
+            parts.restorer().underWay().stream(),
+            snapshots.get().stream().flatMap(service -> service.unpacking().stream()))
+        .toList();
   }
 
   /**

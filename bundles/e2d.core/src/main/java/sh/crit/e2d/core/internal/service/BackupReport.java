@@ -26,7 +26,18 @@ final class BackupReport {
         .get()
         .map(Snapshots::state)
         .map(Snapshots.State::newest)
-        .map(b -> new StatusView.SnapshotView(b.revision(), b.time(), !b.verified().isEmpty()));
+        .map(
+            b ->
+                new StatusView.SnapshotView(
+                    b.revision(), b.time(), !b.verified().isEmpty(), changesAfter(b)));
+  }
+
+  private long changesAfter(BackupView backup) {
+    return snapshots
+        .get()
+        .map(Snapshots::changesRevision)
+        .filter(revision -> revision > backup.revision())
+        .orElse(0L);
   }
 
   /** Empty where no backups are configured, because then there is nothing to check. */
@@ -45,9 +56,14 @@ final class BackupReport {
             "backup", passed, passed ? newest(state.map(Snapshots.State::newest)) : problem));
   }
 
-  private static String newest(Optional<BackupView> backup) {
+  private String newest(Optional<BackupView> backup) {
     return backup
-        .map(b -> "newest of " + b.time() + (b.verified().isEmpty() ? ", not verified" : ""))
+        .map(
+            b ->
+                "newest of "
+                    + b.time()
+                    + (b.verified().isEmpty() ? ", not verified" : "")
+                    + (changesAfter(b) > 0 ? ", with later changes" : ""))
         .orElse("none yet");
   }
 }

@@ -15,6 +15,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.order.OrderWait;
 
@@ -28,9 +29,11 @@ final class OrderCompletion {
   /** The engine has begun within a round, or the order was withdrawn. */
   private static final int LOOKS_TO_BEGIN = 40;
 
+  private static final int LOOKS_BETWEEN_LINES = 20;
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
   private final Supplier<Optional<EngineState>> state;
+  private final Supplier<Optional<RestoreView>> restore;
   private final OrderWait wait;
 
   /**
@@ -38,7 +41,11 @@ final class OrderCompletion {
    *
    * @param state what the engine knows at present
    */
-  OrderCompletion(Supplier<Optional<EngineState>> state, OrderWait wait) {
+  OrderCompletion(
+      Supplier<Optional<EngineState>> state,
+      Supplier<Optional<RestoreView>> restore,
+      OrderWait wait) {
+    this.restore = restore;
     this.state = state;
     this.wait = wait;
   }
@@ -134,6 +141,9 @@ final class OrderCompletion {
       if (first.isPresent() && !essence.equals(said)) {
         said = essence;
         progress.accept(reason);
+      }
+      if ((look + 1) % LOOKS_BETWEEN_LINES == 0) {
+        restore.get().map(RestoreView::summary).ifPresent(progress);
       }
       try {
         wait.pause(LOOK_MILLIS);

@@ -46,6 +46,7 @@ import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreProgress;
 
 /** Node n1 can read backup b1, and n2 downloads it from there. */
 class PeerBackupsTest {
@@ -69,6 +70,7 @@ class PeerBackupsTest {
   private UnaryOperator<Reply> onTheWay = reply -> reply;
   private SharedDatabase shared;
   private PeerBackups peers;
+  private final RestoreProgress progress = RestoreProgress.untimed(line -> {});
 
   @BeforeEach
   void connect() {
@@ -184,14 +186,16 @@ class PeerBackupsTest {
 
   private E2dException refused(String backup) {
     Path to = dir.resolve("got.db");
-    E2dException e = assertThrows(E2dException.class, () -> peers.fetch(backup, to, lacking));
+    E2dException e =
+        assertThrows(E2dException.class, () -> peers.fetch(backup, to, lacking, progress));
     assertFalse(Files.exists(to), "the file is deleted");
     return e;
   }
 
   @Test
   void receivesTheWholeBackupWithItsDescription() throws Exception {
-    Backups.Fetched got = peers.fetch("b1", dir.resolve("got.db"), lacking);
+    Backups.Fetched got = peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
+    assertEquals(100, progress.view().orElseThrow().phasePercent());
 
     assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
     assertEquals(fetch("b1", dir.resolve("again")), got);
@@ -201,7 +205,7 @@ class PeerBackupsTest {
   void comesWholeFromANodeThatOnlySendsText() throws Exception {
     bytes.clear();
 
-    peers.fetch("b1", dir.resolve("got.db"), lacking);
+    peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
 
     assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
   }
@@ -218,11 +222,11 @@ class PeerBackupsTest {
   /** The backup is unpacked once, also for n1's own restore, and kept while others download it. */
   @Test
   void unpacksTheBackupOnceForAll() throws Exception {
-    peers.fetch("b1", dir.resolve("one.db"), lacking);
+    peers.fetch("b1", dir.resolve("one.db"), lacking, progress);
     assertEquals(
         Optional.empty(),
         shared.use("b1", (file, known) -> assertEquals(database.length, known.bytes())));
-    peers.fetch("b1", dir.resolve("two.db"), lacking);
+    peers.fetch("b1", dir.resolve("two.db"), lacking, progress);
 
     assertEquals(List.of("b1"), fetched);
     clock.addAndGet(Duration.ofMinutes(1).toNanos());
@@ -250,7 +254,7 @@ class PeerBackupsTest {
     AtomicLong count = new AtomicLong();
     onTheWay = r -> count.incrementAndGet() == 5 ? new Reply(Outcome.SILENT, "is late") : r;
 
-    peers.fetch("b1", dir.resolve("got.db"), lacking);
+    peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
 
     assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
   }
@@ -294,7 +298,8 @@ class PeerBackupsTest {
 
     assertEquals(
         damaged,
-        assertThrows(E2dException.class, () -> peers.fetch("b1", dir.resolve("got.db"), damaged)));
+        assertThrows(
+            E2dException.class, () -> peers.fetch("b1", dir.resolve("got.db"), damaged, progress)));
   }
 
   /** They would unpack and keep the backup for nothing. */
@@ -344,7 +349,7 @@ class PeerBackupsTest {
     promised = Optional.empty();
     promisedByAsker = Optional.of(new Ballot(1, "t-1", List.of(N2), "b1"));
 
-    peers.fetch("b1", dir.resolve("got.db"), lacking);
+    peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
 
     assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
   }
@@ -366,7 +371,7 @@ class PeerBackupsTest {
   void aFounderGetsItOnlyUntilItsMemberHasStarted() throws Exception {
     etcdRuns = true;
     cluster = clusterWithN2At(List.of());
-    peers.fetch("b1", dir.resolve("late.db"), lacking);
+    peers.fetch("b1", dir.resolve("late.db"), lacking, progress);
 
     cluster = clusterWithN2At(List.of("http://10.0.0.2:2379"));
     assertTrue(refused("b1").getMessage().contains("only to nodes that restore it"));

@@ -1,9 +1,13 @@
 package sh.crit.e2d.shell.internal.command;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.DiscoveryView;
@@ -142,13 +146,13 @@ public final class Handlers {
         Handler.list(
             Command.SNAPSHOT_LIST,
             BackupView.class,
-            (services, call, progress) -> services.requireSnapshots().list(),
+            (services, call, progress) -> listed(services.requireSnapshots(), progress),
             backup -> true,
             BackupText::all),
         Handler.one(
             Command.SNAPSHOT_STATUS,
             BackupText.State.class,
-            (services, call, progress) -> BackupText.State.of(services.requireSnapshots().state()),
+            (services, call, progress) -> backupState(services.requireSnapshots()),
             state -> state.problem().isEmpty(),
             BackupText::state),
         Handler.one(
@@ -198,5 +202,27 @@ public final class Handlers {
     return ALL.stream()
         .<CommandResult<?>>flatMap(handler -> handler.answer(value).stream())
         .findFirst();
+  }
+
+  private static BackupText.State backupState(Snapshots snapshots) {
+    BackupOutlook outlook = outlook(snapshots);
+    return BackupText.State.of(snapshots.state(), outlook);
+  }
+
+  /** The list has only full backups, of which even the newest may be a day old. */
+  private static List<BackupView> listed(Snapshots snapshots, Consumer<String> progress)
+      throws E2dException {
+    List<BackupView> backups = snapshots.list();
+    outlook(snapshots)
+        .restorable()
+        .flatMap(BackupText::anySecond)
+        .ifPresent(
+            time -> progress.accept("with the stored changes, " + time + " can be restored"));
+    return backups;
+  }
+
+  /** People ask for the status when the store hangs, so it is not waited for long. */
+  private static BackupOutlook outlook(Snapshots snapshots) {
+    return snapshots.outlook(Duration.ZERO, Duration.ofSeconds(3));
   }
 }

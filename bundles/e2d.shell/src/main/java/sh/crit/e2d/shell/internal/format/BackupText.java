@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.RecoveryBundles;
@@ -36,14 +37,22 @@ public final class BackupText {
    * @param reach up to where changes after the newest backup are stored; empty if none are
    */
   public record State(
-      String url, Optional<BackupView> newest, String problem, String nextTime, String reach) {
-    public static State of(Snapshots.State state) {
+      String url,
+      Optional<BackupView> newest,
+      String problem,
+      String nextTime,
+      String reach,
+      Optional<BackupOutlook.Restorable> restorable,
+      Optional<BackupOutlook.Traffic> traffic) {
+    public static State of(Snapshots.State state, BackupOutlook outlook) {
       return new State(
           state.url(),
           Optional.ofNullable(state.newest()),
           state.problem(),
           state.nextTime(),
-          state.reach());
+          state.reach(),
+          outlook.restorable(),
+          outlook.traffic());
     }
   }
 
@@ -95,12 +104,46 @@ public final class BackupText {
     page.field("stored at", state.url());
     page.field("next backup", state.nextTime().isEmpty() ? NOT_HERE : state.nextTime());
     page.field("deltas", state.reach());
+    state.restorable().ifPresent(restorable -> addRestorable(page, restorable));
+    state.traffic().ifPresent(traffic -> page.field("last 24 hours", traffic(traffic)));
     if (state.newest().isPresent()) {
       add(page.gap(), state.newest().get());
     } else {
       page.field("backup", TextStyle.WARN, "none known to this node");
     }
     return page.text();
+  }
+
+  private static void addRestorable(TextBuilder page, BackupOutlook.Restorable stored) {
+    page.field("restorable", anySecond(stored).orElse(""));
+    if (stored.changesSize() > 0) {
+      page.field("later changes", size(stored.changesSize()) + " since the last full backup");
+    }
+    long seconds = Math.max(1, Math.round((double) stored.restoreMillis() / MILLIS_PER_SECOND));
+    String time = seconds < 120 ? seconds + " s" : Math.round(seconds / 60.0) + " min";
+    page.field(
+        "restore time",
+        stored.testTime().isEmpty()
+            ? "not measured yet: run e2d snapshot drill, or set snapshot.drillInterval"
+            : "about " + time + ", scaled from the restore test of " + stored.testTime());
+  }
+
+  /** The time that the stored changes cover; empty without changes. */
+  public static Optional<String> anySecond(BackupOutlook.Restorable stored) {
+    return stored.fromTime().isEmpty()
+        ? Optional.empty()
+        : Optional.of("any second from " + stored.fromTime() + " to " + stored.toTime());
+  }
+
+  private static String traffic(BackupOutlook.Traffic day) {
+    return String.format(
+            Locale.ROOT,
+            "%s uploaded, %s downloaded, %,d requests",
+            Sizes.human(day.uploaded()),
+            Sizes.human(day.downloaded()),
+            day.requests())
+        + (day.sinceTime().isEmpty() ? "" : "; complete only since " + day.sinceTime())
+        + (day.missing().isEmpty() ? "" : "; without " + String.join(", ", day.missing()));
   }
 
   /** The result of a restore test. */

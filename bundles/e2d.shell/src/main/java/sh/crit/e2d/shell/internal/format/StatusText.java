@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.StatusView.SnapshotView;
 
@@ -17,6 +18,7 @@ public final class StatusText {
     view.ailments().stream().findFirst().ifPresent(first -> problem(page, view, first));
     page.field("node", TextStyle.STRONG, view.node());
     page.field("state", tone(view), state(view));
+    view.restores().forEach(each -> page.field("restore", TextStyle.STRONG, restore(each)));
     page.list(
         "other problems",
         TextStyle.WARN,
@@ -35,6 +37,12 @@ public final class StatusText {
     page.field("present", present(view));
     page.field("certificates", certificates(view));
     page.field("last snapshot", view.lastSnapshot().map(StatusText::snapshot).orElse("none"));
+    view.lastSnapshot()
+        .filter(last -> last.changesRevision() > 0)
+        .ifPresent(
+            last ->
+                page.field(
+                    "later changes", "stored at least up to revision " + last.changesRevision()));
     if (!view.members().isEmpty()) {
       page.gap().table(MembersText.table(view.members()));
     }
@@ -101,5 +109,9 @@ public final class StatusText {
   private static String snapshot(SnapshotView snapshot) {
     String proof = snapshot.verified() ? "verified" : "not verified";
     return "revision " + snapshot.revision() + ", " + snapshot.time() + ", " + proof;
+  }
+
+  private static String restore(RestoreView restore) {
+    return restore.summary() + (restore.to().isEmpty() ? "" : ", to " + restore.to());
   }
 }

@@ -89,8 +89,20 @@ class BackupTextTest {
   @Test
   void stateBeginsWithItsProblem() {
     assertEquals(
-        "stored at      s3://bucket/etcd\nnext backup    2026-01-02T03:09:05Z\n\n" + ABOUT_SEALED,
-        BackupText.state(BackupText.State.of(new FakeSnapshots().state), TextLayout.PLAIN));
+        """
+        stored at      s3://bucket/etcd
+        next backup    2026-01-02T03:09:05Z
+        restorable     any second from 2025-12-26T03:04:05Z to 2026-01-02T03:04:55Z
+        later changes  3.0 MiB since the last full backup
+        restore time   about 42 s, scaled from the restore test of 2026-01-01T04:00:00Z
+        last 24 hours  1.0 GiB uploaded, 2.0 GiB downloaded, 12,345 requests; \
+        complete only since 2026-01-01T09:00:00Z; without n3
+
+        """
+            + ABOUT_SEALED,
+        BackupText.state(
+            BackupText.State.of(new FakeSnapshots().state, FakeSnapshots.OUTLOOK),
+            TextLayout.PLAIN));
     assertEquals(
         """
         problem        access is denied
@@ -99,7 +111,14 @@ class BackupTextTest {
         backup         none known to this node\
         """,
         BackupText.state(
-            new BackupText.State("s3://bucket/etcd", Optional.empty(), "access is denied", "", ""),
+            new BackupText.State(
+                "s3://bucket/etcd",
+                Optional.empty(),
+                "access is denied",
+                "",
+                "",
+                Optional.empty(),
+                Optional.empty()),
             TextLayout.PLAIN));
   }
 
@@ -163,7 +182,14 @@ class BackupTextTest {
     assertFalse(BackupText.all(List.of(evil), TextLayout.PLAIN).contains("\u001b"));
     assertFalse(
         BackupText.state(
-                new BackupText.State("u\u001b", Optional.of(evil), "p\u001b", "n\u001b", "r\u001b"),
+                new BackupText.State(
+                    "u\u001b",
+                    Optional.of(evil),
+                    "p\u001b",
+                    "n\u001b",
+                    "r\u001b",
+                    Optional.empty(),
+                    Optional.empty()),
                 TextLayout.PLAIN)
             .contains("\u001b"));
   }

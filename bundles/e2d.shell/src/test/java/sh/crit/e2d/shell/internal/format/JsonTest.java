@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.shell.internal.FakeSnapshots;
 import sh.crit.e2d.shell.internal.SampleViews;
@@ -26,6 +28,10 @@ class JsonTest {
         Json.of(
                 SampleViews.running()
                     .withAilments(List.of(SampleViews.SLOW))
+                    .withRestores(
+                        List.of(
+                            new RestoreView(
+                                "b1@9", "", Phase.APPLYING, 40, 75, 30, 10, "75 % done")))
                     .with(
                         Optional.of(
                             new StandbyView(
@@ -71,7 +77,7 @@ class JsonTest {
     assertEquals(golden("drill.json"), Json.of(SampleViews.drilled()) + "\n");
     assertEquals(
         golden("snapshot-status.json"),
-        Json.of(BackupText.State.of(new FakeSnapshots().state)) + "\n");
+        Json.of(BackupText.State.of(new FakeSnapshots().state, FakeSnapshots.OUTLOOK)) + "\n");
     assertEquals(golden("prune.json"), Json.of(new BackupText.Pruned(true, List.of(OLD))) + "\n");
     assertEquals(golden("restore.json"), Json.of(new BackupText.Unpacked("/var/new", OLD)) + "\n");
   }
@@ -79,7 +85,15 @@ class JsonTest {
   @Test
   void nodeWithoutBackupsHasNull() {
     String json =
-        Json.of(new BackupText.State("s3://bucket/etcd", Optional.empty(), "no way", "", ""));
+        Json.of(
+            new BackupText.State(
+                "s3://bucket/etcd",
+                Optional.empty(),
+                "no way",
+                "",
+                "",
+                Optional.empty(),
+                Optional.empty()));
     assertTrue(json.contains("\"newest\": null,\n  \"problem\": \"no way\""), json);
   }
 

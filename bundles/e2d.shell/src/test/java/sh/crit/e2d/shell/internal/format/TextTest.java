@@ -12,6 +12,8 @@ import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.shell.internal.SampleViews;
 
 class TextTest {
@@ -269,5 +271,13 @@ class TextTest {
     assertEquals(
         "alpha is sick: the disk of alpha is slow",
         HealthText.of(List.of(NodeHealthView.of("alpha", health)), TextLayout.PLAIN));
+  }
+
+  @Test
+  void aRestoreFollowsTheState() {
+    RestoreView restore = new RestoreView("b1@9", "", Phase.APPLYING, 40, 75, 30, 10, "75 % done");
+    String text =
+        StatusText.of(SampleViews.running().withRestores(List.of(restore)), TextLayout.PLAIN);
+    assertEquals("restore        75 % done", text.lines().toList().get(2));
   }
 }

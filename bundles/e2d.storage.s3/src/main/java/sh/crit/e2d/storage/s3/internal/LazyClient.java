@@ -56,6 +56,10 @@ final class LazyClient implements AutoCloseable {
     }
   }
 
+  void countRequests(Runnable counter) {
+    http.countRequests(counter);
+  }
+
   /** Ends running requests; new ones are still possible. */
   void interrupt() {
     http.abortAll();

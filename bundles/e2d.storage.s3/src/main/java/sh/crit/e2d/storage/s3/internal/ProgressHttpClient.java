@@ -25,6 +25,7 @@ final class ProgressHttpClient implements SdkHttpClient {
   private final Duration timeout;
   private final Set<WatchedRequest> running = ConcurrentHashMap.newKeySet();
   private final Loop watch = new Loop("the watch over requests to S3", Loop.BRIEF, LOG::error);
+  private volatile Runnable counter = () -> {};
 
   ProgressHttpClient(Duration timeout, Proxies proxies) {
     this.timeout = timeout;
@@ -38,12 +39,17 @@ final class ProgressHttpClient implements SdkHttpClient {
     running.forEach(r -> r.abortIfStalled(now, timeout));
   }
 
+  void countRequests(Runnable each) {
+    counter = each;
+  }
+
   void abortAll() {
     running.forEach(WatchedRequest::abort);
   }
 
   @Override
   public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+    counter.run();
     return new WatchedRequest(request, wrapped::prepareRequest, running::add, running::remove);
   }
 

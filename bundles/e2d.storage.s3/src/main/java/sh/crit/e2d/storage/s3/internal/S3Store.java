@@ -147,6 +147,12 @@ final class S3Store implements Store {
   }
 
   @Override
+  public boolean countRequests(Runnable counter) {
+    client.countRequests(counter);
+    return true;
+  }
+
+  @Override
   public void close() {
     closed = true;
     client.interrupt();

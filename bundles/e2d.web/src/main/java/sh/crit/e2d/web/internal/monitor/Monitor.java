@@ -28,6 +28,7 @@ import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.PlanView;
@@ -53,6 +54,7 @@ public final class Monitor implements AutoCloseable {
   private static final Duration WATCHED = Duration.ofMillis(250);
   private static final Duration UNSETTLED = Duration.ofSeconds(1);
   private static final Duration AT_REST = Duration.ofSeconds(5);
+  private static final Duration OUTLOOK_AGE = Duration.ofSeconds(30);
 
   /** For how long new trouble is followed closely. */
   private static final Duration SETTLING = Duration.ofMinutes(2);
@@ -254,7 +256,12 @@ public final class Monitor implements AutoCloseable {
         .map(Peer::info)
         .forEach(info -> info.vitals().ifPresent(its -> vitals.put(info.clientUrl(), its)));
     vitals.put(cluster.status().clientUrl(), appliance.vitals());
-    return Overview.Details.of(cluster, plan, summary, vitals);
+    BackupOutlook outlook =
+        sources
+            .snapshots()
+            .map(service -> service.outlook(OUTLOOK_AGE, Duration.ZERO))
+            .orElse(BackupOutlook.UNKNOWN);
+    return Overview.Details.of(cluster, plan, summary, outlook, vitals);
   }
 
   private Optional<MemberStatus> etcd(String clientUrl) {
@@ -299,7 +306,10 @@ public final class Monitor implements AutoCloseable {
         summary.map(BackupWatch.Summary::proven).orElse(false),
         alerter.hasReceivers(),
         sent.all(),
-        summary.map(BackupWatch.Summary::reach).orElse(""));
+        summary.map(BackupWatch.Summary::reach).orElse(""),
+        sources.appliance().map(Appliance::restores).orElse(List.of()).stream()
+            .map(NodeReport.Restoring::of)
+            .toList());
   }
 
   /** An alert about backups ends only on evidence: a node that has just started has none. */

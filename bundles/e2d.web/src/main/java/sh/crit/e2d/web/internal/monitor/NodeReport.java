@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.web.internal.alert.SentAlert;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
@@ -21,6 +22,7 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
  * @param alerts the last ones that any node has sent
  * @param reach up to where it has stored the changes after the newest backup; empty if it stores
  *     none
+ * @param restores those that it works on
  */
 record NodeReport(
     String cause,
@@ -32,9 +34,11 @@ record NodeReport(
     boolean backupProven,
     boolean alerting,
     List<SentAlert> alerts,
-    String reach) {
+    String reach,
+    List<Restoring> restores) {
   /** Of a node that has not answered, or whose version has no page. */
-  static final NodeReport NONE = new NodeReport("", 0, null, null, "", "", false, false, null, "");
+  static final NodeReport NONE =
+      new NodeReport("", 0, null, null, "", "", false, false, null, "", null);
 
   private static final int LONGEST_LIST = 8;
 
@@ -46,6 +50,22 @@ record NodeReport(
     backupLate = TimelineEvent.cut(backupLate);
     alerts = bounded(alerts);
     reach = TimelineEvent.cut(reach);
+    restores = bounded(restores);
+  }
+
+  /**
+   * What the page shows of a restore.
+   *
+   * @param aside whether it only makes a directory beside the cluster
+   */
+  record Restoring(int percent, String summary, boolean aside) {
+    Restoring {
+      summary = TimelineEvent.cut(summary);
+    }
+
+    static Restoring of(RestoreView view) {
+      return new Restoring(view.percent(), view.summary(), !view.to().isEmpty());
+    }
   }
 
   /** The same with one text in the place of each problem. */
@@ -66,7 +86,8 @@ record NodeReport(
         backupProven,
         alerting,
         List.of(),
-        "");
+        "",
+        List.of());
   }
 
   static <T> List<T> bounded(List<T> items) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
@@ -30,6 +31,8 @@ record Overview(
    * @param etcdProgram the version that this node would start
    * @param upgrade the one that is due; empty for none
    * @param backups null if none are configured
+   * @param restorable null if it is not known
+   * @param traffic null if it is not known
    * @param standby null unless the cluster has a standby, is one, or was one
    * @param sick the names of the members that an ailment impairs
    * @param vitals by the client URLs of the nodes
@@ -44,6 +47,8 @@ record Overview(
       String upgrade,
       PlanView plan,
       BackupWatch.Summary backups,
+      BackupOutlook.Restorable restorable,
+      BackupOutlook.Traffic traffic,
       StandbyView standby,
       List<Ailment> ailments,
       List<String> sick,
@@ -53,6 +58,7 @@ record Overview(
         ClusterState cluster,
         PlanView plan,
         Optional<BackupWatch.Summary> backups,
+        BackupOutlook outlook,
         Map<String, Vitals> vitals) {
       StatusView status = cluster.status();
       List<String> versions =
@@ -67,6 +73,8 @@ record Overview(
           dueUpgrade(versions),
           plan,
           backups.orElse(null),
+          outlook.restorable().orElse(null),
+          outlook.traffic().orElse(null),
           status.standby().orElse(null),
           status.ailments(),
           cluster.where(cluster::isSick).stream().map(NodeCard::name).toList(),

@@ -35,7 +35,8 @@ class DiagnosisTest {
         false,
         alerting,
         null,
-        "");
+        "",
+        null);
   }
 
   @Test

@@ -1,0 +1,84 @@
+package sh.crit.e2d.web.internal;
+
+import java.time.Duration;
+import java.util.List;
+import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.Snapshots;
+
+/** The metrics of restores: of one that is under way, and of one that would begin now. */
+final class RestoreMetrics {
+  /** Each answer costs requests to the store, and a scrape never waits for them. */
+  private static final Duration AGE = Duration.ofMinutes(5);
+
+  private RestoreMetrics() {}
+
+  static void progress(MetricsText metrics, List<RestoreView> restores) {
+    if (restores.isEmpty()) {
+      return;
+    }
+    RestoreView first = restores.get(0);
+    metrics.gauge(
+        "e2d_restore_progress_ratio",
+        "How much of the running restore is done",
+        first.percent() / 100.0);
+    if (first.secondsLeft() >= 0) {
+      metrics.gauge(
+          "e2d_restore_remaining_seconds",
+          "How long the running restore will still take",
+          (double) first.secondsLeft());
+    }
+  }
+
+  static void outlook(MetricsText metrics, Snapshots snapshots) {
+    BackupOutlook outlook = snapshots.outlook(AGE, Duration.ZERO);
+    outlook.restorable().ifPresent(stored -> restorable(metrics, stored));
+    outlook.traffic().ifPresent(day -> traffic(metrics, day));
+  }
+
+  private static void restorable(MetricsText metrics, BackupOutlook.Restorable stored) {
+    metrics.gauge(
+        "e2d_backup_changes_size_bytes",
+        "The stored size of the changes after the newest backup",
+        (double) stored.changesSize());
+    if (!stored.testTime().isEmpty()) {
+      metrics.gauge(
+          "e2d_restore_estimate_seconds",
+          "How long a restore would take, scaled from the last restore test",
+          stored.restoreMillis() / 1000.0);
+    }
+    Metrics.seconds(stored.fromTime())
+        .ifPresent(
+            time ->
+                metrics.gauge(
+                    "e2d_restorable_from_time_seconds",
+                    "From when on any second can be restored",
+                    time));
+    Metrics.seconds(stored.toTime())
+        .ifPresent(
+            time ->
+                metrics.gauge(
+                    "e2d_restorable_to_time_seconds",
+                    "Up to when any second can be restored",
+                    time));
+  }
+
+  private static void traffic(MetricsText metrics, BackupOutlook.Traffic day) {
+    metrics.gauge(
+        "e2d_store_day_requests",
+        "Requests of all nodes to the store in the last 24 hours",
+        (double) day.requests());
+    metrics.gauge(
+        "e2d_store_day_uploaded_bytes",
+        "What all nodes have sent to the store in the last 24 hours",
+        (double) day.uploaded());
+    metrics.gauge(
+        "e2d_store_day_downloaded_bytes",
+        "What all nodes have read from the store in the last 24 hours",
+        (double) day.downloaded());
+    metrics.gauge(
+        "e2d_store_day_complete",
+        "Whether the figures of the store cover all nodes and the whole day",
+        day.sinceTime().isEmpty() && day.missing().isEmpty() ? 1 : 0);
+  }
+}
