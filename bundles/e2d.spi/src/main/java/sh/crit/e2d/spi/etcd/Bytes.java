@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** Immutable bytes that are compared by content, for keys and values of etcd. */
 public final class Bytes {
@@ -16,6 +17,12 @@ public final class Bytes {
   /** A copy of these. */
   public static Bytes of(byte[] bytes) {
     return new Bytes(bytes.clone());
+  }
+
+  /** A copy of a part of these. */
+  public static Bytes of(byte[] bytes, int offset, int length) {
+    Objects.checkFromIndexSize(offset, length, bytes.length);
+    return new Bytes(Arrays.copyOfRange(bytes, offset, offset + length));
   }
 
   /** A text in UTF-8. */

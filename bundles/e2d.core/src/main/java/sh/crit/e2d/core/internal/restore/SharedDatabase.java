@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -225,8 +226,10 @@ final class SharedDatabase implements AutoCloseable {
     ready = Optional.empty();
     try {
       Files.deleteIfExists(file);
-      // The temporary file of a process that was killed while unpacking.
-      Files.deleteIfExists(file.resolveSibling("." + file.getFileName() + ".base"));
+      // The temporary files of a process that was killed while unpacking.
+      for (String suffix : List.of(".base", ".partial")) {
+        Files.deleteIfExists(file.resolveSibling("." + file.getFileName() + suffix));
+      }
     } catch (IOException e) {
       LOG.warn("could not delete {}, the file of an earlier restore: {}", file, e.toString());
     }

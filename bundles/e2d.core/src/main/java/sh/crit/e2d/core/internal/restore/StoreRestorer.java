@@ -201,7 +201,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         .addKeyValue("bytes", fetched.bytes())
         .addKeyValue("hashChecked", fetched.hashed())
         .log("backup {} was downloaded and verified", ballot.backup());
-    if (!fetched.hashed()) {
+    // A database that was written from a backup and its changes, ID@REVISION, never has one.
+    if (!fetched.hashed() && !ballot.backup().contains("@")) {
       LOG.warn("backup {} has no etcd hash, so that check is skipped", ballot.backup());
     }
     progress.expectDatabase(fetched.bytes());

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -21,13 +20,22 @@ public final class Chains {
   /** A chunk takes some 300 bytes of memory. */
   private static final int REMEMBERED = 20_000;
 
-  private final ChunkStore chunks;
+  private final ChunkCopies copies;
   private final Map<Key, Chunk> known = new ConcurrentHashMap<>();
 
   private record Key(String name, String version) {}
 
   public Chains(ChunkStore chunks) {
-    this.chunks = chunks;
+    this(new ChunkCopies(chunks));
+  }
+
+  public Chains(ChunkCopies copies) {
+    this.copies = copies;
+  }
+
+  /** Returns the copies of the chunks that this object has read for a restore. */
+  public ChunkCopies copies() {
+    return copies;
   }
 
   /**
@@ -41,30 +49,35 @@ public final class Chains {
     if (base.isDescribed() && (base.origin().clusterId() == 0 || base.origin().revision() == 0)) {
       return end;
     }
+    List<StoredObject> objects =
+        catalog.store().list(catalog.names().changes(base.id())).stream()
+            .filter(object -> catalog.names().place(object.name()).isPresent())
+            .toList();
     List<Chunk> all = new ArrayList<>();
-    for (StoredObject object : catalog.store().list(catalog.names().changes(base.id()))) {
-      Optional<BackupObjectNames.Place> place = catalog.names().place(object.name());
-      if (place.isEmpty()) {
-        continue;
-      }
-      try {
-        if (place.get().number() != all.size() + 1) {
+    try (var ahead =
+        new ReadAhead<>(objects, StoredObject::size, this::remembered, o -> read(catalog, o))) {
+      for (StoredObject object : objects) {
+        long number = catalog.names().place(object.name()).orElseThrow().number();
+        if (number != all.size() + 1) {
           String what = "is chunk %s, and chunk %s is missing before it";
-          throw damaged(
-              catalog, object.name(), what.formatted(place.get().number(), all.size() + 1));
+          throw damaged(catalog, object.name(), what.formatted(number, all.size() + 1));
         }
-        end = next(catalog, end, read(catalog, object));
+        end = next(catalog, end, ahead.next());
         all.addAll(end.chunks());
-      } catch (E2dException e) {
-        // With the wrong key the backup is useless too, and reading it reports that.
-        boolean otherKey = e.code() == ErrorCode.WRONG_KEY && base.seal().isPresent();
-        if (!otherKey && !Failures.isDamage(e)) {
-          throw e;
-        }
-        return new Chain(end.base(), all, Optional.of(ended(end, e)));
       }
+    } catch (E2dException e) {
+      // With the wrong key the backup is useless too, and reading it reports that.
+      boolean otherKey = e.code() == ErrorCode.WRONG_KEY && base.seal().isPresent();
+      if (!otherKey && !Failures.isDamage(e)) {
+        throw e;
+      }
+      return new Chain(end.base(), all, Optional.of(ended(end, e)));
     }
     return new Chain(end.base(), all, Optional.empty());
+  }
+
+  private boolean remembered(StoredObject object) {
+    return known.containsKey(new Key(object.name(), object.version()));
   }
 
   /** Whether an error tells that a chain ends at a damaged chunk. */
@@ -76,7 +89,7 @@ public final class Chains {
     Key key = new Key(object.name(), object.version());
     Chunk chunk = known.get(key);
     if (chunk == null) {
-      chunk = chunks.check(catalog.store(), object.name());
+      chunk = copies.check(catalog.store(), object.name());
       if (known.size() >= REMEMBERED) {
         known.clear();
       }

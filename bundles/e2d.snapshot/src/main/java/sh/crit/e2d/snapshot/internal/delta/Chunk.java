@@ -9,8 +9,9 @@ import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
  * @param object its name in the store
  * @param sha256 of its content, hexadecimal
  * @param sealed whether it was encrypted
+ * @param bytes its size when it is unpacked
  */
-record Chunk(String object, Head head, String sha256, boolean sealed) {
+record Chunk(String object, Head head, String sha256, boolean sealed, long bytes) {
   /**
    * The header of a chunk.
    *

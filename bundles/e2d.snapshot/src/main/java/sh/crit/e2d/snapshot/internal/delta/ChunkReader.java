@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
-import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -8,10 +7,10 @@ import java.io.InputStream;
 import java.io.UTFDataFormatException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.files.Sha256;
@@ -33,7 +32,7 @@ final class ChunkReader {
 
   private final String url;
   private final Path spool;
-  private final InputStream plain;
+  private final ChunkInput plain;
   private final MessageDigest sha256 = Sha256.begin();
   private final DataInputStream in;
 
@@ -48,6 +47,9 @@ final class ChunkReader {
 
     /** Receives the time to live of a lease; 0 if unknown. */
     default void lease(long id, long ttlSeconds) {}
+
+    /** Receives the unpacked bytes before the checksum, for {@link #readChecked}. */
+    default void content(byte[] bytes, int offset, int length) {}
   }
 
   /**
@@ -57,8 +59,8 @@ final class ChunkReader {
   ChunkReader(String url, InputStream plain, Path spool) {
     this.url = url;
     this.spool = spool;
-    this.plain = new BufferedInputStream(plain);
-    this.in = new DataInputStream(new DigestInputStream(this.plain, sha256));
+    this.plain = new ChunkInput(plain);
+    this.in = new DataInputStream(this.plain);
   }
 
   /**
@@ -69,15 +71,35 @@ final class ChunkReader {
    * @throws UnusableObjectException SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED
    */
   Chunk read(String object, boolean sealed, Sink sink) throws IOException, E2dException {
+    plain.passTo(
+        (bytes, offset, length) -> {
+          sha256.update(bytes, offset, length);
+          sink.content(bytes, offset, length);
+        });
     try {
       Chunk.Head head = head();
       records(head, sink);
-      return new Chunk(object, head, end(), sealed);
+      long bytes = endHashing();
+      return new Chunk(object, head, end(), sealed, bytes);
     } catch (EOFException e) {
       throw UnusableObjectException.damaged(url, "ends too early");
     } catch (UTFDataFormatException e) {
       throw UnusableObjectException.damaged(url, "does not name its backup");
     }
+  }
+
+  /** Reads the {@link Sink#content} of chunks that {@link #read} has accepted. */
+  void readChecked(Sink sink) throws IOException, E2dException {
+    while (plain.hasMore()) {
+      records(head(), sink);
+    }
+  }
+
+  /** Hashes all that was read, and nothing later. Returns the number of those bytes. */
+  private long endHashing() {
+    long read = plain.settle();
+    plain.passTo((bytes, offset, length) -> {});
+    return read;
   }
 
   private Chunk.Head head() throws IOException {
@@ -112,6 +134,7 @@ final class ChunkReader {
 
   /** Whether the rest ends with the SHA-256 of all before, as in every version. */
   private boolean isWhole() throws IOException {
+    endHashing();
     byte[] bytes = plain.readNBytes(BLOCK);
     while (bytes.length > ChunkWriter.DIGEST_BYTES) {
       int before = bytes.length - ChunkWriter.DIGEST_BYTES;
@@ -145,41 +168,63 @@ final class ChunkReader {
       throw UnusableObjectException.damaged(
           url, "has revision " + number + " instead of " + expected);
     }
-    Instant observed = Instant.ofEpochMilli(in.readLong());
-    boolean wanted = sink.wants(number);
+    long observed = in.readLong();
+    int count = in.readInt();
+    if (sink.wants(number)) {
+      sink.revision(new Revision(number, Instant.ofEpochMilli(observed), changes(count)));
+    } else {
+      skipChanges(count);
+    }
+  }
+
+  private List<Change> changes(int count) throws IOException, E2dException {
+    if (count == 1) {
+      return List.of(change());
+    }
     try (SpooledChanges.Builder changes = new SpooledChanges.Builder(spool)) {
-      for (int left = in.readInt(); left > 0; left--) {
-        Change change = change();
-        if (wanted) {
-          changes.add(change);
-        }
+      for (int left = count; left > 0; left--) {
+        changes.add(change());
       }
-      if (wanted) {
-        sink.revision(new Revision(number, observed, changes.build()));
+      return changes.build();
+    }
+  }
+
+  private void skipChanges(int count) throws IOException {
+    for (int left = count; left > 0; left--) {
+      boolean put = isPut();
+      plain.skipNBytes(length());
+      if (put) {
+        plain.skipNBytes(length() + 3L * Long.BYTES);
       }
     }
   }
 
   private Change change() throws IOException {
+    return isPut()
+        ? new Put(bytes(), bytes(), in.readLong(), in.readLong(), in.readLong())
+        : new Delete(bytes());
+  }
+
+  private boolean isPut() throws IOException {
     int kind = in.readUnsignedByte();
-    if (kind == ChunkWriter.DELETE) {
-      return new Delete(bytes());
-    }
-    if (kind != ChunkWriter.PUT) {
+    if (kind != ChunkWriter.PUT && kind != ChunkWriter.DELETE) {
       throw UnusableObjectException.damaged(url, "has a change of unknown type");
     }
-    return new Put(bytes(), bytes(), in.readLong(), in.readLong(), in.readLong());
+    return kind == ChunkWriter.PUT;
   }
 
   private Bytes bytes() throws IOException {
+    return plain.take(length());
+  }
+
+  private int length() throws IOException {
     int length = in.readInt();
     if (length < 0) {
       throw UnusableObjectException.damaged(url, "has a key or value of impossible length");
     }
-    return Bytes.of(exactly(length));
+    return length;
   }
 
-  /** Reads in pieces, so that a damaged length does not allocate memory for missing bytes. */
   private byte[] exactly(int length) throws IOException {
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {

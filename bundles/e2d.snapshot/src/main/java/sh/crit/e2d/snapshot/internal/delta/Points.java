@@ -44,6 +44,11 @@ public final class Points {
     this.chunks = chunks;
   }
 
+  /** Returns the copies of the chunks that were read to find a state for a restore. */
+  public ChunkCopies copies() {
+    return chains.copies();
+  }
+
   /**
    * Finds a state.
    *

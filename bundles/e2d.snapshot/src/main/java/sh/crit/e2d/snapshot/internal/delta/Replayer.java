@@ -1,7 +1,8 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import sh.crit.e2d.api.error.E2dException;
@@ -11,84 +12,77 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Replays the changes of a chain in an etcd with the backup before it. */
-public record Replayer(ChunkStore chunks, EtcdCluster cluster, EtcdChanges changes) {
-  /** No limit in effect: a scratch etcd that stops working is ended, which ends its calls. */
-  private static final Duration DEADLINE = Duration.ofDays(1);
-
+/**
+ * Applies the changes of a chain to the backup before it. Chunks are downloaded ahead, and each is
+ * checked to its end before any of it is applied.
+ */
+public record Replayer(ChunkStore chunks, ChunkCopies copies) {
   /** For a lease that had expired before its time to live could be read. */
   private static final long UNKNOWN_TTL_SECONDS = 60;
 
   /**
-   * Replays changes, and then does the work while leases are kept alive.
+   * Changes to apply.
    *
-   * @param progress receives the last revision that works: before the first change, after each
-   *     revision, and again an earlier one if a chunk turns out to be damaged
-   * @throws E2dException SNAPSHOT_DAMAGED, naming the revision with a different result;
-   *     REFUSED_FOR_NOW if a lease has run out meanwhile
+   * @param directory for chunks that wait for their turn, and for large revisions
+   * @param progress receives the last revision that works: before the first change, and after each
+   *     revision
    */
-  public void replay(
-      Store store, Point point, String endpoint, LongConsumer progress, Failures.Attempt<?> work)
-      throws E2dException {
-    try (EtcdChanges.Replay replay = changes.replay(endpoint, DEADLINE)) {
-      try {
-        replay(store, new Run(replay, revision(endpoint), point, progress), endpoint, work);
-      } catch (E2dException e) {
-        Failures.rethrowUnless(e, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.NOT_FOUND);
-        throw replay.hasLostLease() ? stalled(point, e) : e;
-      }
-    }
+  public record Job(Store store, Point point, Path directory, LongConsumer progress) {}
+
+  /** Returns the unpacked size of the chunks that a state needs. */
+  public static long bytes(Point point) {
+    return needed(point, point.chain().base().origin().revision()).stream()
+        .mapToLong(Chunk::bytes)
+        .sum();
   }
 
-  private void replay(Store store, Run run, String endpoint, Failures.Attempt<?> work)
-      throws E2dException {
-    run.progress.accept(run.reached);
-    for (Chunk chunk : run.point.chain().chunks()) {
-      if (chunk.head().to() > run.reached && chunk.head().from() <= run.point.revision()) {
-        read(store, chunk, run);
+  private static List<Chunk> needed(Point point, long begin) {
+    return point.chain().chunks().stream()
+        .filter(chunk -> chunk.head().to() > begin && chunk.head().from() <= point.revision())
+        .toList();
+  }
+
+  /**
+   * Applies the changes, and returns the revision that is reached.
+   *
+   * @param begin the revision of the target, which may be later than the backup's description says
+   * @throws E2dException SNAPSHOT_DAMAGED, naming the chunk, or the revision with a different
+   *     result
+   */
+  public long replay(Job job, EtcdChanges.Replay target, long begin) throws E2dException {
+    Run run = new Run(target, begin, job.point(), job.progress());
+    job.progress().accept(begin);
+    List<Chunk> needed = needed(job.point(), begin);
+    try (ChunkCopies.Kept kept = copies.take();
+        ChunkFile file = new ChunkFile(job.directory(), Long.MAX_VALUE);
+        var ahead =
+            new ReadAhead<>(
+                needed,
+                Chunk::bytes,
+                kept::has,
+                chunk -> kept.has(chunk) ? kept.copies().get(chunk) : download(job, chunk, file))) {
+      for (int i = 0; i < needed.size(); i++) {
+        run.ttls.clear();
+        ahead.next().drainTo(run, job.directory());
       }
     }
     run.demandReached();
-    work.run();
-    // If a lease expired during the copy, the copy would contain more than was asked for.
-    require(run.point, run.reached, revision(endpoint));
+    return run.reached;
   }
 
-  private static E2dException stalled(Point point, E2dException symptom) {
-    return new E2dException(
-        ErrorCode.REFUSED_FOR_NOW,
-        "snapshot.replay",
-        point.id(),
-        ("a lease ran out while the changes after backup %s were replayed, because etcd or this"
-                + " machine stood still; the changes are not damaged, so try again")
-            .formatted(point.chain().base().id()),
-        symptom);
-  }
-
-  /** Only the end of a chunk proves that it is still the one that the chain was checked with. */
-  private void read(Store store, Chunk chunk, Run run) throws E2dException {
-    long before = run.reached;
-    run.ttls.clear();
-    try {
-      if (!chunks.read(store, chunk.object(), run).equals(chunk)) {
-        throw damaged(run.point, before + 1, "is in a chunk that was replaced meanwhile");
-      }
-    } catch (E2dException e) {
-      if (!run.applying) {
-        run.progress.accept(before);
-      }
-      throw e;
+  private ChunkFile.Copy download(Job job, Chunk chunk, ChunkFile file) throws E2dException {
+    ChunkFile.Copy copy = file.download(chunks, job.store(), chunk.object());
+    if (!copy.chunk().equals(chunk)) {
+      String url = job.store().url(chunk.object());
+      throw damaged(
+          job.point(), chunk.head().from(), "is in a chunk that was replaced meanwhile: " + url);
     }
+    return copy;
   }
 
-  private long revision(String endpoint) throws E2dException {
-    return cluster.status(endpoint, DEADLINE).revision();
-  }
-
-  private static void require(Point point, long expected, long found) throws E2dException {
+  static void require(Point point, long expected, long found) throws E2dException {
     if (found != expected) {
       throw damaged(point, expected, "became revision " + found);
     }
@@ -109,7 +103,6 @@ public record Replayer(ChunkStore chunks, EtcdCluster cluster, EtcdChanges chang
     private final Map<Long, Long> ttls = new HashMap<>();
     private final LongConsumer progress;
     private long reached;
-    private boolean applying;
 
     Run(EtcdChanges.Replay replay, long begin, Point point, LongConsumer progress) {
       this.progress = progress;
@@ -133,14 +126,14 @@ public record Replayer(ChunkStore chunks, EtcdCluster cluster, EtcdChanges chang
 
     @Override
     public void revision(Revision revision) throws E2dException {
-      applying = true;
+
       for (Change change : revision.changes()) {
         if (change instanceof Put put && put.lease() != 0) {
           replay.grant(put.lease(), ttls.getOrDefault(put.lease(), UNKNOWN_TTL_SECONDS));
         }
       }
       require(point, revision.number(), applied(revision));
-      applying = false;
+
       reached = revision.number();
       progress.accept(reached);
     }

@@ -18,6 +18,11 @@ public record Report(
     Optional<SealFormat> seal,
     int sealVersion,
     Optional<String> keyId) {
+  /** The same object, from which another database was made. */
+  public Report with(DbDigest made) {
+    return new Report(made, stored, compression, seal, sealVersion, keyId);
+  }
+
   /** What is known about an object that was not read. */
   public static Report unread(long bytes, Compression compression, Optional<SealFormat> seal) {
     return new Report(

@@ -109,8 +109,7 @@ public final class BackupNode {
     Chains chains = new Chains(chunks);
     Points points = new Points(chains, chunks);
     Pruner pruner = new Pruner(settings.retention(), points, timing);
-    Fetcher fetcher =
-        new Fetcher(reader, parts, new Replayer(chunks, parts.cluster(), parts.changes()));
+    Fetcher fetcher = new Fetcher(reader, parts, new Replayer(chunks, chains.copies()));
     member = new OwnMember(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
     status = known.status();
     majority = majorityCheck(known);
@@ -301,6 +300,7 @@ public final class BackupNode {
    * not use one of this cluster, as when the store was emptied or a copy of the cluster uses it.
    */
   private void checkStore(FollowerBackups followerBackups) throws E2dException {
+    offers.tidy();
     Listing listing;
     try {
       listing = service.refreshStatus();

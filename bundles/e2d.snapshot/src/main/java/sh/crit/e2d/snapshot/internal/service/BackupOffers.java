@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -22,6 +23,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.delta.Chains;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
@@ -30,7 +33,9 @@ import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreProgress;
 import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * Offers backups to core: the newest of the history, or an earlier one if that is damaged. Without
@@ -41,9 +46,6 @@ import sh.crit.e2d.spi.storage.Store;
  */
 public final class BackupOffers implements Backups {
   private static final Logger LOG = LoggerFactory.getLogger(BackupOffers.class);
-
-  /** Room for the data directory, and for the scratch etcd that revokes expired leases. */
-  private static final int SPARE = 2;
 
   /** After this time a replay is tried again whose failure may have been the machine's fault. */
   private static final Duration PAUSE = Duration.ofMinutes(2);
@@ -118,15 +120,21 @@ public final class BackupOffers implements Backups {
   }
 
   /** The offers of the store that a standby follows, in which nothing is deleted. */
-  BackupOffers at(KnownStore other, Points ofThatStore) {
+  BackupOffers at(KnownStore other, ChunkStore chunks) {
+    Points ofThatStore = new Points(new Chains(points.copies()), chunks);
     return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore, marks, true, answers);
   }
 
   @Override
   public Optional<Offer> newest() throws E2dException {
     try (Catalog catalog = known.open(silence -> answers.incrementAndGet())) {
-      return newest(catalog, marks.applyTo(catalog.listing()));
+      return points.copies().keeping(() -> newest(catalog, marks.applyTo(catalog.listing())));
     }
+  }
+
+  /** Frees the room of changes that were downloaded for a restore that has not come. */
+  void tidy() {
+    points.copies().tidy();
   }
 
   @Override
@@ -314,7 +322,7 @@ public final class BackupOffers implements Backups {
   private Fetched fetch(Catalog catalog, PointId wanted, Path to) throws E2dException {
     Listing listing = catalog.listing();
     Entry base = catalog.find(listing, wanted.id());
-    Point point = points.at(catalog, listing, base, wanted);
+    Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
     if (base.isContradicted()) {
       String warning = "backup " + base.id() + " is restored, but " + base.problem();
       LOG.warn("{}", warning);
@@ -347,7 +355,12 @@ public final class BackupOffers implements Backups {
     requireEncrypted(store, base, seen.report());
     DbDigest database =
         fetcher
-            .fetch(store, base.isForeign() ? Point.of(seen) : point, to, SPARE, true, progress)
+            .fetch(
+                store,
+                base.isForeign() ? Point.of(seen) : point,
+                to,
+                Fetcher.Purpose.CLUSTER,
+                RestoreProgress.untimed(progress))
             .database();
 
     Optional<Instant> asOf = point.chain().time(point.revision());
@@ -369,9 +382,22 @@ public final class BackupOffers implements Backups {
       if (replays && base.isForeign()) {
         throw catalog.missing(id);
       }
-      fetcher.probe(catalog.store(), base, replays, to, SPARE);
+      fetcher.probe(catalog.store(), base, storedChanges(catalog, wanted), to);
     }
     pruner.reserve(wanted.id());
+  }
+
+  /** Returns about how many bytes of changes a state needs, without reading any. */
+  private static OptionalLong storedChanges(Catalog catalog, PointId state) throws E2dException {
+    if (state.revision().isEmpty()) {
+      return OptionalLong.empty();
+    }
+    long last = state.revision().getAsLong();
+    return OptionalLong.of(
+        catalog.store().list(catalog.names().changes(state.id())).stream()
+            .filter(o -> catalog.names().place(o.name()).filter(p -> p.from() <= last).isPresent())
+            .mapToLong(StoredObject::size)
+            .sum());
   }
 
   @Override

@@ -57,10 +57,26 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int spare, Disk d
    * Checks the free space, as far as the size is known in advance.
    *
    * @param least the minimum size
+   * @param changes the room that the changes after the backup take while they are applied
    */
-  void demand(long least) throws E2dException {
+  void demand(long least, long changes) throws E2dException {
     long size = bytes.orElse(least);
-    require(size + DbDigest.HASH_BYTES, size);
+    require(size + DbDigest.HASH_BYTES + changes, size);
+  }
+
+  /** Whether {@link #demand} would pass. */
+  boolean fits(long least, long changes) throws E2dException {
+    long size = bytes.orElse(least);
+    return free() >= needed(size + DbDigest.HASH_BYTES + changes, size);
+  }
+
+  /** Checks the room beside a database that was written, which changes may have made larger. */
+  void demandBeside(long size) throws E2dException {
+    require(0, size);
+  }
+
+  private long needed(long missing, long size) {
+    return missing + (size + LOG_BYTES) * spare;
   }
 
   /**
@@ -70,7 +86,7 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int spare, Disk d
    * @param size of the whole database
    */
   private void require(long missing, long size) throws E2dException {
-    long needed = missing + size * spare + LOG_BYTES * spare;
+    long needed = needed(missing, size);
     long free = free();
     if (free < needed) {
       throw new E2dException(

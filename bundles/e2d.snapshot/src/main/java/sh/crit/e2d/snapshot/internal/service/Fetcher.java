@@ -1,24 +1,27 @@
 package sh.crit.e2d.snapshot.internal.service;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import java.util.function.DoubleConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.Permissions;
 import sh.crit.e2d.files.SyncingOutput;
@@ -26,24 +29,28 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Replayer;
+import sh.crit.e2d.snapshot.internal.delta.ScratchReplay;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.pipeline.Backup;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
+import sh.crit.e2d.spi.etcd.DatabaseWriter;
+import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.snapshot.RestoreProgress;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Writes a state to a file. If changes follow the backup, they are replayed in a scratch etcd, and
- * the file is a snapshot of that etcd. Safe for several threads.
- *
- * @param gentle whether files are written only as fast as the disk takes them
+ * Writes a state to a file. If changes follow the backup, a new database is written from both. Only
+ * for a database that the writer does not know are they replayed in a scratch etcd, whose snapshot
+ * the file then is. Safe for several threads.
  */
-record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, boolean gentle) {
+record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
   private static final String OPERATION = "snapshot.fetch";
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -52,41 +59,102 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, b
 
   private static final int ATTEMPTS = 3;
 
-  Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
-    this(reader, parts, replayer, false);
+  /** What a state is fetched for. */
+  enum Purpose {
+    /** Needs room for the data directory, and for a database without the expired leases. */
+    CLUSTER(2, OldRevisions.DROP),
+    /** A data directory for a single etcd, in which people may look at earlier revisions. */
+    DIRECTORY(1, OldRevisions.KEEP_IF_ROOM),
+    /** A restore test checks every byte in the store, and spares the disk of the serving etcd. */
+    TEST(2, OldRevisions.DROP);
+
+    /** How many times the size of the file must be free in addition, for what is made from it. */
+    private final int spare;
+
+    private final OldRevisions old;
+
+    Purpose(int spare, OldRevisions old) {
+      this.spare = spare;
+      this.old = old;
+    }
   }
 
-  /** Returns one for work that nobody waits for, on a disk that a serving etcd needs. */
-  Fetcher gently() {
-    return new Fetcher(reader, parts, replayer, true);
+  private record Job(Store store, Point point, Path to, Purpose purpose, RestoreProgress progress) {
+    Entry backup() {
+      return point.chain().base();
+    }
+
+    boolean isTest() {
+      return purpose == Purpose.TEST;
+    }
+
+    Path beside(String suffix) {
+      return to.resolveSibling("." + to.getFileName() + suffix);
+    }
+
+    /**
+     * Returns its changes, whose replay notes the last revision that works, and its share of all.
+     */
+    Replayer.Job changes(AtomicLong reached, DoubleConsumer share) {
+      long begin = backup().origin().revision();
+      double all = (double) Math.max(1, point.revision() - begin);
+      return new Replayer.Job(
+          store,
+          point,
+          to.toAbsolutePath().getParent(),
+          revision -> {
+            reached.set(revision);
+            share.accept(Math.min(1, (revision - begin) / all));
+          });
+    }
+
+    /** Reports the progress of a step that is a part of the current phase. */
+    DoubleConsumer step(long before, long work) {
+      return share -> progress.reached(before + (long) (share * work));
+    }
   }
 
   /**
    * Creates a file with a state, deleted after a failure. The file is not synced: it only serves to
    * make a data directory, which is.
    *
-   * @param spare how many times the size of the backup must be free in addition, for files that are
-   *     made from it
-   * @param quick for a restore, see {@link BackupReader#read}; not for a test, which verifies
+   * @return the backup as it was read, with the database of that file
    * @throws E2dException a {@link ReplayFailure} if the changes cannot all be applied
    */
-  Report fetch(
-      Store store, Point point, Path to, int spare, boolean quick, Consumer<String> progress)
+  Report fetch(Store store, Point point, Path to, Purpose purpose, RestoreProgress progress)
       throws E2dException {
-    Entry base = point.chain().base();
-    if (!point.replays()) {
-      return unpack(store, base, to, spare, quick, progress);
+    requireNew(to);
+    Job job = new Job(store, point, to, purpose, progress);
+    BackupSpace room = BackupSpace.of(job.backup(), to, purpose.spare);
+    long least = job.backup().stored().bytes();
+    long changes = Replayer.bytes(point);
+    if (job.isTest() || !point.replays() || !room.fits(least, changes)) {
+      replayer.copies().drop();
     }
-    Path database = to.resolveSibling("." + to.getFileName() + ".base");
-    remove(database);
+    room.demand(least, changes);
+    if (!point.replays()) {
+      return unpack(job, room, to);
+    }
+    Path base = job.beside(".base");
+    remove(base);
+    boolean whole = false;
     try {
-      // Not quick, because the changes name their backup by the hash of its object.
-      Report report = unpack(store, base, database, spare + 1, false, progress);
+      Report backup = unpack(job, room, base);
       progress.accept(
-          "backup " + base.id() + " is unpacked; replaying to revision " + point.revision());
-      return replayed(new Job(store, point, database, report.database().proven(), to));
+          "backup "
+              + job.backup().id()
+              + " is unpacked; replaying to revision "
+              + point.revision());
+      DbDigest result = applied(job, base, backup.database());
+      discard(base, purpose);
+      room.demandBeside(result.bytes());
+      whole = true;
+      return backup.with(result);
     } finally {
-      remove(database);
+      if (!whole) {
+        remove(base);
+        remove(to);
+      }
     }
   }
 
@@ -101,45 +169,92 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, b
   /**
    * Checks that {@link #fetch} would have enough room after the existing data is deleted.
    *
-   * @param replays whether changes after the backup are included, which need room for one more copy
+   * @param changes the stored size of the changes after the backup; empty if none are included
    */
-  void probe(Store store, Entry backup, boolean replays, Path to, int spare) throws E2dException {
-    BackupSpace.cleared(backup, to, replays ? spare + 1 : spare).demand(backup.stored().bytes());
+  void probe(Store store, Entry backup, OptionalLong changes, Path to) throws E2dException {
+    int spare = Purpose.CLUSTER.spare;
+    long size = backup.databaseBytes().orElse(backup.stored().bytes());
+    // They may all be new keys, and may unpack to much more than is stored.
+    long more = changes.isEmpty() ? 0 : Math.max(size, (spare + 1) * changes.getAsLong());
+    BackupSpace room = BackupSpace.cleared(backup, to, spare);
+    if (!room.fits(size, more)) {
+      replayer.copies().drop();
+    }
+    room.demand(size, more);
     reader.requireKey(store, backup);
   }
 
-  private Report unpack(
-      Store store, Entry backup, Path to, int spare, boolean quick, Consumer<String> progress)
-      throws E2dException {
-    BackupSpace room = BackupSpace.of(backup, to, spare);
-    room.demand(backup.stored().bytes());
+  private Report unpack(Job job, BackupSpace room, Path to) throws E2dException {
+    // Changes name their backup by the hash of its object, which a quick reading does not check.
     // Only a thorough second reading calls a backup damaged.
-    AtomicBoolean first = new AtomicBoolean(quick);
+    AtomicBoolean quick = new AtomicBoolean(!job.isTest() && !job.point().replays());
     Source source =
-        sink -> reader.read(store, backup, first.getAndSet(false), room.guarded(sink), progress);
-    return Failures.rereadIfDamaged(() -> write(to, source));
+        sink -> {
+          job.progress().begin(Phase.DOWNLOADING, job.backup().databaseBytes().orElse(0));
+          OutputStream watched = reporting(room.guarded(sink), job.progress());
+          return reader.read(
+              job.store(), job.backup(), quick.getAndSet(false), watched, job.progress());
+        };
+    return Failures.rereadIfDamaged(() -> write(job, to, source));
+  }
+
+  private static OutputStream reporting(OutputStream sink, RestoreProgress progress) {
+    return new FilterOutputStream(sink) {
+      private long written;
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        out.write(bytes, offset, length);
+        written += length;
+        progress.reached(written);
+      }
+    };
   }
 
   /**
-   * A replay.
-   *
-   * @param database the unpacked backup
-   * @param hashed whether that ends with etcd's hash
+   * Writes the database with the changes. The same input fails in the same way, so it tries once.
    */
-  private record Job(Store store, Point point, Path database, boolean hashed, Path to) {}
+  private DbDigest applied(Job job, Path base, DbDigest backup) throws E2dException {
+    long reading = backup.bytes();
+    long applying = 2 * Replayer.bytes(job.point());
+    long writing = reading + applying / 2;
+    job.progress().begin(Phase.APPLYING, reading + applying + writing);
+    Optional<DatabaseWriter> known =
+        parts.restore().writer(base, job.isTest(), job.step(0, reading));
+    if (known.isEmpty()) {
+      LOG.warn(
+          "backup {} has a kind of database that e2d cannot write, so a scratch etcd replays its changes, which is slow",
+          job.backup().id());
+      return replayed(job, base, backup.proven());
+    }
+    AtomicLong reached = new AtomicLong();
+    try (DatabaseWriter writer = known.get()) {
+      replayer.replay(job.changes(reached, job.step(reading, applying)), writer, writer.revision());
+      boolean hasOld =
+          writer.finish(job.to(), job.purpose().old, job.step(reading + applying, writing));
+      job.progress().reached(reading + applying + writing);
+      if (!hasOld && job.purpose().old == OldRevisions.KEEP_IF_ROOM) {
+        job.progress().accept("earlier revisions are compacted, because they would fill the quota");
+      }
+      return new DbDigest(job.to().toFile().length(), "", false);
+    } catch (E2dException e) {
+      throw Failures.isDamage(e) ? failure(job.point(), reached.get(), e) : e;
+    }
+  }
 
   /**
-   * Replays the changes. The first failure may be the machine's fault, so it starts again, unless
-   * the same revision was refused twice.
+   * Replays the changes in a scratch etcd. The first failure may be the machine's fault, so it
+   * starts again, unless the same revision was refused twice.
    */
-  private Report replayed(Job job) throws E2dException {
+  private DbDigest replayed(Job job, Path base, boolean hashed) throws E2dException {
     long before = 0;
     EtcdRestore.Pace pace = EtcdRestore.Pace.USUAL;
     for (int attempt = 1; ; attempt++) {
       AtomicLong reached = new AtomicLong();
-      try {
-        return attempt(job, pace, reached::set);
+      try (var etcd = parts.restore().scratch(base, hashed, job.beside(".replay"), pace)) {
+        return attempt(job, etcd, reached).database();
       } catch (E2dException e) {
+        remove(job.to());
         if (reached.get() == 0 || !isOfReplay(e)) {
           throw e;
         }
@@ -170,26 +285,15 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, b
         : new E2dException(ErrorCode.FAILED, OPERATION, point.id(), e.getMessage(), e);
   }
 
-  private Report attempt(Job job, EtcdRestore.Pace pace, LongConsumer reached) throws E2dException {
-    Path to = job.to();
-    Path workDir = to.resolveSibling("." + to.getFileName() + ".replay");
-    Report[] result = new Report[1];
-    boolean whole = false;
-    try (EtcdRestore.Scratch etcd =
-        parts.restore().scratch(job.database(), job.hashed(), workDir, pace)) {
-      replayer.replay(
-          job.store(),
-          job.point(),
-          etcd.endpoint(),
-          reached,
-          () -> result[0] = write(to, sink -> snapshot(etcd, job.point(), sink)));
-      whole = true;
-      return result[0];
-    } finally {
-      if (!whole && result[0] != null) {
-        remove(to);
-      }
-    }
+  private Report attempt(Job job, EtcdRestore.Scratch etcd, AtomicLong reached)
+      throws E2dException {
+    long work = Replayer.bytes(job.point());
+    job.progress().begin(Phase.APPLYING, work);
+    return new ScratchReplay(replayer, parts.cluster(), parts.changes())
+        .replay(
+            job.changes(reached, job.step(0, work)),
+            etcd.endpoint(),
+            () -> write(job, job.to(), sink -> snapshot(etcd, job.point(), sink)));
   }
 
   private Report snapshot(EtcdRestore.Scratch etcd, Point point, OutputStream sink)
@@ -204,8 +308,8 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, b
     Report into(OutputStream sink) throws E2dException;
   }
 
-  private Report write(Path to, Source source) throws E2dException {
-    OutputStream sink = create(to);
+  private static Report write(Job job, Path to, Source source) throws E2dException {
+    OutputStream sink = create(to, job.isTest());
     boolean whole = false;
     try (sink) {
       Report report = source.into(sink);
@@ -221,20 +325,30 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, b
     }
   }
 
-  private OutputStream create(Path to) throws E2dException {
-    try {
-      Set<OpenOption> anew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-      FileChannel file = FileChannel.open(to, anew, Permissions.OWNER_FILE);
-      return gentle ? new SyncingOutput(file) : Channels.newOutputStream(file);
-    } catch (FileAlreadyExistsException e) {
+  private static void requireNew(Path to) throws E2dException {
+    if (Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
           OPERATION,
           to.toString(),
-          to + " already exists; a backup is unpacked to a new file",
-          e);
+          to + " already exists; a backup is unpacked to a new file");
+    }
+  }
+
+  private static OutputStream create(Path to, boolean gentle) throws E2dException {
+    try {
+      Set<OpenOption> anew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      FileChannel file = FileChannel.open(to, anew, Permissions.OWNER_FILE);
+      return gentle ? new SyncingOutput(file) : Channels.newOutputStream(file);
     } catch (IOException e) {
       throw unusable(to, "cannot be created", e);
+    }
+  }
+
+  /** Deletes a fetched file. Deleting it gradually would first write all of it to the disk. */
+  static void discard(Path file, Purpose purpose) {
+    if (purpose == Purpose.TEST || !file.toFile().delete()) {
+      remove(file);
     }
   }
 

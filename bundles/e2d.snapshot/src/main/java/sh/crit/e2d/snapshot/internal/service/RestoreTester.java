@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.snapshot.RestoreProgress;
 
 /**
  * Tests a backup by restoring it into a scratch etcd. It must reach its revision. Its keys must
@@ -30,8 +31,6 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
  */
 record RestoreTester(
     Fetcher fetcher, Points points, BackupNode.Parts parts, Path directory, InstantSource clock) {
-  /** The scratch etcd copies the database, and needs a log. */
-  private static final int SPARE = 2;
 
   /**
    * Tests a backup. Only one test may run at a time, so that remains of a killed one can be
@@ -92,7 +91,12 @@ record RestoreTester(
       make();
       Path database = directory.resolve("database");
       Report report =
-          fetcher.gently().fetch(catalog.store(), point, database, SPARE, false, progress);
+          fetcher.fetch(
+              catalog.store(),
+              point,
+              database,
+              Fetcher.Purpose.TEST,
+              RestoreProgress.untimed(progress));
       progress.accept("backup " + point.id() + " is unpacked; starting a scratch etcd on it");
       boolean hashed = report.database().proven();
       try (EtcdRestore.Scratch etcd =

@@ -17,9 +17,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.delta.ChainTail;
-import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
-import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
@@ -68,8 +66,7 @@ final class StandbyStores implements Replication {
 
   @Override
   public Backups backups(String url) {
-    return backups.computeIfAbsent(
-        url, any -> own.at(known.apply(url), new Points(new Chains(chunks), chunks)));
+    return backups.computeIfAbsent(url, any -> own.at(known.apply(url), chunks));
   }
 
   @Override

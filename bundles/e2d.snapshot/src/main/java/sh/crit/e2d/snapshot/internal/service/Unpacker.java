@@ -30,6 +30,7 @@ import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.snapshot.RestoreProgress;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Restores a backup into a data directory for a single etcd with default settings. */
@@ -40,8 +41,6 @@ final class Unpacker {
   /** Name and peer URL of an etcd that was started without flags. */
   private static final Ballot.Founder ALONE =
       new Ballot.Founder("default", "http://localhost:2380");
-
-  private static final int SPARE = 1;
 
   private final Fetcher fetcher;
   private final Points points;
@@ -96,7 +95,7 @@ final class Unpacker {
         Pattern.compile(
             "\\.{1,2}"
                 + Pattern.quote(target.getFileName().toString())
-                + "-[0-9a-f]{8}\\.db(\\.base|\\.replay)?");
+                + "-[0-9a-f]{8}\\.db(\\.base|\\.partial|\\.replay)?");
     try (Stream<Path> beside = Files.list(target.getParent())) {
       beside
           .filter(file -> name.matcher(file.getFileName().toString()).matches())
@@ -116,7 +115,7 @@ final class Unpacker {
   private BackupView unpackTo(
       Path target, Catalog catalog, String id, Instant at, Consumer<String> progress)
       throws E2dException {
-    Point point = points.find(catalog, id, at, running());
+    Point point = points.copies().keeping(() -> points.find(catalog, id, at, running()));
     Entry base = point.chain().base();
     String unique = String.format("%08x", random.getAsInt());
     Path database = target.resolveSibling("." + target.getFileName() + "-" + unique + ".db");
@@ -124,9 +123,15 @@ final class Unpacker {
       progress.accept("nothing was recorded between backup " + base.id() + " and that time");
     }
     try {
-      Report report = fetcher.fetch(catalog.store(), point, database, SPARE, true, progress);
+      Report report =
+          fetcher.fetch(
+              catalog.store(),
+              point,
+              database,
+              Fetcher.Purpose.DIRECTORY,
+              RestoreProgress.untimed(progress));
       progress.accept("backup " + base.id() + " is unpacked; making the data directory");
-      if (!report.database().proven()) {
+      if (!point.replays() && !report.database().proven()) {
         progress.accept("backup " + base.id() + " has no hash by etcd, so this cannot be checked");
       }
       // The hash was checked while the file was written.
@@ -138,7 +143,7 @@ final class Unpacker {
     } catch (E2dException e) {
       throw ReplayFailure.offering("e2d restore --to " + target, e);
     } finally {
-      Fetcher.remove(database);
+      Fetcher.discard(database, Fetcher.Purpose.DIRECTORY);
     }
   }
 

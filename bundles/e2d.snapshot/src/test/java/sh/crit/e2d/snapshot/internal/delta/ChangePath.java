@@ -191,11 +191,11 @@ final class ChangePath implements AutoCloseable {
 
   /** etcd's hash covers every change of the history, and its place within its revision. */
   void assertRestored(String context) throws Exception {
-    Path file = bench.dir.resolve("restored");
+    Path data = bench.dir.resolve("restored");
     String id = chain().base().id() + "@" + recorded();
-    boolean hashed = bench.node().offers().fetch(id, file).hashed();
+    bench.node().service().unpack(id, null, data, line -> {});
     try (EtcdRestore.Scratch scratch =
-        bench.restore.scratch(file, hashed, bench.dir.resolve("look"))) {
+        bench.restore.scratch(data.resolve("member/snap/db"), false, bench.dir.resolve("look"))) {
       HashKVResponse expected = hash(bench.etcd.url);
       HashKVResponse found = hash(scratch.endpoint());
       assertEquals(expected.getHeader().getRevision(), found.getHeader().getRevision(), context);

@@ -68,6 +68,10 @@ final class DeltaBench implements AutoCloseable {
 
   /** Creates a node with its own cache; it makes no backups by itself. */
   BackupNode node() {
+    return node(restore);
+  }
+
+  BackupNode node(EtcdRestore restoring) {
     return new BackupNode(
         new BackupSettings(
             url(),
@@ -83,7 +87,7 @@ final class DeltaBench implements AutoCloseable {
             stores,
             client,
             client.content(),
-            restore,
+            restoring,
             client.changes(),
             SampleSnapshots.CIPHER,
             () -> true,

@@ -60,11 +60,16 @@ class ReplayerTest {
   }
 
   private ErrorCode failureOf(LongConsumer progress) throws E2dException {
-    Replayer replayer = new Replayer(bench.chunks(), bench.client, bench.client.changes());
+    Replayer replayer = new Replayer(bench.chunks(), new ChunkCopies(bench.chunks()));
+    ScratchReplay inEtcd = new ScratchReplay(replayer, bench.client, bench.client.changes());
     try (Store store = new FileStorage().open(bench.url())) {
       return assertThrows(
               E2dException.class,
-              () -> replayer.replay(store, point, scratch.endpoint(), progress, () -> true))
+              () ->
+                  inEtcd.replay(
+                      new Replayer.Job(store, point, dir, progress),
+                      scratch.endpoint(),
+                      () -> true))
           .code();
     }
   }

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
@@ -45,7 +46,7 @@ class BackupSpaceTest {
   @Test
   void aBackupThatUnpacksToMoreThanTheFreeSpaceIsStopped() throws Exception {
     BackupSpace room = room(OptionalLong.empty());
-    room.demand(MEBI);
+    room.demand(MEBI, 0);
 
     UnusableObjectException full =
         assertThrows(UnusableObjectException.class, () -> fill(room.guarded(disk)));
@@ -56,9 +57,17 @@ class BackupSpaceTest {
   }
 
   @Test
+  void changesNeedRoomToo() throws Exception {
+    BackupSpace room = room(OptionalLong.of(DISK / 8));
+    assertTrue(room.fits(MEBI, DISK / 16));
+    assertThrows(E2dException.class, () -> room.demand(MEBI, DISK / 4));
+    assertThrows(E2dException.class, () -> room.demandBeside(DISK / 3));
+  }
+
+  @Test
   void aKnownSizeIsCheckedOnce() throws Exception {
     BackupSpace room = room(OptionalLong.of(DISK / 8));
-    room.demand(MEBI);
+    room.demand(MEBI, 0);
 
     fill(room.guarded(disk));
 

@@ -1,0 +1,102 @@
+package sh.crit.e2d.snapshot.internal.delta;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Keeps the chunks that are checked to find the state for a restore, so that the restore need not
+ * download, unpack and hash them again. Nothing depends on a copy: one that is missing is
+ * downloaded. Safe for several threads.
+ */
+public final class ChunkCopies {
+  /** They take at most this part of the free space, because the node may join a cluster instead. */
+  private static final int SHARE = 4;
+
+  private final ChunkStore chunks;
+  private Kept kept;
+  private int searches;
+  private boolean used;
+
+  /** Copies, which the receiver must close. */
+  record Kept(ChunkFile file, Map<Chunk, ChunkFile.Copy> copies) implements AutoCloseable {
+    boolean has(Chunk chunk) {
+      return copies.containsKey(chunk);
+    }
+
+    @Override
+    public void close() {
+      file.close();
+    }
+  }
+
+  public ChunkCopies(ChunkStore chunks) {
+    this.chunks = chunks;
+  }
+
+  /**
+   * Runs a search for a state that is likely to be restored, and keeps the chunks that it reads.
+   */
+  public <T> T keeping(Failures.Attempt<T> search) throws E2dException {
+    count(1);
+    try {
+      return search.run();
+    } finally {
+      count(-1);
+    }
+  }
+
+  private synchronized void count(int more) {
+    searches += more;
+    used = true;
+  }
+
+  /** Like {@link ChunkStore#check}. */
+  Chunk check(Store store, String object) throws E2dException {
+    Optional<Kept> into = wanted();
+    if (into.isEmpty()) {
+      return chunks.check(store, object);
+    }
+    ChunkFile.Copy copy = into.get().file().download(chunks, store, object);
+    if (copy.isWhole()) {
+      into.get().copies().put(copy.chunk(), copy);
+    }
+    return copy.chunk();
+  }
+
+  private synchronized Optional<Kept> wanted() {
+    return searches == 0 ? Optional.empty() : Optional.of(current());
+  }
+
+  private synchronized Kept current() {
+    if (kept == null) {
+      ChunkFile file = new ChunkFile(chunks.spool(), FreeSpace.ofSystem(chunks.spool()) / SHARE);
+      kept = new Kept(file, new ConcurrentHashMap<>());
+    }
+    return kept;
+  }
+
+  /** Hands over all copies. */
+  synchronized Kept take() {
+    Kept taken = current();
+    kept = null;
+    return taken;
+  }
+
+  /** Frees their room. */
+  public void drop() {
+    take().close();
+  }
+
+  /** Frees their room unless there was a search since the last call. */
+  public synchronized void tidy() {
+    if (kept != null && !used && searches == 0) {
+      drop();
+    }
+    used = false;
+  }
+}

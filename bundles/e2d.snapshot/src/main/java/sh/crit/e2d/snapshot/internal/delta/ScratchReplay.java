@@ -1,0 +1,54 @@
+package sh.crit.e2d.snapshot.internal.delta;
+
+import java.time.Duration;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
+
+/**
+ * Replays changes in a scratch etcd, for a database that cannot be written directly. That takes
+ * about a millisecond for each revision, and leases can run out meanwhile.
+ */
+public record ScratchReplay(Replayer replayer, EtcdCluster cluster, EtcdChanges changes) {
+  private static final Duration DEADLINE = EtcdRestore.Scratch.NO_DEADLINE;
+
+  /**
+   * Replays changes as {@link Replayer#replay} does, and then does the work while leases are kept
+   * alive.
+   *
+   * @throws E2dException also REFUSED_FOR_NOW if a lease has run out meanwhile
+   */
+  public <T> T replay(Replayer.Job job, String endpoint, Failures.Attempt<T> work)
+      throws E2dException {
+    try (EtcdChanges.Replay replay = changes.replay(endpoint, DEADLINE)) {
+      try {
+        long reached = replayer.replay(job, replay, revision(endpoint));
+        T result = work.run();
+        // If a lease expired during the copy, the copy would contain more than was asked for.
+        Replayer.require(job.point(), reached, revision(endpoint));
+        return result;
+      } catch (E2dException e) {
+        Failures.rethrowUnless(e, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.NOT_FOUND);
+        throw replay.hasLostLease() ? stalled(job.point(), e) : e;
+      }
+    }
+  }
+
+  private long revision(String endpoint) throws E2dException {
+    return cluster.status(endpoint, DEADLINE).revision();
+  }
+
+  private static E2dException stalled(Point point, E2dException symptom) {
+    return new E2dException(
+        ErrorCode.REFUSED_FOR_NOW,
+        "snapshot.replay",
+        point.id(),
+        ("a lease ran out while the changes after backup %s were replayed, because etcd or this"
+                + " machine stood still; the changes are not damaged, so try again")
+            .formatted(point.chain().base().id()),
+        symptom);
+  }
+}
