@@ -59,7 +59,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
     scratches =
         new ScratchRunner(
             new ScratchStart(etcd, restorer), new ScratchRegister(files.home().resolve("scratch")));
-    leases = new LeaseExpiry(scratches, restorer);
+    leases = new LeaseExpiry(scratches, restorer, space);
   }
 
   private static BinaryLocator locator(BundleContext context, EtcdConfig config) {

@@ -57,16 +57,25 @@ final class MemberRestorer {
           into + " cannot be created: " + FileErrors.reason(e),
           e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new E2dException(
-          ErrorCode.CANCELLED,
-          OPERATION,
-          into.toString(),
-          into + " was not created: interrupted",
-          e);
+      throw cancelled(into, e);
     } finally {
       running.remove(into);
     }
+  }
+
+  static E2dException cancelled(Path into, InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new E2dException(
+        ErrorCode.CANCELLED, OPERATION, into.toString(), into + " was not created: interrupted", e);
+  }
+
+  /**
+   * Whether the revision is raised, which compacts all earlier ones. The target's parent must
+   * exist.
+   */
+  boolean bumps(Order order) throws E2dException, InterruptedException {
+    Path directory = order.into().toAbsolutePath().normalize().getParent();
+    return order.bumpRevision() > 0 && RestoreTool.beside(etcd.locate()).bumps(directory);
   }
 
   private void make(Order order, Path into) throws E2dException, IOException, InterruptedException {

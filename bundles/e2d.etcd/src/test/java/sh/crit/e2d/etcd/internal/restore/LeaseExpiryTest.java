@@ -1,7 +1,9 @@
 package sh.crit.e2d.etcd.internal.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +83,10 @@ class LeaseExpiryTest {
     started.forEach(RealEtcd::kill);
   }
 
-  /** Each founder restores by itself, and then all start together. */
+  /**
+   * Each founder restores by itself, and then all start together. The first has the hash checked,
+   * so it uses a scratch etcd as earlier versions do.
+   */
   private List<RealEtcd> restored(Duration age, String... names) throws Exception {
     for (String name : names) {
       started.add(new RealEtcd(name, dir, "http"));
@@ -92,8 +97,10 @@ class LeaseExpiryTest {
       Path dataDir = dir.resolve(member.name);
       Path prepared = dataDir.resolve("e2d/restore/prepared");
       try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
+        boolean first = member.name.equals(names[0]);
         restorer.restore(
-            new Order(snapshot, true, prepared, member.name, founders, "fresh", 1000, age));
+            new Order(snapshot, first, prepared, member.name, founders, "fresh", 1000, age));
+        assertTrue(first || Files.notExists(dataDir.resolve("e2d/scratch")), "no etcd is needed");
         assertEquals(List.of("prepared"), RestoreBench.names(prepared.getParent()));
         restorer.adopt(prepared);
       }
@@ -117,10 +124,10 @@ class LeaseExpiryTest {
     for (RealEtcd member : restored(AGE, "a", "b", "c")) {
       assertEquals(WITHOUT_SHORT_LEASES, keys(member));
       contents.add(EtcdTools.content(member.clientUrl));
+      String leases = EtcdTools.etcdctl(member.clientUrl, "lease", "list");
+      assertEquals("found 1 leases\n0000000000000010\n", leases);
     }
     assertEquals(1, contents.size(), contents.toString());
-    String leases = EtcdTools.etcdctl(started.get(0).clientUrl, "lease", "list");
-    assertEquals("found 1 leases\n0000000000000010\n", leases);
   }
 
   @Test
