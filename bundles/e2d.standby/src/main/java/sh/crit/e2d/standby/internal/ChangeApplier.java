@@ -21,6 +21,9 @@ final class ChangeApplier {
 
   private static final Duration FIRST_LIMIT = Duration.ofMinutes(2);
 
+  /** A chunk can take minutes to apply. Between two steps the node hears its primary again. */
+  private static final int STEP_REVISIONS = 2000;
+
   private final StandbyParts parts;
   private final StandbySpace space;
   private final Replication.Tail tail;
@@ -32,7 +35,7 @@ final class ChangeApplier {
    */
   private Duration limit = FIRST_LIMIT;
 
-  /** Changes that were read, and wait for room. */
+  /** Changes that were read, and wait for the next step. */
   private Optional<Replication.Changes> rest = Optional.empty();
 
   ChangeApplier(StandbyParts parts, ClusterRole role) throws E2dException {
@@ -127,7 +130,8 @@ final class ChangeApplier {
       throws E2dException {
     List<EtcdChanges.Revision> all = changes.revisions();
     int first = Math.max(0, indexOf(state.position().revision() + 1, changes));
-    List<EtcdChanges.Revision> revisions = space.admit(all.subList(first, all.size()));
+    int end = Math.min(all.size(), first + STEP_REVISIONS);
+    List<EtcdChanges.Revision> revisions = space.admit(all.subList(first, end));
     try {
       mirror.apply(state, revisions, changes.ttls());
       rest = first + revisions.size() < all.size() ? Optional.of(changes) : Optional.empty();

@@ -21,6 +21,8 @@ import sh.crit.e2d.spi.snapshot.Replication;
  * @param divergence why no more changes are applied; null while they are
  * @param restoring when a restore in place of this standby began, in milliseconds since 1970; 0 for
  *     none
+ * @param drainsTo the revision up to which a takeover applies the changes, so that no {@link
+ *     CatchUp} may begin before it; 0 for none
  * @param takeover null for a standby
  */
 record ClusterRole(
@@ -31,6 +33,7 @@ record ClusterRole(
     long supersedes,
     Divergence divergence,
     long restoring,
+    long drainsTo,
     Takeover takeover) {
 
   /**
@@ -90,17 +93,17 @@ record ClusterRole(
   }
 
   ClusterRole with(Takeover next) {
-    return new ClusterRole(cluster, source, history, sourceSerial, supersedes, null, 0, next);
+    return new ClusterRole(cluster, source, history, sourceSerial, supersedes, null, 0, 0, next);
   }
 
   ClusterRole with(Divergence found) {
     return new ClusterRole(
-        cluster, source, history, sourceSerial, supersedes, found, restoring, takeover);
+        cluster, source, history, sourceSerial, supersedes, found, restoring, drainsTo, takeover);
   }
 
   ClusterRole superseding(long id) {
     return new ClusterRole(
-        cluster, source, history, sourceSerial, id, divergence, restoring, takeover);
+        cluster, source, history, sourceSerial, id, divergence, restoring, drainsTo, takeover);
   }
 
   ClusterRole restoringAt(Instant now) {
@@ -112,6 +115,20 @@ record ClusterRole(
         supersedes,
         divergence,
         now.toEpochMilli(),
+        drainsTo,
+        takeover);
+  }
+
+  ClusterRole drainingTo(long revision) {
+    return new ClusterRole(
+        cluster,
+        source,
+        history,
+        sourceSerial,
+        supersedes,
+        divergence,
+        restoring,
+        revision,
         takeover);
   }
 }

@@ -111,6 +111,16 @@ final class FollowedBackups implements Backups {
         offer.index());
   }
 
+  /** Whether a restore of this offer would go on with what a standby follows now. */
+  static boolean continues(StandbyParts parts, ClusterRole role, Offer offer) throws E2dException {
+    return parts
+            .store()
+            .replication()
+            .history(role.source(), plain(offer.id()))
+            .equals(role.history())
+        && source(parts).filter(role.source()::equals).isPresent();
+  }
+
   /** Whether another cluster than this one is heard in the store. Waits only if one may be. */
   private static boolean isReplaced(
       StandbyParts parts, String url, Succession record, long clusterId) throws E2dException {
@@ -187,6 +197,11 @@ final class FollowedBackups implements Backups {
   @Override
   public void probe(String id, Path to) throws E2dException {
     of(id).probe(plain(id), to);
+  }
+
+  @Override
+  public long bytes(String id) throws E2dException {
+    return of(id).bytes(plain(id));
   }
 
   @Override

@@ -115,6 +115,11 @@ final class HostedNode implements StandbyNode {
   }
 
   @Override
+  public long freeBytes() {
+    return home.toFile().getUsableSpace();
+  }
+
+  @Override
   public long newId() {
     return ThreadLocalRandom.current().nextLong(1, EtcdStandby.HIGHEST_FENCE);
   }

@@ -117,6 +117,7 @@ final class RoleKeeper {
             parts.memory().get().seen().id(),
             null,
             0,
+            0,
             null);
     if (parts
         .etcd()

@@ -94,6 +94,10 @@ final class Standby {
       parts.memory().begin(Optional.empty());
       return;
     }
+    if (isStandby() && parts.memory().get().origin() == null) {
+      // Every node takes part in starting over, so the rest outlasts a change of the leader.
+      following.catchUp().rest();
+    }
     long millis = asOf.map(Instant::toEpochMilli).orElse(0L);
     EtcdStandby.Position position =
         new EtcdStandby.Position(parts.etcd().revision(database), millis);

@@ -48,6 +48,7 @@ final class StandbyDuties {
   private final StandbyParts parts;
   private final StandbyNode node;
   private final StandbyLag lag;
+  private final CatchUp catchUp;
   private Optional<ChangeApplier> applier = Optional.empty();
   private String cluster = "";
   private Optional<StandbyStore.Read> read = Optional.empty();
@@ -79,8 +80,13 @@ final class StandbyDuties {
     this.parts = parts;
     this.node = parts.node();
     this.lag = new StandbyLag(node);
+    this.catchUp = new CatchUp(parts, lag);
     this.restoredNanos = parts.longAgo();
     this.offeredNanos = restoredNanos;
+  }
+
+  CatchUp catchUp() {
+    return catchUp;
   }
 
   StandbyLag lag() {
@@ -101,18 +107,24 @@ final class StandbyDuties {
       if (read.isPresent() && read.get().record().isBy(state.clusterId())) {
         handOver(state, role, read.get());
       }
-      boolean applies = state.leads() || (isBehind() && parts.isOver(levelNanos, STALLED));
+      boolean applies = state.leads() || (isBehind() && isStalled());
       boolean more = applies && apply(state, role);
       lag.blocked(applies ? failure.map(E2dException::getMessage) : Optional.empty());
       if (state.leads() && read.filter(r -> r.record().stage() == Stage.PRIMARY).isPresent()) {
         register(read.get());
-        if (!more) {
+        if (more) {
+          catchUp.applied(state, role, applied);
+        } else {
           maintain(state, role);
         }
+      }
+      if (!more || !state.leads()) {
+        catchUp.interrupted();
       }
       boolean slowly = !applies || failures >= ATTEMPTS;
       return more ? Duration.ZERO : slowly ? LOOK : request != 0 ? HURRY : POLL;
     } catch (E2dException e) {
+      catchUp.interrupted();
       lag.failing(e.getMessage());
       throw e;
     }
@@ -148,6 +160,12 @@ final class StandbyDuties {
 
   private boolean isBehind() {
     return heartbeat.revision() != position;
+  }
+
+  /** Nothing moves between two chunks of the primary, unless a takeover has asked for the last. */
+  private boolean isStalled() {
+    Duration between = LOOK.multipliedBy(2).plusMillis(heartbeat.deltaMillis());
+    return parts.isOver(levelNanos, STALLED) && (request != 0 || parts.isOver(levelNanos, between));
   }
 
   private void readPrimaryStore(State state, ClusterRole role) throws E2dException {
@@ -302,8 +320,7 @@ final class StandbyDuties {
     String withoutChanges = backup.replaceFirst("@\\d+$", "");
     if ((rested || !withoutChanges.equals(triedBackup))
         && offer.revision() >= position + (role.divergence() == null ? 1 : 0)
-        && parts.store().replication().history(source, backup).equals(role.history())
-        && FollowedBackups.source(parts).filter(source::equals).isPresent()) {
+        && FollowedBackups.continues(parts, role, offer)) {
       PreparedOrder restore = node.restore(offer.id(), () -> parts.reserveForRestore(state));
       restoredNanos = node.nanos();
       triedBackup = withoutChanges;

@@ -44,6 +44,7 @@ final class StandbyLag {
   private long clusterId;
   private Optional<String> blocked = Optional.empty();
   private String failure = "";
+  private boolean preparing;
   private long failingNanos;
   private long begunNanos;
   private long movedNanos;
@@ -146,6 +147,11 @@ final class StandbyLag {
     failure = why;
   }
 
+  /** Notes whether the node prepares a {@link CatchUp}, during which it hears no heartbeats. */
+  synchronized void preparing(boolean now) {
+    preparing = now;
+  }
+
   private boolean isFailing() {
     return !failure.isEmpty()
         && node.nanos() - failingNanos >= watch.last().patience(PASSING).toNanos();
@@ -211,6 +217,9 @@ final class StandbyLag {
     if (record.stops(0) && record.stage() != Stage.REQUESTED && !record.isBy(clusterId)) {
       return "%s has taken over from this standby's primary; e2d follow follows it"
           .formatted(record.other());
+    }
+    if (preparing) {
+      return "this standby is far behind, and prepares to catch up by a restore";
     }
     Heartbeat heartbeat = watch.last();
     boolean far = behind.compareTo(heartbeat.patience(TOO_FAR)) > 0;

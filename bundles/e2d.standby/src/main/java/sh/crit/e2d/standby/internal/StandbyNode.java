@@ -48,6 +48,9 @@ interface StandbyNode {
   /** The directory for lists that an operator must see. */
   Path home();
 
+  /** The bytes that are free on the disk of the data directory. */
+  long freeBytes();
+
   /** A random ID for a takeover. */
   long newId();
 

@@ -61,6 +61,7 @@ final class TakeBackOrder {
             record.id(),
             null,
             0,
+            0,
             null);
     return new PreparedOrder(
         role.cluster() + " " + record.id() + " " + record.stage() + " " + doubts.size(),

@@ -160,6 +160,12 @@ final class TakeoverRun implements PreparedOrder.Action {
     if (standby.isEmpty()) {
       return false;
     }
+    long last = plan.heartbeat().revision();
+    if (Math.max(now.position().revision(), standby.get().drainsTo()) < last) {
+      parts.requireNoRestore(standby.get());
+      boolean unused = parts.set(now, standby.get().drainingTo(last));
+      return true;
+    }
     if (changes.step(now, standby.get(), true).isEmpty()) {
       Optional<ClusterRole.Divergence> found =
           ClusterRole.of(parts.state()).map(ClusterRole::divergence);
@@ -170,8 +176,7 @@ final class TakeoverRun implements PreparedOrder.Action {
       changes.requireComplete();
       return false;
     }
-    return now.position().revision() < plan.heartbeat().revision()
-        || plan.heartbeat().equals(lag.watch().last());
+    return now.position().revision() < last || plan.heartbeat().equals(lag.watch().last());
   }
 
   private void leave(String why) throws E2dException {

@@ -212,6 +212,7 @@ final class SimLife implements StandbyNode, Replication {
         () -> {
           // Verifying the backup takes its time.
           pause(world.random.nextInt(10_000));
+          region.verifying.run();
           List<String> unused = last.run();
           requireAlive();
           world.require(replaced.equals(region.etcd), "another cluster is replaced than planned");
@@ -225,6 +226,11 @@ final class SimLife implements StandbyNode, Replication {
   @Override
   public Path home() {
     return world.dir;
+  }
+
+  @Override
+  public long freeBytes() {
+    return region.freeBytes;
   }
 
   @Override

@@ -27,6 +27,10 @@ final class SimRegion {
 
   int leader;
   boolean records = true;
+  long freeBytes = Long.MAX_VALUE;
+
+  /** Runs while a node verifies a backup for a restore. */
+  Runnable verifying = () -> {};
 
   /** The last revision that its recorder was asked to store at once. */
   long flushed;

@@ -289,7 +289,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public void requireReady(List<NodeInfo> others, String backup) throws E2dException {
-    readiness.require(others, backup, () -> find(backup).bytes());
+    readiness.require(
+        others,
+        backup,
+        () -> Standbys.isFollowed(backup) ? backups().bytes(backup) : find(backup).bytes());
   }
 
   @Override
