@@ -122,7 +122,7 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "no backup that was read back holds what was written in the last day"
+          summary: "what was written in the last day is in no backup or changes that were read back"
       - alert: E2dBackupNone
         expr: max(e2d_backup_configured{job="e2d"}) == 1 unless on () max(e2d_backup_verified_time_seconds{job="e2d"})
         for: 1h

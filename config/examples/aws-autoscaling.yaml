@@ -16,6 +16,6 @@ discovery:
 
 # Credentials come from the instance's role, or from E2D_AWS_ACCESS_KEY and E2D_AWS_SECRET_KEY.
 snapshot:
-  interval: 5m
+  interval: auto
   file: s3://my-bucket/etcd/etcd.snapshot
   compression: gzip

@@ -10,7 +10,7 @@ discovery:
 
 snapshot:
   file: s3://backups/prod/etcd.snapshot
-  interval: 15m
+  interval: auto
   compression: zstd
   deltaInterval: 2s
   s3:

@@ -13,6 +13,6 @@ discovery:
     etcd-production: ""
 
 snapshot:
-  interval: 5m
+  interval: auto
   file: https://ams3.digitaloceanspaces.com/my-space/etcd/etcd.snapshot
   compression: gzip

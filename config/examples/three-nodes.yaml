@@ -20,6 +20,6 @@ discovery:
 #  caKey: /etc/e2d/pki/ca.key
 
 snapshot:
-  interval: 10m
+  interval: auto
   file: file:///mnt/shared/etcd/etcd.snapshot
   compression: gzip

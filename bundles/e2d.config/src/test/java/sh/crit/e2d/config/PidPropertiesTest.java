@@ -40,6 +40,7 @@ class PidPropertiesTest {
                 "cert",
                 "key",
                 "backupIntervalMillis",
+                "backupIntervalAuto",
                 "alertWebhook",
                 "alertFormat",
                 "alertCommand",

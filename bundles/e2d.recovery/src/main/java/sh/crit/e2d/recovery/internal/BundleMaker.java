@@ -125,7 +125,7 @@ final class BundleMaker implements RecoveryBundles {
   private BundleWriter collect(BundleSources.Maker node, Consumer<String> progress)
       throws E2dException {
     Snapshots.Target newest = sources.newest(progress);
-    prepare(newest.base().storedSize());
+    prepare(newest);
     Path store = work.resolve("store");
     Path published = store.resolve(RecoveryFiles.STORE_NAME);
     BackupView backup = sources.copy(published.toUri().toString(), progress);
@@ -150,14 +150,16 @@ final class BundleMaker implements RecoveryBundles {
     return BundleWriter.of(description, sources.configuration(), store);
   }
 
-  private void prepare(long storedSize) throws E2dException {
+  private void prepare(Snapshots.Target newest) throws E2dException {
     try {
       Files.createDirectories(work, Permissions.OWNER_DIRECTORY);
     } catch (IOException e) {
       throw BundleErrors.unwritable(work, e);
     }
-    // A store holds its newest backup twice.
-    long needed = 2 * storedSize + RESERVE;
+    // A store holds its newest backup twice, and changes may reach half its size.
+    long storedSize = newest.base().storedSize();
+    long changes = newest.revision() > newest.base().revision() ? storedSize / 2 : 0;
+    long needed = 2 * storedSize + changes + RESERVE;
     if (free.at(work) < needed) {
       throw BundleErrors.of(
           ErrorCode.STORAGE_UNUSABLE,

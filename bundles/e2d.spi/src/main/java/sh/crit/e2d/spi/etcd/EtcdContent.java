@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.etcd;
 
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,17 @@ public interface EtcdContent {
 
   /** The value of a key by a linearizable read; empty if there is no such key. */
   Optional<String> get(List<String> endpoints, String key, Duration deadline) throws E2dException;
+
+  /**
+   * Returns a number that grows with each change of users, roles or passwords, and when
+   * authentication is enabled or disabled. It is read from the file of an etcd that may be running,
+   * so it needs no rights in etcd, and may be a moment behind.
+   *
+   * @return 1 if none of them was ever changed; 0 if it is unknown
+   */
+  default long authVersion(Path database) throws E2dException {
+    return 0;
+  }
 
   /** A snapshot that is being received; must be closed. */
   interface Snapshot extends AutoCloseable {

@@ -45,6 +45,9 @@ public @interface WebConfig {
   @AttributeDefinition(description = "Between backups; 0 for none by schedule")
   long backupIntervalMillis() default 0;
 
+  @AttributeDefinition(description = "Whether snapshot.interval is auto")
+  boolean backupIntervalAuto() default false;
+
   @AttributeDefinition(
       description = "The URL that alerts are posted to",
       type = AttributeType.PASSWORD)

@@ -63,6 +63,7 @@ final class WebService implements Monitoring, AutoCloseable {
                 version,
                 files,
                 Duration.ofMillis(config.backupIntervalMillis()),
+                config.backupIntervalAuto(),
                 receivers(config),
                 Duration.ofMillis(config.alertAfterMillis())),
             clock);

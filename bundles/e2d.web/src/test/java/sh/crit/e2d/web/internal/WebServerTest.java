@@ -53,7 +53,8 @@ class WebServerTest {
     monitor =
         new Monitor(
             sources,
-            new Monitor.Setup("1.2.3", new NodeFiles(dir), Duration.ZERO, List.of(), Duration.ZERO),
+            new Monitor.Setup(
+                "1.2.3", new NodeFiles(dir), Duration.ZERO, false, List.of(), Duration.ZERO),
             InstantSource.system());
     monitor.start();
     PageAccess access = new PageAccess(new PageTokens(Optional::empty, "", InstantSource.system()));

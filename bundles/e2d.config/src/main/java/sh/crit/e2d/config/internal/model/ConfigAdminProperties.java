@@ -54,6 +54,7 @@ public final class ConfigAdminProperties {
     putGossip(from.get(Keys.LISTEN_GOSSIP));
     putWeb(from.get(Keys.LISTEN_WEB));
     put(Pid.SNAPSHOT, "intervalAuto", from.get(Keys.SNAPSHOT_INTERVAL).auto());
+    put(Pid.WEB, "backupIntervalAuto", from.get(Keys.SNAPSHOT_INTERVAL).auto());
     Timers timers = from.timers();
     put(Pid.VITALS, "quotaBytes", from.quotaBytes());
     put(Pid.VITALS, "heartbeatMillis", timers.heartbeatMillis());

@@ -190,6 +190,7 @@ final class RestoreOrder {
             + backup.id()
             + " of "
             + backup.time()
+            + (backup.id().contains("@") ? " with the changes after it" : "")
             + (isKnown ? ", revision " + backup.revision() + ", " + backup.bytes() + " bytes" : "")
             + (backup.verified() ? "" : ", not verified"));
     if (!backup.problem().isEmpty()) {

@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.core.internal.engine.Restorer;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
@@ -46,6 +49,9 @@ public final class RestoreReadiness implements AutoCloseable {
    * thread.
    */
   private static final int MAX_CHECKS = 2;
+
+  /** The last revision in the ID of a backup, or of a state after it. */
+  private static final Pattern REVISION = Pattern.compile("(?:@|Z-)(\\d{1,18})(?:-\\w{8})?$");
 
   private final Questions questions;
   private final Semaphore checkSlots = new Semaphore(MAX_CHECKS);
@@ -99,8 +105,8 @@ public final class RestoreReadiness implements AutoCloseable {
             unused -> checked("", () -> newest.get().map(o -> o.id() + " " + o.time()).orElse("")));
   }
 
-  /** The ID of the newest backup of each node that reports one after a time. */
-  Map<NodeInfo, String> newerThan(Instant time, List<NodeInfo> others) {
+  /** The ID of the newest backup of each node that reports a later state than this one. */
+  Map<NodeInfo, String> newerThan(Restorer.Known chosen, List<NodeInfo> others) {
     Map<NodeInfo, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
     others.forEach(o -> replies.put(o, questions.ask(o, NEWEST, "", NEWEST_TIMEOUT)));
     Map<NodeInfo, String> newest = new LinkedHashMap<>();
@@ -111,11 +117,19 @@ public final class RestoreReadiness implements AutoCloseable {
           if (told.outcome() == Outcome.ANSWERED
               && words.length == 2
               && words[1].matches("\\d{1,18}")
-              && Long.parseLong(words[1]) > time.toEpochMilli()) {
+              && isNewer(words[0], Long.parseLong(words[1]), chosen)) {
             newest.put(node, words[0]);
           }
         });
     return newest;
+  }
+
+  /** Changes can lead a day beyond the time of their backup, so with them the revision decides. */
+  private static boolean isNewer(String id, long millis, Restorer.Known chosen) {
+    Matcher named = REVISION.matcher(id);
+    return (id.contains("@") || chosen.id().contains("@")) && chosen.revision() > 0 && named.find()
+        ? Long.parseLong(named.group(1)) > chosen.revision()
+        : millis > Instant.parse(chosen.time()).toEpochMilli();
   }
 
   private String answer(Probe own, String backup) throws E2dException {

@@ -251,7 +251,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   public List<String> newerElsewhere(List<NodeInfo> others, Known chosen) {
     List<String> lines = new ArrayList<>();
     readiness
-        .newerThan(Instant.parse(chosen.time()), others)
+        .newerThan(chosen, others)
         .forEach(
             (node, id) -> {
               if (!isSeen(id)) {

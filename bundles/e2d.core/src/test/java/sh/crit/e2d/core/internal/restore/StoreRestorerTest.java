@@ -208,6 +208,15 @@ class StoreRestorerTest {
             "n3 has newer backups, up to b2, that this node cannot see: run the command there to"
                 + " use them"),
         told);
+
+    replies.put("n2", new Reply(Outcome.ANSWERED, "19700101T000001Z-2-0000000a@9 1000"));
+    replies.put("n3", new Reply(Outcome.ANSWERED, "19700101T000003Z-7-0000000b 3000"));
+    Restorer.Known changed = new Restorer.Known("b1@8", chosen.time(), 8, 6, true);
+    assertEquals(
+        List.of("n2"),
+        restorer().newerElsewhere(others, changed).stream()
+            .map(line -> line.substring(0, 2))
+            .toList());
   }
 
   /**

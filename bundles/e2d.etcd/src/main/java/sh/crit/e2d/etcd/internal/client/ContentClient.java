@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.maintenance.HashKVResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.etcd.internal.data.AuthReader;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdContent.Proof;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
@@ -75,6 +77,11 @@ final class ContentClient implements EtcdContent {
       }
       throw e;
     }
+  }
+
+  @Override
+  public long authVersion(Path database) throws E2dException {
+    return AuthReader.version(database);
   }
 
   @Override

@@ -34,6 +34,8 @@ public record Listing(
           .thenComparing(e -> e.problem().isEmpty())
           .thenComparing(e -> e.origin().timeline().number())
           .thenComparing(e -> e.origin().revision())
+          // A change of users has no revision, and the clocks of the nodes may differ.
+          .thenComparing(e -> e.origin().index())
           .thenComparing(Entry::time);
 
   public Listing {

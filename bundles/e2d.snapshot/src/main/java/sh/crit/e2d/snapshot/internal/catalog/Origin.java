@@ -9,6 +9,8 @@ package sh.crit.e2d.snapshot.internal.catalog;
  * @param index the raft index right before
  * @param etcdVersion of the member
  * @param node the name of the node that made it
+ * @param authVersion of the users and roles right before; see {@link
+ *     sh.crit.e2d.spi.etcd.EtcdContent#authVersion}
  */
 public record Origin(
     long clusterId,
@@ -17,10 +19,31 @@ public record Origin(
     long index,
     String etcdVersion,
     String node,
-    Timeline timeline) {
+    Timeline timeline,
+    long authVersion) {
   public static final Origin UNKNOWN = new Origin(0, 0, 0, 0, "", "", new Timeline(0, false, 0));
 
+  public Origin(
+      long clusterId,
+      long revision,
+      long term,
+      long index,
+      String etcdVersion,
+      String node,
+      Timeline timeline) {
+    this(clusterId, revision, term, index, etcdVersion, node, timeline, 0);
+  }
+
+  public Origin withAuth(long version) {
+    return new Origin(clusterId, revision, term, index, etcdVersion, node, timeline, version);
+  }
+
+  /** Whether users or roles may have changed since. Without a version, any that exist may have. */
+  public boolean lacksAuth(long current) {
+    return current != 0 && current != Math.max(1, authVersion);
+  }
+
   public Origin on(Timeline other) {
-    return new Origin(clusterId, revision, term, index, etcdVersion, node, other);
+    return new Origin(clusterId, revision, term, index, etcdVersion, node, other, authVersion);
   }
 }

@@ -74,6 +74,11 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
         .orElse(new OwnMember.Position(base.origin().term(), base.origin().index(), reach()));
   }
 
+  /** Returns the size of its changes before compression. */
+  public long bytes() {
+    return chunks.stream().mapToLong(Chunk::bytes).sum();
+  }
+
   public boolean leads() {
     return !chunks.isEmpty();
   }

@@ -26,6 +26,9 @@ final class ChainChoice {
   /** How soon backups by other nodes are noticed. */
   private static final Duration SEARCH = Duration.ofMinutes(1);
 
+  /** Requests cost money, and while nothing is written a new backup has no changes to get. */
+  private static final Duration IDLE_SEARCH = Duration.ofMinutes(15);
+
   private final Recorder.Sources sources;
   private final InstantSource clock;
   private final ChainRecording.RecentTimes times;
@@ -34,6 +37,7 @@ final class ChainChoice {
   private final ChainEnds ends;
   private String abandoned = ""; // the backup whose chain has failed last
   private Instant searched = Instant.EPOCH;
+  private boolean written; // since the last search
   private volatile boolean searchWanted;
 
   ChainChoice(
@@ -55,9 +59,12 @@ final class ChainChoice {
     searchWanted = true;
   }
 
-  boolean isSearchDue() {
+  boolean isSearchDue(ChainWatch watch) {
+    written |= watch.isDue() || watch.next().isPresent();
     Instant now = clock.instant();
-    return searchWanted || now.isAfter(searched.plus(SEARCH)) || now.isBefore(searched);
+    return searchWanted
+        || now.isAfter(searched.plus(written ? SEARCH : IDLE_SEARCH))
+        || now.isBefore(searched);
   }
 
   /**
@@ -66,6 +73,7 @@ final class ChainChoice {
   void beginSearch() {
     searched = clock.instant();
     searchWanted = false;
+    written = false;
   }
 
   /** The chain of this backup is not continued once there is a newer backup. */

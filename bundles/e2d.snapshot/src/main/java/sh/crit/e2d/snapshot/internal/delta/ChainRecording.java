@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
@@ -231,6 +232,13 @@ final class ChainRecording {
     if (leases.size() > MOST_LEASES) {
       leases.clear();
     }
+  }
+
+  /** Stores the pending changes like {@link #flush}, and reads them back. */
+  void flushVerified(Catalog catalog, Recorder.Sources sources) throws E2dException {
+    String object = catalog.names().chunk(new Place(base.id(), number + 1, reach + 1));
+    flush(catalog, sources.chunks(), sources.member().position());
+    sources.chains().readBack(catalog, object, tip);
   }
 
   boolean idle() {

@@ -153,7 +153,7 @@ final class ChainWatch implements AutoCloseable {
   }
 
   void store(Catalog catalog) throws E2dException {
-    chain.flush(catalog, sources.chunks(), sources.member().position());
+    chain.flushVerified(catalog, sources);
   }
 
   /**

@@ -80,6 +80,20 @@ public final class Chains {
     return known.containsKey(new Key(object.name(), object.version()));
   }
 
+  /** Reads a chain from the store again, because a chunk can decay without a new version. */
+  public Chain reread(Catalog catalog, Entry base) throws E2dException {
+    known.keySet().removeIf(key -> key.name().startsWith(catalog.names().changes(base.id())));
+    return follow(catalog, base);
+  }
+
+  /** Reads back a chunk that was just written. Following its chain does not read it again. */
+  void readBack(Catalog catalog, String object, String sha256) throws E2dException {
+    Optional<StoredObject> stored = catalog.store().find(object);
+    if (stored.isEmpty() || !read(catalog, stored.get()).sha256().equals(sha256)) {
+      throw damaged(catalog, object, "the store does not return what was written");
+    }
+  }
+
   /** Whether an error tells that a chain ends at a damaged chunk. */
   public static boolean isBreak(E2dException e) {
     return e.code() == ErrorCode.SNAPSHOT_DAMAGED && e.operation().equals(OPERATION);

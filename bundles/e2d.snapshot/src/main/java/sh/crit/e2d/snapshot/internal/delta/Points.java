@@ -152,7 +152,7 @@ public final class Points {
    *
    * @param now whether to omit changes that cannot be read at the moment too
    */
-  private Optional<Chain> readable(Catalog catalog, Listing listing, Entry base, boolean now)
+  public Optional<Chain> readable(Catalog catalog, Listing listing, Entry base, boolean now)
       throws E2dException {
     try {
       return Optional.of(after(catalog, listing, base));

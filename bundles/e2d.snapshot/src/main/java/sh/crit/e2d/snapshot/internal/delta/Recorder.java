@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -37,6 +38,9 @@ public final class Recorder {
   private String lastProblem = "";
   private boolean etcdFailed; // since the last good turn
   private volatile boolean restart;
+  private volatile Consumer<String> loss = line -> {};
+  private String storedAfter = ""; // the backup of the last report
+  private long storedUpTo;
   private long failedAt = -1; // the stored revision when a turn last failed
 
   /**
@@ -72,6 +76,11 @@ public final class Recorder {
     this.requests =
         new BackupRequests(clock, times, waiting, backupWanted, why -> listener.accept("", why));
     this.choice = new ChainChoice(sources, clock, times, waiting, requests);
+  }
+
+  /** Tells a listener in one line when the store has lost changes. Any thread. */
+  public void onLoss(Consumer<String> listener) {
+    this.loss = listener;
   }
 
   /** Makes the next turn look for a new backup. Any thread. */
@@ -146,6 +155,7 @@ public final class Recorder {
       }
       beginning = base.get().id();
       Chain chain = ends.whole(catalog, base.get());
+      noticeLoss(chain);
       session = Optional.of(choice.open(catalog, listing, chain));
       reach.reached(session.get().restorable().stored());
       if (sources.chunks().hasOtherFormThan(base.get())) {
@@ -158,9 +168,21 @@ public final class Recorder {
     }
   }
 
+  /** A chain that has lost its last chunks looks whole. Only who has stored them can tell. */
+  private void noticeLoss(Chain chain) {
+    if (chain.base().id().equals(storedAfter) && chain.reach() < storedUpTo) {
+      String what =
+          "the store has lost the changes from revision %s to %s after backup %s, so a full backup is made"
+              .formatted(chain.reach() + 1, storedUpTo, storedAfter);
+      storedAfter = "";
+      LOG.warn("{}", what);
+      loss.accept(what);
+    }
+  }
+
   private void record(ChainWatch watch) throws E2dException {
     watch.collect(watch.next().isPresent() ? shortly() : interval, reach::wanted);
-    boolean search = choice.isSearchDue();
+    boolean search = choice.isSearchDue(watch);
     if (!watch.isDue() && !search && watch.next().isEmpty()) {
       report(watch.restorable());
       return;
@@ -193,6 +215,8 @@ public final class Recorder {
 
   private void report(ChainRecording current) {
     etcdFailed = false;
+    storedAfter = current.base().id();
+    storedUpTo = current.stored();
     reach.reached(current.stored());
     listener.accept(current.summary(), "");
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
+import sh.crit.e2d.snapshot.internal.delta.Chain;
+import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
@@ -57,6 +60,7 @@ public final class BackupMaker {
   private final BackupReader reader;
   private final Publisher publisher;
   private final OtherHistory otherHistory;
+  private final FullBackupRule rule;
   private final InstantSource clock;
   private final IntSupplier random;
   private volatile LongConsumer begins = revision -> {};
@@ -82,6 +86,7 @@ public final class BackupMaker {
     this.reader = new BackupReader(cipher, settings.caKey());
     this.publisher = new Publisher(reader, this::marker, clock);
     this.otherHistory = new OtherHistory(member, points, clock);
+    this.rule = new FullBackupRule(settings, member, clock);
     this.clock = clock;
     this.random = random;
   }
@@ -93,6 +98,8 @@ public final class BackupMaker {
 
   /** Why a backup is made. */
   public enum Occasion {
+    /** Only if the last backup and the changes after it no longer do. */
+    IF_DUE,
     SCHEDULED,
     /** Somebody wants one, or is about to change the cluster. */
     ORDERED,
@@ -103,17 +110,23 @@ public final class BackupMaker {
   /**
    * The result.
    *
-   * @param entry the backup with the current state
+   * @param entry the backup that has the current state, or whose changes lead to it
    * @param fresh whether it was made now, because something had changed
    * @param unpublished why the newest backup is not at the published name, one line; or empty
    * @param incident a message for the operator about the cluster, one line; or empty
+   * @param storedUntil the time of the last stored change, if later ones are still on their way
    */
-  public record Made(Entry entry, boolean fresh, String unpublished, String incident) {}
+  public record Made(
+      Entry entry,
+      boolean fresh,
+      String unpublished,
+      String incident,
+      Optional<Instant> storedUntil) {}
 
   /**
    * Makes a backup, unless the newest one of this cluster has the current state and this node can
    * read it. An ordered one is also made after changes that leave the revision as it is, such as
-   * those of users and roles.
+   * those of leases.
    *
    * @param before the content of the store, read before the member is asked
    */
@@ -123,37 +136,90 @@ public final class BackupMaker {
     EtcdCluster.MemberStatus source = member.status();
     majority.requireUncontradicted(source.memberId());
     Optional<Entry> own = before.newestOf(source.clusterId());
-    long stored = own.isPresent() ? points.reach(catalog, before, own.get()) : 0;
+    Optional<Chain> chain =
+        own.isPresent() ? points.readable(catalog, before, own.get(), true) : Optional.empty();
+    long stored = chain.map(Chain::reach).orElse(own.map(e -> e.origin().revision()).orElse(0L));
     Origin now = upToDate(catalog, stored);
     Optional<String> keyId = backup.keyId(settings.form(), settings.caKey());
-    Optional<OwnMember.Lineage> unchanged =
-        own.filter(e -> isAll(e, now, keyId)).map(e -> lineage(e, now));
-    boolean otherKeys =
-        unchanged.equals(Optional.of(OwnMember.Lineage.OTHER))
-            && !majority.isUnconfirmable(own.get(), source.memberId());
-    boolean wentBack = (now.revision() < stored || otherKeys) && !majority.findsDifference();
+    Optional<Entry> usable = own.filter(e -> isUsable(e, keyId));
+    boolean wentBack =
+        (now.revision() < stored || hasOtherKeys(usable, now, source.memberId()))
+            && !majority.findsDifference();
     Timeline timeline =
         NextTimeline.of(this::marker, before, now, wentBack, replacing, clock.instant());
-    boolean same = own.filter(e -> e.origin().timeline().equals(timeline)).isPresent();
     boolean fresh =
-        !same
-            || own.get().newerVersion().isPresent()
-            || !unchanged.equals(Optional.of(OwnMember.Lineage.SAME))
-            || showsLife(before, own.get())
-            || (occasion != Occasion.SCHEDULED && own.get().origin().index() != now.index())
-            || !isThere(catalog.store(), own.get());
-    String incident = wentBack ? olderDataIncident(own.get(), stored, now) : "";
+        usable.filter(e -> e.origin().timeline().equals(timeline)).isEmpty()
+            || (occasion == Occasion.IF_DUE
+                ? isDue(before, chain, now)
+                : hasChanged(own.get(), now, occasion))
+            || needsRenewal(catalog, before, own.get(), now);
+    String incident =
+        wentBack
+            ? olderDataIncident(own.get(), stored, now)
+            : damageIncident(chain.filter(c -> fresh));
     Entry entry =
         fresh
             ? store(catalog, now.on(timeline), source.memberId(), own.isEmpty(), progress)
-            : reuse(own.get(), progress);
+            : reuse(own.get(), now, progress);
+    warnOfDoubts(entry, progress);
+    Optional<Instant> storedUntil =
+        chain.filter(c -> !fresh && stored < now.revision()).flatMap(c -> c.time(stored));
+    return new Made(entry, fresh, publish(catalog, replacing, progress), incident, storedUntil);
+  }
+
+  private boolean hasOtherKeys(Optional<Entry> last, Origin now, long memberId)
+      throws E2dException {
+    return last.filter(e -> isAtRevisionOf(e, now, OwnMember.Lineage.OTHER)).isPresent()
+        && !majority.isUnconfirmable(last.get(), memberId);
+  }
+
+  private boolean isAtRevisionOf(Entry last, Origin now, OwnMember.Lineage history) {
+    return last.origin().revision() == now.revision() && lineage(last, now) == history;
+  }
+
+  private boolean hasChanged(Entry last, Origin now, Occasion occasion) {
+    return !isAtRevisionOf(last, now, OwnMember.Lineage.SAME)
+        || (occasion != Occasion.SCHEDULED && last.origin().index() != now.index());
+  }
+
+  private boolean isDue(Listing before, Optional<Chain> chain, Origin now) throws E2dException {
+    if (chain.isEmpty()
+        || now.revision() < chain.get().reach()
+        || isAtRevisionOf(chain.get().base(), now, OwnMember.Lineage.OTHER)) {
+      return true;
+    }
+    Optional<String> reason = rule.reason(before, chain.get(), now);
+    reason.ifPresent(why -> LOG.info("a full backup is due, because {}", why));
+    return reason.isPresent();
+  }
+
+  /** Whether a new backup is needed although no key may have changed. */
+  private boolean needsRenewal(Catalog catalog, Listing before, Entry last, Origin now)
+      throws E2dException {
+    if (last.origin().lacksAuth(now.authVersion())) {
+      LOG.info("a full backup is due, because the last one may have other users or roles");
+      return true;
+    }
+    return last.newerVersion().isPresent()
+        || showsLife(before, last)
+        || !isThere(catalog.store(), last);
+  }
+
+  private static String damageIncident(Optional<Chain> replaced) {
+    return replaced
+        .flatMap(Chain::broken)
+        .filter(Chains::isBreak)
+        .map(why -> why.getMessage() + "; a new backup has the current state")
+        .orElse("");
+  }
+
+  private void warnOfDoubts(Entry entry, Consumer<String> progress) {
     majority.warnIfDisputed(entry, progress);
-    if (timeline.beside()) {
+    if (entry.origin().timeline().beside()) {
       progress.accept(
           "restores use the backups of another cluster in this store, not this one; to change"
               + " that: e2d snapshot --replace-newer");
     }
-    return new Made(entry, fresh, publish(catalog, replacing, progress), incident);
   }
 
   /**
@@ -163,10 +229,13 @@ public final class BackupMaker {
     return otherHistory.warning(catalog, listing);
   }
 
-  private Entry reuse(Entry last, Consumer<String> progress) {
+  private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
     progress.accept(
         "revision " + last.origin().revision() + " is in backup " + last.id() + " already");
-    majority.compareLater(last);
+    // An agreement on later data says nothing about a value that was overwritten since.
+    if (last.origin().revision() == now.revision()) {
+      majority.compareLater(last);
+    }
     return last;
   }
 
@@ -256,7 +325,7 @@ public final class BackupMaker {
    */
   private Origin upToDate(Catalog catalog, long stored) throws E2dException {
     boolean all = member.catchUp();
-    Origin now = member.origin();
+    Origin now = member.origin().withAuth(member.authVersion(settings.files().database()));
     if (all || now.revision() >= stored) {
       return now;
     }
@@ -270,12 +339,9 @@ public final class BackupMaker {
             .formatted(url, stored, now.revision()));
   }
 
-  /**
-   * Whether the backup contains all revisions in the configured format. If not, a new one is made.
-   */
-  private boolean isAll(Entry own, Origin now, Optional<String> keyId) {
-    return own.origin().revision() == now.revision()
-        && own.verified().isPresent()
+  /** Whether the backup is verified and in the configured format. If not, a new one is made. */
+  private boolean isUsable(Entry own, Optional<String> keyId) {
+    return own.verified().isPresent()
         && own.seal().isPresent() == settings.form().encrypted()
         && own.report().isPadded() == settings.form().padded()
         && !own.hasOtherKey(keyId);

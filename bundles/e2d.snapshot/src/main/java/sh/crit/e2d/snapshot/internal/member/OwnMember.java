@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.member;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +83,16 @@ public record OwnMember(
         status.version(),
         node.get(),
         Timeline.FIRST);
+  }
+
+  /** Returns the version of its users and roles; 0 if its file does not tell now. */
+  public long authVersion(Path database) {
+    try {
+      return content.authVersion(database);
+    } catch (E2dException e) {
+      LOG.debug("changes of users and roles cannot be noticed now", e);
+      return 0;
+    }
   }
 
   /** Makes it apply all committed entries; returns false without a quorum. */

@@ -42,9 +42,6 @@ import sh.crit.e2d.spi.vitals.DataComparison;
 public final class BackupNode {
   private static final Logger LOG = LoggerFactory.getLogger(BackupNode.class);
 
-  /** Gives a node that has just become the leader time for other work. */
-  private static final Duration BEFORE_FIRST = Duration.ofSeconds(5);
-
   /** How soon every node notices what others did to the store. */
   private static final Duration LOOK = Duration.ofMinutes(5);
 
@@ -72,7 +69,7 @@ public final class BackupNode {
   private final Optional<RecordingLoop> recording;
   private final Optional<RecordingCheck> check;
   private final List<Schedule> schedules = new CopyOnWriteArrayList<>();
-  private volatile Runnable backupWanted = () -> {};
+  private final LeaderBackups leader;
 
   /**
    * The services that it uses.
@@ -124,6 +121,7 @@ public final class BackupNode {
         new SnapshotService.Tools(
             maker(points, parts, cores),
             reader,
+            chains,
             pruner,
             tester,
             new Copier(
@@ -131,6 +129,7 @@ public final class BackupNode {
             new Unpacker(fetcher, points, parts.restore(), member, random::nextInt));
     service = new SnapshotService(known, tools, timing);
     offers = new BackupOffers(known, encrypted, pruner, fetcher, points, majority.marks());
+    leader = new LeaderBackups(settings, service, member, recorder);
     repair = repair();
     replication = new StandbyStores(settings, parts.stores(), chunks, offers, recorder, timing);
   }
@@ -146,8 +145,8 @@ public final class BackupNode {
 
   private BackupRepair repair() {
     Optional<Schedule.Work> backUp =
-        settings.interval().isZero() ? Optional.empty() : Optional.of(this::backUp);
-    return new BackupRepair(majority, service, leads, backUp, timing);
+        settings.interval().isZero() ? Optional.empty() : Optional.of(leader::now);
+    return new BackupRepair(majority, service, leads, backUp, settings.auto(), timing);
   }
 
   /** The changes of a member that differs may be as wrong as its backups. */
@@ -185,8 +184,13 @@ public final class BackupNode {
     if (interval.isZero()) {
       return Optional.empty();
     }
-    return Optional.of(
-        new Recorder(interval, sources, timing, () -> backupWanted.run(), status::recorded));
+    Recorder made = new Recorder(interval, sources, timing, () -> leader.soon(), status::recorded);
+    made.onLoss(
+        what -> {
+          status.happened(what);
+          leader.soon();
+        });
+    return Optional.of(made);
   }
 
   private final class Remedies implements RecordingCheck.Remedies {
@@ -201,7 +205,7 @@ public final class BackupNode {
 
     private void backUpNow() {
       if (leads.getAsBoolean()) {
-        backupWanted.run();
+        leader.soon();
       } else if (running.compareAndSet(false, true)) {
         try {
           service.makeScheduled(Topic.FOLLOWER, line -> LOG.debug("backup: {}", line));
@@ -246,14 +250,12 @@ public final class BackupNode {
     repair.start();
     glanceSoon();
     if (!settings.interval().isZero()) {
-      Job job =
-          new Job("backup", settings.interval(), BEFORE_FIRST, leads, this::backUp, status::next);
-      backupWanted = schedule(job)::soon;
+      leader.start(this::schedule, leads, status);
       recording.ifPresent(RecordingLoop::start);
       check.ifPresent(RecordingCheck::start);
     }
     FollowerBackups followerBackups =
-        new FollowerBackups(service, status, member, settings, timing);
+        new FollowerBackups(service, status, member, check, settings, timing);
     Schedule.Work read = () -> checkStore(followerBackups);
     schedule(
         new Job("check of the backups", LOOK, BEFORE_FIRST_LOOK, () -> true, read, time -> {}));
@@ -290,11 +292,6 @@ public final class BackupNode {
     }
   }
 
-  private void backUp() throws E2dException {
-    service.makeScheduled(Topic.BACKUP, line -> LOG.debug("backup: {}", line));
-    recorder.ifPresent(Recorder::noteNewBackup);
-  }
-
   /**
    * Reads the store, for the status. The leader's node makes a backup at once if a restore would
    * not use one of this cluster, as when the store was emptied or a copy of the cluster uses it.
@@ -317,7 +314,7 @@ public final class BackupNode {
     }
     followerBackups.rest();
     if (listing.lacksBackupOf(member.status().clusterId())) {
-      backupWanted.run();
+      leader.soon();
     }
   }
 

@@ -34,6 +34,7 @@ final class BackupRepair implements DataComparison.Listener {
   private final SnapshotService service;
   private final BooleanSupplier leads;
   private final Optional<Schedule.Work> backUp;
+  private final boolean auto;
   private final Timing timing;
   private final AtomicBoolean replacing = new AtomicBoolean();
 
@@ -42,13 +43,16 @@ final class BackupRepair implements DataComparison.Listener {
 
   /**
    * @param backUp makes the leader's backup; empty if backups are made only by order
+   * @param auto whether restores rely on changes that the member may have recorded hours ago
    */
   BackupRepair(
       MajorityCheck majority,
       SnapshotService service,
       BooleanSupplier leads,
       Optional<Schedule.Work> backUp,
+      boolean auto,
       Timing timing) {
+    this.auto = auto;
     this.majority = majority;
     this.service = service;
     this.leads = leads;
@@ -123,10 +127,10 @@ final class BackupRepair implements DataComparison.Listener {
     }
   }
 
-  /** Whether marks have set this node's store back, and nobody has made up for that. */
+  /** Whether this node's store has marks or doubtful changes, and nobody has made up for that. */
   private boolean lacksBackup(Instant since) throws E2dException {
     Listing listing = service.refreshStatus();
-    return listing.entries().stream().anyMatch(Entry::isContradicted)
+    return (auto || listing.entries().stream().anyMatch(Entry::isContradicted))
         && listing
             .verifiedOf(majority.member().status().clusterId())
             .filter(e -> e.time().isAfter(since))

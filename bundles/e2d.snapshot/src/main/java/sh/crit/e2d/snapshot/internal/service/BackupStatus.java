@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.snapshot.internal.make.FullBackupRule;
 
 /** The state of backups, without reading the store. Safe for several threads. */
 final class BackupStatus {
@@ -26,6 +27,7 @@ final class BackupStatus {
 
   private final String url;
   private final Duration interval;
+  private final boolean auto;
   private final InstantSource clock;
   private BackupView newest;
   private Optional<Instant> proven = Optional.empty();
@@ -38,9 +40,10 @@ final class BackupStatus {
   private String overdueChanges = "";
   private Optional<Instant> nextTime = Optional.empty();
 
-  BackupStatus(String url, Duration interval, InstantSource clock) {
+  BackupStatus(String url, Duration interval, boolean auto, InstantSource clock) {
     this.url = url;
     this.interval = interval;
+    this.auto = auto;
     this.clock = clock;
   }
 
@@ -88,9 +91,13 @@ final class BackupStatus {
     return problem.isEmpty() && topic == Topic.CHANGES ? overdueChanges : problem;
   }
 
-  /** Records that the newest backup contains everything up to that time. */
+  /** Records that the newest backup and its changes contain everything up to that time. */
   synchronized void confirmed(Instant then) {
-    current = Optional.of(then);
+    Instant now = clock.instant();
+    current =
+        current
+            .filter(time -> time.isAfter(then) && !time.isAfter(now))
+            .or(() -> Optional.of(then));
   }
 
   /** Reports an incident for a day. */
@@ -144,12 +151,21 @@ final class BackupStatus {
         url,
         newest,
         why,
-        written(nextTime),
+        written(nextTime.map(this::nextBackup)),
         reach,
         written(proven),
         written(upToDate()),
         warnings(now, progressing).size(),
         overdueChanges.isEmpty() ? "" : Topic.CHANGES.begins + overdueChanges);
+  }
+
+  /** With {@code auto}, most turns only check the changes, and just the daily backup is certain. */
+  private Instant nextBackup(Instant turn) {
+    return proven
+        .filter(time -> auto && problem(Topic.BACKUP).isEmpty())
+        .map(time -> time.plus(FullBackupRule.lifetime(interval)))
+        .filter(turn::isBefore)
+        .orElse(turn);
   }
 
   /** Returns the time of the newest backup, which another node may have made. */
@@ -201,7 +217,9 @@ final class BackupStatus {
   }
 
   private String overdue() {
-    return url + ": a backup has been overdue for more than " + LATE + " intervals";
+    return auto
+        ? url + ": the regular check of the backup and its changes is overdue"
+        : url + ": a backup has been overdue for more than " + LATE + " intervals";
   }
 
   private String age(Instant now) {

@@ -8,6 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
@@ -31,11 +32,15 @@ final class FollowerBackups {
   private final SnapshotService service;
   private final BackupStatus status;
   private final OwnMember member;
+  private final Optional<RecordingCheck> check;
   private final BackupSettings settings;
   private final Timing timing;
 
   /** The newest backup at the last look; empty before the first. */
   private Optional<String> last = Optional.empty();
+
+  /** The revision that it reached then, with the changes that count. */
+  private long reached;
 
   /** When that was new, or had all changes. */
   private Duration since = Duration.ZERO;
@@ -47,8 +52,10 @@ final class FollowerBackups {
       SnapshotService service,
       BackupStatus status,
       OwnMember member,
+      Optional<RecordingCheck> check,
       BackupSettings settings,
       Timing timing) {
+    this.check = check;
     this.service = service;
     this.status = status;
     this.member = member;
@@ -72,6 +79,7 @@ final class FollowerBackups {
       BackupView made =
           service.makeScheduled(Topic.FOLLOWER, line -> LOG.debug("backup: {}", line));
       last = Optional.of(made.id());
+      reached = made.revision();
       since = begin;
     }
   }
@@ -86,13 +94,35 @@ final class FollowerBackups {
     EtcdCluster.MemberStatus now = member.status();
     Optional<Entry> newest = listing.verifiedOf(now.clusterId());
     String id = newest.map(Entry::id).orElse("");
-    boolean all = newest.filter(e -> e.origin().revision() == now.revision()).isPresent();
-    if (all || !last.equals(Optional.of(id))) {
+    long before = reached;
+    reached = newest.map(this::reach).orElse(0L);
+    boolean all = newest.isPresent() && reached == now.revision();
+    boolean follows = (all || reached > before) && !lacksAuth(newest.orElseThrow());
+    if (all && follows && settings.auto()) {
+      status.confirmed(timing.instant());
+    }
+    if (follows || !last.equals(Optional.of(id))) {
       last = Optional.of(id);
       since = timing.elapsed();
       return false;
     }
     return timing.elapsed().minus(since).compareTo(timeout(newest)) >= 0;
+  }
+
+  /** The check of the recording knows the changes, so the store is not asked again. */
+  private long reach(Entry backup) {
+    return check
+        .filter(any -> settings.auto())
+        .map(RecordingCheck::stored)
+        .filter(stored -> stored.backup().filter(e -> e.id().equals(backup.id())).isPresent())
+        .map(StoredReach::revision)
+        .orElse(backup.origin().revision());
+  }
+
+  /** A leader's node of an earlier version notes no users, and that must not cause backups here. */
+  private boolean lacksAuth(Entry backup) {
+    return backup.origin().authVersion() != 0
+        && backup.origin().lacksAuth(member.authVersion(settings.files().database()));
   }
 
   private Duration timeout(Optional<Entry> newest) {

@@ -23,7 +23,7 @@ record KnownStore(
     InstantSource clock) {
   static KnownStore of(String url, Stores stores, BackupSettings settings, InstantSource clock) {
     UsedStores used = new UsedStores(settings.files().seenBackups(), url);
-    BackupStatus status = new BackupStatus(url, settings.interval(), clock);
+    BackupStatus status = new BackupStatus(url, settings.interval(), settings.auto(), clock);
     return new KnownStore(
         url, stores, new CatalogCache(), used, status, settings.form().encrypted(), clock);
   }

@@ -23,7 +23,9 @@ import sh.crit.e2d.spi.notice.Loop;
 /**
  * Finds out whether changes are stored, without relying on any recorder: it notes a revision of
  * etcd, and expects it in the store within the promised time. Every node does this, so that it is
- * also noticed when nobody records. The store is not asked while nothing is written.
+ * also noticed when nobody records. The store is not asked while nothing is written. With {@code
+ * auto}, the leader's node does not ask for what its recorder has read back, because its regular
+ * check of the backups does.
  *
  * <p>A full backup stores the missing changes, but does not end the warning: the next change would
  * be as late. Only recorded changes do, or a recorder that has nothing left to record.
@@ -43,6 +45,11 @@ final class RecordingCheck implements AutoCloseable {
   /** How long a recorder or a question may make no progress before it has to begin again. */
   static final Duration STUCK = Duration.ofMinutes(2);
 
+  /**
+   * With {@code auto}, how often other nodes than the leader's ask the store, which costs money.
+   */
+  private static final Duration FOLLOWER_PAUSE = Duration.ofMinutes(1);
+
   private static final String NAME = "the check of the recording";
   private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
 
@@ -59,8 +66,14 @@ final class RecordingCheck implements AutoCloseable {
   private long cluster;
   private long seen;
 
-  /** A revision at which this node's folder was found to be its own. */
+  /** A revision at which this node's folder was found to be its own, or that it has recorded. */
   private long excused;
+
+  /** How far the changes reached at the last look since this node has led; 0 before the first. */
+  private long followed;
+
+  /** Whether changes have arrived since this node has led, so that the folder is not its own. */
+  private boolean othersRecord;
 
   private boolean leader;
   private StoredReach stored = new StoredReach(Optional.empty(), 0);
@@ -118,6 +131,11 @@ final class RecordingCheck implements AutoCloseable {
     loop.repeatOn(timing::after, TICK, this::tick, TICK);
   }
 
+  /** Returns what the store had when it was last asked. */
+  synchronized StoredReach stored() {
+    return stored;
+  }
+
   private Duration tick() {
     if (!asking.get()) {
       timing.after(Duration.ZERO, this::askOnce);
@@ -163,8 +181,9 @@ final class RecordingCheck implements AutoCloseable {
   private void compareWithStore(MemberStatus now, Awaited due) {
     try (Catalog catalog = questions.open()) {
       Listing listing = catalog.listing();
-      if (now.leaderId() == now.memberId() || isShared(listing, now)) {
-        found(now, due, StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision()));
+      StoredReach reach = StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision());
+      if (now.leaderId() == now.memberId() || getsChanges(reach, due) || isShared(listing, now)) {
+        found(now, due, reach);
       } else {
         excuse();
       }
@@ -172,6 +191,13 @@ final class RecordingCheck implements AutoCloseable {
       LOG.debug("the store does not tell whether changes are stored", e);
       unanswered();
     }
+  }
+
+  /** With {@code auto}, a new leader's node may show itself in a folder by its changes alone. */
+  private synchronized boolean getsChanges(StoredReach reach, Awaited due) {
+    othersRecord |= followed > 0 && reach.changes() > followed;
+    followed = reach.changes();
+    return settings.auto() && (othersRecord || reach.changes() >= due.revision());
   }
 
   /** A folder that is this node's own gets no changes while another one leads. */
@@ -194,18 +220,29 @@ final class RecordingCheck implements AutoCloseable {
     boolean leads = now.leaderId() == now.memberId();
     if (now.clusterId() != cluster || now.revision() < seen) {
       forget();
-    } else if (leads != leader && settings.isFolder()) {
-      postpone();
+    } else if (leads != leader) {
+      if (settings.isFolder()) {
+        postpone();
+      }
       excused = 0;
+      followed = 0;
+      othersRecord = false;
     }
     cluster = now.clusterId();
     seen = now.revision();
     leader = leads;
+    long recorded = settings.auto() && leads && outage.isEmpty() ? remedies.recorded() : 0;
+    if (awaited.filter(a -> a.revision() <= recorded).isPresent()) {
+      postpone();
+      excused = recorded;
+    }
     if (awaited.isEmpty()) {
       awaitNext();
       return Optional.empty();
     }
-    return awaited.filter(a -> outage.isPresent() || isOver(a.since(), promise.dividedBy(2)));
+    Duration least = settings.auto() && !leads ? FOLLOWER_PAUSE : Duration.ZERO;
+    Duration pause = Collections.max(List.of(least, promise.dividedBy(2)));
+    return awaited.filter(a -> outage.isPresent() || isOver(a.since(), pause));
   }
 
   private void awaitNext() {

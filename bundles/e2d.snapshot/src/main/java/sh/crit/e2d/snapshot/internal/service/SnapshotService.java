@@ -50,6 +50,7 @@ public final class SnapshotService implements Snapshots {
   record Tools(
       BackupMaker maker,
       BackupReader reader,
+      Chains chains,
       Pruner pruner,
       RestoreTester tester,
       Copier copier,
@@ -199,14 +200,16 @@ public final class SnapshotService implements Snapshots {
     return make(topic, Occasion.SCHEDULED, true, progress);
   }
 
+  /** Checks the stored changes, and makes a full backup only if that is due. */
+  void makeIfDue(Consumer<String> progress) throws E2dException {
+    make(Topic.BACKUP, Occasion.IF_DUE, true, progress);
+  }
+
   /** Makes a backup; {@link #state} reports a failure until the next one. */
   private BackupView make(Topic topic, Occasion occasion, boolean prunes, Consumer<String> progress)
       throws E2dException {
-    Instant begin = clock.instant();
     BackupLock.Work<BackupView> work = (catalog, lines) -> made(catalog, occasion, prunes, lines);
-    BackupView made = reported(topic, () -> turn.take(progress, work));
-    status.confirmed(begin);
-    return made;
+    return reported(topic, () -> turn.take(progress, work));
   }
 
   /** Does the work, and records in the status whether it failed. */
@@ -224,6 +227,7 @@ public final class SnapshotService implements Snapshots {
   private BackupView made(
       Catalog catalog, Occasion occasion, boolean prunes, Consumer<String> progress)
       throws E2dException {
+    Instant begin = clock.instant();
     Listing before = catalog.listing();
     Optional<String> lost = known.used().detectLoss(before);
     BackupMaker.Made result = makeWithRoom(catalog, before, occasion, progress);
@@ -234,6 +238,7 @@ public final class SnapshotService implements Snapshots {
         status.happened(incident);
       }
     }
+    status.confirmed(result.storedUntil().orElse(begin));
     status.tried(Topic.PUBLISHING, result.unpublished());
     if (prunes && result.fresh()) {
       pruneAfterwards(catalog);
@@ -303,9 +308,21 @@ public final class SnapshotService implements Snapshots {
       Failures.Attempt<Report> read = () -> tools.reader().verify(catalog.store(), entry, progress);
       Report report = catalog.recordingDamage(entry, () -> Failures.rereadIfDamaged(read));
       Instant now = clock.instant();
-      return Views.of(
-          catalog.store(),
-          catalog.recordGood(entry.read(report), e -> e.verifiedAt(now), progress));
+      Entry good = catalog.recordGood(entry.read(report), e -> e.verifiedAt(now), progress);
+      if (!good.isForeign()) {
+        verifyChanges(catalog, good, progress);
+      }
+      return Views.of(catalog.store(), good);
+    }
+  }
+
+  private void verifyChanges(Catalog catalog, Entry base, Consumer<String> progress)
+      throws E2dException {
+    Optional<E2dException> damage =
+        tools.chains().reread(catalog, base).broken().filter(Chains::isBreak);
+    if (damage.isPresent()) {
+      boolean newest = catalog.listing().newest().filter(e -> e.id().equals(base.id())).isPresent();
+      throw newest ? replaced("a verification", damage.get(), progress) : damage.get();
     }
   }
 
@@ -338,7 +355,7 @@ public final class SnapshotService implements Snapshots {
             return tools.tester().drill(catalog, id, progress);
           } catch (E2dException e) {
             boolean ofChanges = ReplayFailure.lastWorking(e).isPresent() || Chains.isBreak(e);
-            throw id.isEmpty() && ofChanges ? replaced(e, progress) : e;
+            throw id.isEmpty() && ofChanges ? replaced("a restore test", e, progress) : e;
           }
         });
   }
@@ -349,11 +366,11 @@ public final class SnapshotService implements Snapshots {
    *
    * @return the failure, with what was done about it
    */
-  private E2dException replaced(E2dException failure, Consumer<String> progress) {
+  private E2dException replaced(String test, E2dException failure, Consumer<String> progress) {
     String remedy;
     try {
       remedy = "backup " + safeguard(progress).id() + " has the current state";
-      status.happened("a restore test failed: " + failure.getMessage() + "; " + remedy);
+      status.happened(test + " failed: " + failure.getMessage() + "; " + remedy);
     } catch (E2dException e) {
       remedy = "no new backup could be made: " + e.getMessage();
     }

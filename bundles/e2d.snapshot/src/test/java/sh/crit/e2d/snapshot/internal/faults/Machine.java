@@ -68,6 +68,10 @@ final class Machine {
     node.start();
   }
 
+  long requests() {
+    return way.requests();
+  }
+
   boolean isBroken() {
     return broken;
   }

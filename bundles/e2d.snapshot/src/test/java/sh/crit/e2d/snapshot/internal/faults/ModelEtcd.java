@@ -50,6 +50,8 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   /** Whether watches fail, as while etcd restarts. */
   boolean away;
 
+  long authVersion = 1;
+
   /** What an etcd holds. */
   record State(long clusterId, long revision, Map<String, String> keys) {
     State {
@@ -191,6 +193,11 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   }
 
   @Override
+  public long authVersion(Path database) {
+    return authVersion;
+  }
+
+  @Override
   public Proof prove(String endpoint, long at, Duration deadline) {
     State state = at == 0 ? of(endpoint) : model.get(at);
     return new Proof(state.revision(), 0, state.keys().hashCode(), state.keys().size());
@@ -199,7 +206,8 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   @Override
   public MemberStatus status(String endpoint, Duration deadline) {
     long now = of(endpoint).revision();
-    return new MemberStatus(clusterId, 1, leaderId, term, 40 + now, now, 0, false, "3.5.30");
+    return new MemberStatus(
+        clusterId, 1, leaderId, term, 39 + authVersion + now, now, 0, false, "3.5.30");
   }
 
   private void step(String what) throws E2dException {

@@ -49,6 +49,13 @@ final class Steps {
     return names.size() - begun;
   }
 
+  /** How many were requests to a store. */
+  synchronized long requests() {
+    return names.stream()
+        .filter(name -> !name.startsWith("bytes ") && !name.startsWith("complete "))
+        .count();
+  }
+
   /** Whether the planned step has come. */
   synchronized boolean met() {
     return met;

@@ -60,6 +60,8 @@ final class World {
   /** Of the nodes that are made from now on. */
   Duration deltaInterval = Duration.ZERO;
 
+  boolean auto;
+
   /** The last revision that was told to be stored. */
   long told;
 
@@ -117,7 +119,9 @@ final class World {
             FakeEtcd.ENDPOINT,
             Duration.ZERO,
             Bench.DEFAULT_RETENTION,
-            deltaInterval),
+            deltaInterval,
+            auto,
+            Duration.ZERO),
         new BackupNode.Parts(
             through, etcd, etcd, etcd, etcd, SampleSnapshots.CIPHER, leads, () -> "n1"),
         2,

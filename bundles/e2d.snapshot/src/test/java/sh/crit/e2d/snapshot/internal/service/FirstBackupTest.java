@@ -15,7 +15,8 @@ class FirstBackupTest {
   @Test
   void theWaitIsNoWarningUntilChangesAreOverdue() {
     BackupStatus status =
-        new BackupStatus("file:///b", Duration.ofHours(1), InstantSource.fixed(Instant.EPOCH));
+        new BackupStatus(
+            "file:///b", Duration.ofHours(1), false, InstantSource.fixed(Instant.EPOCH));
     status.recorded("", BackupState.FIRST_BACKUP_AWAITED);
     assertEquals(List.of(), status.warnings(Instant.EPOCH, false));
 

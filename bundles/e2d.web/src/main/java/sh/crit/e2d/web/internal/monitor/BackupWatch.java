@@ -28,6 +28,7 @@ final class BackupWatch {
   private static final int MOST_SHOWN = 5000;
 
   private final Duration interval;
+  private final boolean auto;
   private final Executor calls;
   private final InstantSource clock;
   private volatile Contents contents = new Contents(List.of(), "");
@@ -61,6 +62,7 @@ final class BackupWatch {
    * @param unreadable why this node cannot read the store
    * @param next when this node makes the next one
    * @param reach up to where changes after the newest are stored
+   * @param auto whether stored changes keep the promise; the interval is then that of their check
    */
   record Summary(
       String url,
@@ -74,9 +76,11 @@ final class BackupWatch {
       String failure,
       String unreadable,
       String next,
-      String reach) {}
+      String reach,
+      boolean auto) {}
 
-  BackupWatch(Duration interval, Executor calls, InstantSource clock) {
+  BackupWatch(Duration interval, boolean auto, Executor calls, InstantSource clock) {
+    this.auto = auto;
     this.interval = interval;
     this.calls = calls;
     this.clock = clock;
@@ -104,6 +108,9 @@ final class BackupWatch {
     // Read first: the backups are stored before it, so they are never older than it says.
     Optional<Instant> answer = answered;
     boolean covered = follow(cluster, now);
+    if (auto) {
+      countChanges(state, inCharge, now);
+    }
     Instant deadline = complete.plus(promise());
     boolean overdue = inCharge && !interval.isZero() && now.isAfter(deadline);
     boolean confirmed = answer.filter(time -> time.isAfter(deadline)).isPresent();
@@ -132,7 +139,8 @@ final class BackupWatch {
         state.problem().contains(BackupState.FIRST_BACKUP_AWAITED) ? "" : state.problem(),
         contents.problem(),
         state.nextTime(),
-        state.reach());
+        state.reach(),
+        auto);
   }
 
   /** Moves the time up to which a backup is complete; returns whether that is now. */
@@ -144,7 +152,7 @@ final class BackupWatch {
             .filter(backup -> !backup.verified().isEmpty() && backup.problem().isEmpty())
             .filter(backup -> time(backup).isBefore(now.plus(promise())))
             .findFirst();
-    if (best.isPresent() && !best.map(BackupView::id).equals(before.map(BackupView::id))) {
+    if (!auto && best.isPresent() && !best.map(BackupView::id).equals(before.map(BackupView::id))) {
       complete = time(best.get());
     }
     long revision =
@@ -165,6 +173,19 @@ final class BackupWatch {
     return covered;
   }
 
+  /**
+   * The node compares the stored changes with its member at each interval. One that has just come
+   * in charge has not done so yet, and the age of the full backup tells it nothing.
+   */
+  private void countChanges(Snapshots.State state, boolean inCharge, Instant now) {
+    if (!inCharge) {
+      complete = now;
+    } else if (!state.currentTime().isEmpty()) {
+      Instant checked = Instant.parse(state.currentTime());
+      complete = checked.isAfter(complete) && !checked.isAfter(now) ? checked : complete;
+    }
+  }
+
   private static Instant time(BackupView backup) {
     return Instant.parse(backup.time());
   }
@@ -173,6 +194,10 @@ final class BackupWatch {
     if (!contents.problem().isEmpty()) {
       return "no verified backup is known to be recent, because the store cannot be read: "
           + contents.problem();
+    }
+    if (auto && best.isPresent()) {
+      return "the newest backup and its changes have not been found complete since "
+          + complete.truncatedTo(ChronoUnit.SECONDS);
     }
     return best.map(
             backup ->

@@ -114,12 +114,14 @@ public final class Monitor implements AutoCloseable {
    *
    * @param version of e2d
    * @param backupInterval zero for none by schedule
+   * @param backupAuto whether stored changes count like a backup
    * @param alertAfter how long a change has to last
    */
   public record Setup(
       String version,
       NodeFiles files,
       Duration backupInterval,
+      boolean backupAuto,
       List<Receiver> receivers,
       Duration alertAfter) {}
 
@@ -141,7 +143,7 @@ public final class Monitor implements AutoCloseable {
     timeline = new TimelineStore(setup.files().history(), writer);
     sampler = new Sampler(sources, calls, timeline, clock);
     peers = new PeerReports(sources, calls, timeline::add);
-    backups = new BackupWatch(setup.backupInterval(), calls, clock);
+    backups = new BackupWatch(setup.backupInterval(), setup.backupAuto(), calls, clock);
     events = new EventRecorder(timeline, peers::share, clock.millis());
     sent = new SentAlerts(setup.files().history().resolve("alerts.json"), writer);
     alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, System::nanoTime);

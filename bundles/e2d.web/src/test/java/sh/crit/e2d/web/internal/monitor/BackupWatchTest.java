@@ -19,9 +19,10 @@ class BackupWatchTest {
   private final SampleCluster cluster = new SampleCluster();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private boolean hangs;
-  private final BackupWatch watch =
+  private BackupWatch watch =
       new BackupWatch(
           Duration.ofMinutes(5),
+          false,
           call -> {
             if (!hangs) {
               call.run();
@@ -132,6 +133,19 @@ class BackupWatchTest {
 
     assertEquals("not stored", after(1, true));
     assertFalse(watch.summarize(store, cluster.state(), false, true).proven());
+  }
+
+  @Test
+  void withAutoCheckedChangesKeepThePromiseAlsoAfterARestart() {
+    now = now.plus(Duration.ofHours(20));
+    watch = new BackupWatch(Duration.ofMinutes(5), true, Runnable::run, () -> now);
+    write(11);
+    for (int i = 0; i < 10; i++) {
+      assertEquals("", after(5, true));
+      store.state = new Snapshots.State("", store.stored.get(0), "", "", "", "", now.toString());
+    }
+    assertEquals("", after(15, true));
+    assertTrue(after(1, true).endsWith("not been found complete since 2026-01-01T20:50:00Z"));
   }
 
   @Test

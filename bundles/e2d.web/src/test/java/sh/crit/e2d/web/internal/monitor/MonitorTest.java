@@ -77,7 +77,7 @@ class MonitorTest implements Gossip, Questions {
         new Monitor(
             sources,
             new Monitor.Setup(
-                "1", new NodeFiles(dir), Duration.ZERO, List.of(webhook), Duration.ZERO),
+                "1", new NodeFiles(dir), Duration.ZERO, false, List.of(webhook), Duration.ZERO),
             InstantSource.system());
     monitor.start();
     monitor.viewers().enter();
