@@ -24,12 +24,16 @@ final class KeyRecords {
   private KeyRecords() {}
 
   /** What the index needs of a record. The record of a bumped revision has an empty key. */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   record Head(byte[] key, long created, long version, long lease) {}
 
   static byte[] place(long revision, long change, boolean deletion) {
     ByteBuffer place = ByteBuffer.allocate(deletion ? PLACE + 1 : PLACE);
     place.putLong(revision).put((byte) '_').putLong(change);
-    return (deletion ? place.put((byte) 't') : place).array();
+    if (deletion) {
+      place.put((byte) 't');
+    }
+    return place.array();
   }
 
   static boolean isDeletion(int placeLength) {

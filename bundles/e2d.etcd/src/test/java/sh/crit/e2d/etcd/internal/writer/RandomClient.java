@@ -48,8 +48,7 @@ final class RandomClient {
   }
 
   private void grant(RealEtcd etcd) {
-    // etcd 3.4 does not load leases with negative IDs.
-    long id = 1 + (random.nextLong() >>> (1 + random.nextInt(40)));
+    long id = (random.nextLong() >> random.nextInt(40)) | 1;
     seconds.put(id, SHORT_SECONDS + random.nextInt(2));
     leases.add(id);
     call(etcd, "lease/grant", Map.of("ID", "" + id, "TTL", seconds.get(id)));

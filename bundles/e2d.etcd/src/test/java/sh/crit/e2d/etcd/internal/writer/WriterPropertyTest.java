@@ -79,7 +79,7 @@ class WriterPropertyTest {
     random = new Random(new SplittableRandom(seed).nextLong());
     client = new RandomClient(random);
     original = start(new RealEtcd(binaries, "original", dir.resolve("original")));
-    backUp(Past.values()[Math.floorMod(seed, Past.values().length)]);
+    backUp(List.of(Past.values()).get(Math.floorMod(seed, Past.values().length)));
     long first = original.status().revision();
     client.play(original, 50);
     long last = original.status().revision();
@@ -175,8 +175,11 @@ class WriterPropertyTest {
 
   private void leasesExpireAsIn(RealEtcd etcd, Path database) throws Exception {
     long revoked = 0;
-    for (String key : bucket(database, "lease").keySet()) {
-      long id = HexFormat.fromHexDigitsToLong(key);
+    for (long id :
+        bucket(database, "lease").keySet().stream()
+            .map(HexFormat::fromHexDigitsToLong)
+            .sorted()
+            .toList()) {
       if (client.seconds.get(id) == RandomClient.SHORT_SECONDS) {
         call(etcd, "lease/revoke", Map.of("ID", "" + id));
         revoked++;

@@ -11,6 +11,7 @@ import sh.crit.e2d.etcd.internal.data.CorruptDataException;
  * Writes a new bbolt database from front to back. It has no free pages, and no bucket is inline;
  * bbolt makes a small one inline when it next changes it. Not thread-safe.
  */
+@SuppressWarnings("ByteBufferBackingArray") // It has allocated these buffers itself.
 public final class BoltWriter {
   private static final int META = 4;
   private static final int FREE_LIST = 16;

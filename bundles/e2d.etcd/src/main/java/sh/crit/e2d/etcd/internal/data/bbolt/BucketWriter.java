@@ -33,6 +33,7 @@ public final class BucketWriter implements EntrySink {
 
   private record Lengths(int key, int value) {}
 
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   private record Child(byte[] firstKey, long page) {}
 
   BucketWriter(BoltWriter file, int flags) {
