@@ -227,7 +227,7 @@ final class BackupBench {
         List<Change> changes = new ArrayList<>();
         for (int i = 0; i < PUTS; i++, number++) {
           Bytes name = Bytes.of("/registry/pods/team-" + number % 40 + "/worker-" + number);
-          changes.add(new Put(name, Bytes.of(value(random, number)), 0, 0, 1));
+          changes.add(new Put(name, Bytes.of(value(random, number, VALUE_BYTES)), 0, 0, 1));
         }
         replay.apply(new Revision(number, Instant.EPOCH, changes));
       }
@@ -237,11 +237,11 @@ final class BackupBench {
   /**
    * Returns data like that of clusters: many repeated names, and a third that cannot be compressed.
    */
-  private static byte[] value(Random random, long number) {
-    StringBuilder text = new StringBuilder(VALUE_BYTES + 512);
+  static byte[] value(Random random, long number, int leastBytes) {
+    StringBuilder text = new StringBuilder(leastBytes + 512);
     text.append("{\"apiVersion\":\"v1\",\"kind\":\"Pod\",\"metadata\":{\"name\":\"worker-")
         .append(number);
-    while (text.length() < VALUE_BYTES) {
+    while (text.length() < leastBytes) {
       byte[] secret = new byte[72];
       random.nextBytes(secret);
       text.append("\",\"labels\":{\"app.kubernetes.io/name\":\"worker\",\"pod-template-hash\":\"")
