@@ -32,6 +32,8 @@ public record BackupObjectNames(String newest) {
   private static final Pattern OBJECT =
       Pattern.compile("(" + ID + ")\\.db(\\.enc)?(\\.gz|\\.zst)?");
   private static final Pattern CHUNK = Pattern.compile("([^/]+)/(\\d{8})-([0-8]\\d{18})\\.delta");
+  private static final Pattern MERGED =
+      Pattern.compile("([^/]+)/(\\d{8})-([0-8]\\d{18})-(\\d{8})\\.merged");
 
   /** A unique id; sorted as text, ids are in order of time. */
   public static String id(Instant time, long revision, int chance) {
@@ -112,8 +114,26 @@ public record BackupObjectNames(String newest) {
   /**
    * The place of a chunk of changes in the chain of a backup. Its name is derived from the previous
    * end of the chain, so only one of two writers can continue it.
+   *
+   * @param last the number of the last original in a merged chunk; otherwise the same as {@code
+   *     number}
    */
-  public record Place(String base, long number, long from) {}
+  public record Place(String base, long number, long from, long last) {
+    public Place(String base, long number, long from) {
+      this(base, number, from, number);
+    }
+
+    public boolean isMerged() {
+      return last > number;
+    }
+
+    /** Whether this chunk holds the other one of its chain, and more. */
+    public boolean contains(Place other) {
+      return number <= other.number
+          && other.last <= last
+          && last - number > other.last - other.number;
+    }
+  }
 
   /**
    * The folder of all changes, ending in a slash. It is outside of the history, because it can
@@ -128,13 +148,33 @@ public record BackupObjectNames(String newest) {
   }
 
   public String chunk(Place place) {
-    return changes(place.base()) + String.format("%08d-%019d.delta", place.number(), place.from());
+    return changes(place.base())
+        + String.format("%08d-%019d", place.number(), place.from())
+        + (place.isMerged() ? String.format("-%08d.merged", place.last()) : ".delta");
+  }
+
+  /** The object that earlier versions of e2d take for the first chunk, and at which they wait. */
+  public String barrier(String base) {
+    return chunk(new Place(base, 1, 0));
   }
 
   /** The place of a chunk with this name; empty for another object. */
   public Optional<Place> place(String name) {
     return match(changes(), CHUNK, name)
-        .map(m -> new Place(m.group(1), Long.parseLong(m.group(2)), Long.parseLong(m.group(3))));
+        .map(m -> place(m, m.group(2)))
+        .or(
+            () ->
+                match(changes(), MERGED, name)
+                    .map(m -> place(m, m.group(4)))
+                    .filter(Place::isMerged));
+  }
+
+  private static Place place(Matcher name, String last) {
+    return new Place(
+        name.group(1),
+        Long.parseLong(name.group(2)),
+        Long.parseLong(name.group(3)),
+        Long.parseLong(last));
   }
 
   private static Optional<Matcher> match(String folder, Pattern pattern, String name) {

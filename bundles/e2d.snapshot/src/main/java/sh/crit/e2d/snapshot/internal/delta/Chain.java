@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
@@ -56,22 +57,43 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
     return chunks.stream().map(chunk -> chunk.head().base()).collect(Collectors.toSet());
   }
 
-  /** Returns the latest time at which the cluster reached that revision. */
+  /** Returns how many chunks were recorded, however they were merged since. */
+  public long length() {
+    return chunks.stream().mapToLong(chunk -> chunk.ends().size()).sum();
+  }
+
+  /**
+   * Returns the latest time at which the cluster reached that revision. Merging does not change it.
+   */
   public Optional<Instant> time(long revision) {
+    long wanted = Math.min(revision, reach());
     return chunks.stream()
-        .filter(chunk -> chunk.head().from() <= revision)
-        .reduce((former, latter) -> latter)
-        .map(chunk -> chunk.head().last())
+        .filter(chunk -> wanted > base.origin().revision())
+        .flatMap(chunk -> chunk.ends().stream())
+        .filter(end -> end.revision() >= wanted)
+        .findFirst()
+        .map(end -> Instant.ofEpochMilli(end.millis()))
         .or(base::asOf);
   }
 
   /** Returns a position in the raft log that the chain includes; 0 if unknown. */
   public OwnMember.Position position() {
-    return last()
-        .map(Chunk::head)
-        .filter(head -> head.term() != 0)
-        .map(head -> new OwnMember.Position(head.term(), head.index(), head.to()))
-        .orElse(new OwnMember.Position(base.origin().term(), base.origin().index(), reach()));
+    return position(reach());
+  }
+
+  /** Returns a position in the raft log that the changes up to a revision include; 0 if unknown. */
+  OwnMember.Position position(long revision) {
+    Origin origin = base.origin();
+    Chunk.End last =
+        chunks.stream()
+            .flatMap(chunk -> chunk.ends().stream())
+            .takeWhile(end -> end.revision() <= revision)
+            .reduce(
+                new Chunk.End(origin.revision(), 0, 0, 0),
+                (former, latter) -> latter.revision() > former.revision() ? latter : former);
+    return last.term() == 0
+        ? new OwnMember.Position(origin.term(), origin.index(), last.revision())
+        : new OwnMember.Position(last.term(), last.index(), last.revision());
   }
 
   /** Returns the size of its changes before compression. */

@@ -21,7 +21,13 @@ final class ChainChoice {
   private static final Logger LOG = LoggerFactory.getLogger(ChainChoice.class);
 
   /** A longer chain is slow to read, so a new backup begins the next one. */
-  private static final int MOST_CHUNKS = 5_000;
+  private static final int MOST_OBJECTS = 5_000;
+
+  /**
+   * Readers remember the end of each original, also after it was merged. This is more than one a
+   * second for a day.
+   */
+  private static final int MOST_ORIGINALS = 100_000;
 
   /** How soon backups by other nodes are noticed. */
   private static final Duration SEARCH = Duration.ofMinutes(1);
@@ -136,11 +142,17 @@ final class ChainChoice {
       }
       return covered;
     }
-    if (watch.next().isPresent()
-        || sources.chains().follow(catalog, newest).chunks().size() < current.chunks()) {
+    if (watch.next().isPresent()) {
       return false;
     }
-    if (current.chunks() >= MOST_CHUNKS || sources.chunks().hasOtherFormThan(newest)) {
+    // Merging frees names, so a recorder that has stood still may have missed that another went on.
+    Chain stored = sources.chains().follow(catalog, newest);
+    if (stored.length() != current.chunks()) {
+      return false;
+    }
+    if (stored.chunks().size() >= MOST_OBJECTS
+        || stored.length() >= MOST_ORIGINALS
+        || sources.chunks().hasOtherFormThan(newest)) {
       requests.want();
     }
     return true;

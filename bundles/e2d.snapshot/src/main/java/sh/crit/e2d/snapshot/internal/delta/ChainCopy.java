@@ -2,13 +2,15 @@ package sh.crit.e2d.snapshot.internal.delta;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
@@ -47,9 +49,16 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
     Chain chain = chains.follow(from, original);
     chain.broken().ifPresent(why -> progress.accept(why.getMessage()));
     Chain present = new Chains(chunks).follow(there, base);
-    int common = common(chain.chunks(), present.chunks());
-    for (Chunk chunk : chain.chunks().subList(common, chain.chunks().size())) {
-      copy(from, chunk, there);
+    requireSame(from, chain, there, present);
+    if (chain.length() > chain.chunks().size()
+        || from.store().find(from.names().barrier(original.id())).isPresent()) {
+      ChainBarrier.ensure(there, base.id());
+    }
+    long common = present.length();
+    for (Chunk chunk : chain.chunks()) {
+      if (chunk.place().last() > common) {
+        copy(from, chunk, there);
+      }
     }
     if (chain.leads()) {
       progress.accept(
@@ -58,13 +67,33 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
     }
   }
 
-  private static int common(List<Chunk> one, List<Chunk> other) {
-    int common = 0;
-    while (common < Math.min(one.size(), other.size())
-        && one.get(common).sha256().equals(other.get(common).sha256())) {
-      common++;
+  /** Checks that one chain begins with the other, however each of them is merged. */
+  private void requireSame(Catalog from, Chain chain, Catalog there, Chain present)
+      throws E2dException {
+    long common = Math.min(chain.length(), present.length());
+    if (common > 0 && !sha256(from, chain, common).equals(sha256(there, present, common))) {
+      Set<String> known = chain.chunks().stream().map(Chunk::sha256).collect(Collectors.toSet());
+      Chunk other =
+          present.chunks().stream()
+              .filter(chunk -> !known.contains(chunk.sha256()))
+              .findFirst()
+              .orElseThrow();
+      throw refused(there.store(), other.object());
     }
-    return common;
+  }
+
+  /** Returns the hash of an original, which covers all before it. */
+  private String sha256(Catalog catalog, Chain chain, long number) throws E2dException {
+    Chunk holder =
+        chain.chunks().stream()
+            .filter(chunk -> chunk.place().last() >= number)
+            .findFirst()
+            .orElseThrow();
+    Place whole = holder.place();
+    Place part = new Place(whole.base(), whole.number(), whole.from(), number);
+    return part.equals(whole)
+        ? holder.sha256()
+        : chunks.check(catalog.store(), catalog.names().chunk(part)).sha256();
   }
 
   /**
@@ -72,7 +101,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
    * replace it.
    */
   private void copy(Catalog from, Chunk chunk, Catalog there) throws E2dException {
-    String object = there.names().chunk(chunk.head().place());
+    String object = there.names().chunk(chunk.place());
     Store store = there.store();
     Optional<Condition> room = room(store, object, chunk);
     if (room.isEmpty()) {
@@ -127,7 +156,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
   private static StoredObject transfer(
       Store from, String object, Store to, String copy, Condition condition) throws E2dException {
     String url = from.url(object);
-    try (InputStream in = new CountedInput(from.read(object, 0), url);
+    try (InputStream in = new CountedInput(MergedChunks.open(from, object), url);
         Upload upload = to.write(copy)) {
       in.transferTo(new CountedOutput(upload.stream(), to.url(copy)));
       return upload.complete(condition);

@@ -81,7 +81,7 @@ final class ChainRecording {
     this.base = chain.base();
     this.overlap = overlap;
     this.position = chain.position();
-    this.number = chain.chunks().size();
+    this.number = chain.length();
     this.reach = chain.reach();
     this.tip = chain.tip();
     this.time = chain.last().map(chunk -> chunk.head().last()).orElse(Instant.EPOCH);

@@ -69,7 +69,7 @@ final class ChainSwitch {
     while (done < left.size()
         && (done < LEAST_CHUNKS
             || Duration.between(begin, clock.instant()).abs().compareTo(STEP) < 0)) {
-      position = copy(catalog, left.get(done++));
+      position = copy(catalog, left.get(done++), source.stored());
       if (target.isFull()) {
         target.flush(catalog, chunks, position);
       }
@@ -91,7 +91,7 @@ final class ChainSwitch {
     if (source.stored() < target.from()) {
       return List.of();
     }
-    List<Place> places = ChunkNames.places(catalog, source.base().id());
+    List<Place> places = ChainFolder.list(catalog, source.base().id()).places();
     int first = 0;
     while (first + 1 < places.size() && places.get(first + 1).from() <= target.from()) {
       first++;
@@ -101,13 +101,14 @@ final class ChainSwitch {
   }
 
   /** Adds the changes of a chunk, and returns the position in the log that they include. */
-  private Optional<OwnMember.Position> copy(Catalog catalog, Place place) throws E2dException {
+  private Optional<OwnMember.Position> copy(Catalog catalog, Place place, long stored)
+      throws E2dException {
     List<Revision> revisions = new ArrayList<>();
     ChunkReader.Sink sink =
         new ChunkReader.Sink() {
           @Override
           public void revision(Revision next) {
-            if (next.number() >= target.from()) {
+            if (next.number() >= target.from() && next.number() <= stored) {
               revisions.add(next);
             }
           }
@@ -118,7 +119,7 @@ final class ChainSwitch {
           }
         };
     Chunk chunk = chunks.read(catalog.store(), catalog.names().chunk(place), sink);
-    if (!chunk.head().place().equals(place) || (chunks.encrypted() && !chunk.sealed())) {
+    if (!chunk.place().equals(place) || (chunks.encrypted() && !chunk.sealed())) {
       throw ChainRecording.gap(target.base(), target.reach(), chunk.object() + " does not fit");
     }
     for (Revision revision : revisions) {

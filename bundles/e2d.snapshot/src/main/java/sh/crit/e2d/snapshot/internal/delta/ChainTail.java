@@ -18,11 +18,10 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.snapshot.Replication.Changes;
 import sh.crit.e2d.spi.snapshot.Replication.History;
-import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * Reads the chunks of a history as they arrive. The name of the next one follows from the last, so
- * the store is listed only when a chain ends.
+ * the store is listed only when a chain ends, or where chunks were merged.
  */
 public final class ChainTail implements Replication.Tail {
 
@@ -37,6 +36,10 @@ public final class ChainTail implements Replication.Tail {
   private final ChunkStore chunks;
   private final History history;
   private Optional<Chunk> last = Optional.empty();
+
+  /** Whether the last chunk was so old that the next one may have been merged. */
+  private boolean behind;
+
   private volatile Optional<E2dException> awaited = Optional.empty();
 
   public ChainTail(Catalog.Opening opening, ChunkStore chunks, History history) {
@@ -61,14 +64,16 @@ public final class ChainTail implements Replication.Tail {
     try (Catalog catalog = opening.open()) {
       if (last.isPresent()) {
         Chunk before = last.get();
-        Place next = new Place(before.head().base(), before.head().number() + 1, revision + 1);
+        Place next = new Place(before.head().base(), before.place().last() + 1, revision + 1);
         if (catalog.store().find(catalog.names().chunk(next)).isPresent()) {
           // After a failure the search finds out whether a backup goes beyond it.
           last = Optional.empty();
           return read(catalog, next, before.sealed(), Optional.of(before.sha256()), revision);
         }
       }
-      return search ? search(catalog, revision) : Optional.empty();
+      boolean overtaken = behind;
+      behind = false;
+      return search || overtaken ? search(catalog, revision) : Optional.empty();
     }
   }
 
@@ -145,15 +150,15 @@ public final class ChainTail implements Replication.Tail {
     }
     List<Instant> stored = new ArrayList<>();
     for (Entry base : bases) {
-      catalog.store().list(catalog.names().changes(base.id())).stream()
-          .map(StoredObject::modified)
-          .forEach(stored::add);
+      ChainFolder.list(catalog, base.id())
+          .last()
+          .ifPresent(chunk -> stored.add(chunk.object().modified()));
     }
     if (stored.isEmpty()) {
       return false;
     }
     for (Entry backup : later) {
-      if (!ChunkNames.places(catalog, backup.id()).isEmpty()) {
+      if (ChainFolder.list(catalog, backup.id()).last().isPresent()) {
         return false;
       }
     }
@@ -164,7 +169,7 @@ public final class ChainTail implements Replication.Tail {
 
   private Optional<Changes> inChain(Catalog catalog, Entry base, long revision)
       throws E2dException {
-    List<Place> places = ChunkNames.places(catalog, base.id());
+    List<Place> places = ChainFolder.list(catalog, base.id()).places();
     Optional<Place> begun =
         places.stream().filter(p -> p.from() <= revision + 1).reduce((a, b) -> b);
     Optional<Changes> found =
@@ -193,11 +198,12 @@ public final class ChainTail implements Replication.Tail {
 
           @Override
           public void lease(long id, long ttlSeconds) {
-            changes.ttls().put(id, ttlSeconds);
+            // A later original in a merged chunk may no longer know the time to live.
+            changes.ttls().merge(id, ttlSeconds, Math::max);
           }
         };
     Chunk chunk = chunks.read(catalog.store(), catalog.names().chunk(place), sink);
-    if (!chunk.head().place().equals(place)
+    if (!chunk.place().equals(place)
         || chunk.head().clusterId() != history.clusterId()
         || (!chunk.sealed() && (sealed || chunks.encrypted()))
         || !previous.map(chunk.head().previous()::equals).orElse(true)) {
@@ -208,6 +214,10 @@ public final class ChainTail implements Replication.Tail {
     }
     if (chunk.head().to() > revision || (chunk.head().to() == revision && last.isEmpty())) {
       last = Optional.of(chunk);
+      behind =
+          chunk.head().to() > revision
+              && (place.isMerged()
+                  || chunk.head().last().isBefore(clock.instant().minus(ChunkMerger.AGE)));
     }
     return chunk.head().to() > revision ? Optional.of(changes) : Optional.empty();
   }

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
@@ -17,8 +20,11 @@ import sh.crit.e2d.spi.storage.StoredObject;
 public final class Chains {
   private static final String OPERATION = "snapshot.delta";
 
-  /** A chunk takes some 300 bytes of memory. */
-  private static final int REMEMBERED = 20_000;
+  /** The memory for the chunks of all chains but the one that is being read. */
+  private static final long REMEMBERED_BYTES = 6 << 20;
+
+  private static final long CHUNK_BYTES = 400;
+  private static final long END_BYTES = 50;
 
   private final ChunkCopies copies;
   private final Map<Key, Chunk> known = new ConcurrentHashMap<>();
@@ -45,35 +51,118 @@ public final class Chains {
    * @throws E2dException if its length is unknown because of a problem with the store or the key
    */
   public Chain follow(Catalog catalog, Entry base) throws E2dException {
-    Chain end = new Chain(base, List.of(), Optional.empty());
     if (base.isDescribed() && (base.origin().clusterId() == 0 || base.origin().revision() == 0)) {
-      return end;
+      return new Chain(base, List.of(), Optional.empty());
     }
-    List<StoredObject> objects =
-        catalog.store().list(catalog.names().changes(base.id())).stream()
-            .filter(object -> catalog.names().place(object.name()).isPresent())
-            .toList();
-    List<Chunk> all = new ArrayList<>();
-    try (var ahead =
-        new ReadAhead<>(objects, StoredObject::size, this::remembered, o -> read(catalog, o))) {
-      for (StoredObject object : objects) {
-        long number = catalog.names().place(object.name()).orElseThrow().number();
-        if (number != all.size() + 1) {
-          String what = "is chunk %s, and chunk %s is missing before it";
-          throw damaged(catalog, object.name(), what.formatted(number, all.size() + 1));
-        }
-        end = next(catalog, end, ahead.next());
-        all.addAll(end.chunks());
-      }
+    return follow(catalog, base, ChainFolder.list(catalog, base.id()));
+  }
+
+  Chain follow(Catalog catalog, Entry base, ChainFolder folder) throws E2dException {
+    tidy(base, folder);
+    Walk walk = new Walk(catalog, base, folder);
+    try {
+      walk.through(ChainFolder.outermost(folder.all()));
+      return new Chain(walk.end.base(), walk.all, Optional.empty());
     } catch (E2dException e) {
       // With the wrong key the backup is useless too, and reading it reports that.
       boolean otherKey = e.code() == ErrorCode.WRONG_KEY && base.seal().isPresent();
       if (!otherKey && !Failures.isDamage(e)) {
         throw e;
       }
-      return new Chain(end.base(), all, Optional.of(ended(end, e)));
+      return new Chain(walk.end.base(), walk.all, Optional.of(ended(walk.end, e)));
     }
-    return new Chain(end.base(), all, Optional.empty());
+  }
+
+  /** The part of a chain that has been read so far. */
+  private final class Walk {
+    private final Catalog catalog;
+    private final ChainFolder folder;
+    private final List<Chunk> all = new ArrayList<>();
+    private Chain end;
+
+    Walk(Catalog catalog, Entry base, ChainFolder folder) {
+      this.catalog = catalog;
+      this.folder = folder;
+      this.end = new Chain(base, List.of(), Optional.empty());
+    }
+
+    void through(List<ChainFolder.Listed> chunks) throws E2dException {
+      List<StoredObject> objects = chunks.stream().map(ChainFolder.Listed::object).toList();
+      try (var ahead =
+          new ReadAhead<>(
+              objects, StoredObject::size, Chains.this::remembered, o -> read(catalog, o))) {
+        for (ChainFolder.Listed chunk : chunks) {
+          requireNext(chunk);
+          try {
+            end = next(catalog, end, ahead.next());
+            all.addAll(end.chunks());
+          } catch (E2dException e) {
+            // A merged chunk that was damaged on its way to the store still has its sources.
+            List<ChainFolder.Listed> sources = folder.sources(chunk.place());
+            if (sources.isEmpty() || !(Failures.isDamage(e) || Failures.isAboutKey(e))) {
+              throw e;
+            }
+            through(sources);
+          }
+        }
+      }
+    }
+
+    private void requireNext(ChainFolder.Listed chunk) throws E2dException {
+      long expected = end.last().map(last -> last.place().last()).orElse(0L) + 1;
+      long number = chunk.place().number();
+      if (number != expected) {
+        String missing =
+            number > expected + 1
+                ? "chunks %s to %s are".formatted(expected, number - 1)
+                : "chunk %s is".formatted(expected);
+        throw damaged(
+            catalog,
+            chunk.object().name(),
+            "is chunk %s, and %s missing before it".formatted(number, missing));
+      }
+    }
+  }
+
+  /** Reads one chunk; empty if it is damaged, archived or gone, or needs another key or version. */
+  Optional<Chunk> readable(Catalog catalog, ChainFolder.Listed chunk) throws E2dException {
+    try {
+      Chunk found = read(catalog, chunk.object());
+      limit(chunk.place().base());
+      return Optional.of(found).filter(read -> read.place().equals(chunk.place()));
+    } catch (E2dException e) {
+      if (!Failures.isDamage(e) && !Failures.isAboutKey(e)) {
+        Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.STORAGE_UNUSABLE);
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Makes the next reader check the chunks after a backup again. */
+  void forget(Entry base) {
+    known.values().removeIf(chunk -> chunk.head().base().equals(base.id()));
+  }
+
+  /** Forgets the chunks of a chain that have been merged into others. */
+  private void tidy(Entry base, ChainFolder folder) {
+    Set<String> current =
+        folder.widest().stream().map(StoredObject::name).collect(Collectors.toSet());
+    known
+        .values()
+        .removeIf(
+            chunk -> chunk.head().base().equals(base.id()) && !current.contains(chunk.object()));
+    limit(base.id());
+  }
+
+  private void limit(String base) {
+    Predicate<Chunk> other = chunk -> !chunk.head().base().equals(base);
+    if (known.values().stream()
+            .filter(other)
+            .mapToLong(chunk -> CHUNK_BYTES + END_BYTES * chunk.ends().size())
+            .sum()
+        > REMEMBERED_BYTES) {
+      known.values().removeIf(other);
+    }
   }
 
   private boolean remembered(StoredObject object) {
@@ -104,9 +193,7 @@ public final class Chains {
     Chunk chunk = known.get(key);
     if (chunk == null) {
       chunk = copies.check(catalog.store(), object.name());
-      if (known.size() >= REMEMBERED) {
-        known.clear();
-      }
+
       known.put(key, chunk);
     }
     return chunk;
@@ -122,7 +209,7 @@ public final class Chains {
             : chain.base().describedBy(head.clusterId(), head.previous());
     Chain before = new Chain(base, chain.chunks(), Optional.empty());
     boolean follows =
-        catalog.names().chunk(head.place()).equals(chunk.object())
+        catalog.names().chunk(chunk.place()).equals(chunk.object())
             && (chunk.sealed() || base.seal().isEmpty())
             && head.clusterId() == base.origin().clusterId()
             && head.from() == before.reach() + 1

@@ -1,17 +1,72 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
 import java.time.Instant;
+import java.util.List;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 
 /**
- * A chunk of changes that was read and is complete.
+ * A chunk of changes that was read and is complete. A merged one begins like its first original,
+ * and ends like its last, whose hash it has.
  *
  * @param object its name in the store
  * @param sha256 of its content, hexadecimal
  * @param sealed whether it was encrypted
  * @param bytes its size when it is unpacked
+ * @param ends one for each original that it holds
  */
-record Chunk(String object, Head head, String sha256, boolean sealed, long bytes) {
+record Chunk(String object, Head head, String sha256, boolean sealed, long bytes, List<End> ends) {
+
+  /** The last revision of an original, its time, and the position in the raft log. */
+  record End(long revision, long millis, long term, long index) {}
+
+  /** An original, as the recorder writes it. */
+  Chunk(String object, Head head, String sha256, boolean sealed, long bytes) {
+    this(
+        object,
+        head,
+        sha256,
+        sealed,
+        bytes,
+        List.of(new End(head.to(), head.last().toEpochMilli(), head.term(), head.index())));
+  }
+
+  /** Describes the object that holds these neighbours. */
+  static Chunk merged(String object, List<Chunk> parts) {
+    Head first = parts.get(0).head();
+    Chunk end = parts.get(parts.size() - 1);
+    Head last = end.head();
+    return new Chunk(
+        object,
+        new Head(
+            first.base(),
+            first.clusterId(),
+            first.number(),
+            first.from(),
+            last.to(),
+            first.first(),
+            last.last(),
+            last.term(),
+            last.index(),
+            first.previous()),
+        end.sha256(),
+        parts.stream().allMatch(Chunk::sealed),
+        parts.stream().mapToLong(Chunk::bytes).sum(),
+        parts.stream().flatMap(part -> part.ends().stream()).toList());
+  }
+
+  BackupObjectNames.Place place() {
+    return new BackupObjectNames.Place(
+        head.base(), head.number(), head.from(), head.number() + ends.size() - 1);
+  }
+
+  boolean continues(Chunk before) {
+    return head.base().equals(before.head.base())
+        && head.clusterId() == before.head.clusterId()
+        && head.number() == before.place().last() + 1
+        && head.from() == before.head.to() + 1
+        && head.previous().equals(before.sha256);
+  }
+
   /**
    * The header of a chunk.
    *

@@ -129,19 +129,25 @@ public record ChunkStore(
         : Codecs.pack(CompressionSettings.NONE, url, to, 1);
   }
 
-  /** Reads and checks a chunk. */
+  /** Reads and checks a chunk, also one that has been merged into another since it was listed. */
   Chunk read(Store store, String object, ChunkReader.Sink sink) throws E2dException {
     String url = store.url(object);
-    try (InputStream stored = store.read(object, 0)) {
-      BufferedInputStream in = new BufferedInputStream(new CountedInput(stored, url));
-      boolean sealed =
-          SealFormat.of(Codecs.peek(in, SealFormat.HEAD_BYTES))
-              .equals(Optional.of(SealFormat.SEALED));
-      try (InputStream plain = unpack(url, sealed ? open(url, in) : in)) {
-        return new ChunkReader(url, plain, spool).read(object, sealed, sink);
-      }
+    try (InputStream stored = new CountedInput(MergedChunks.open(store, object), url)) {
+      return MergedChunks.read(
+          store, object, stored, original -> decode(url, object, original, sink));
     } catch (IOException e) {
       throw Failures.of("snapshot.delta", url, e);
+    }
+  }
+
+  private Chunk decode(String url, String object, InputStream stored, ChunkReader.Sink sink)
+      throws IOException, E2dException {
+    BufferedInputStream in = new BufferedInputStream(stored);
+    boolean sealed =
+        SealFormat.of(Codecs.peek(in, SealFormat.HEAD_BYTES))
+            .equals(Optional.of(SealFormat.SEALED));
+    try (InputStream plain = unpack(url, sealed ? open(url, in) : in)) {
+      return new ChunkReader(url, plain, spool).read(object, sealed, sink);
     }
   }
 

@@ -34,8 +34,7 @@ public record Point(Chain chain, long revision, boolean exact) {
 
   /** Returns a position in the raft log that this state includes; 0 if unknown. */
   public OwnMember.Position position() {
-    List<Chunk> whole = chain.chunks().stream().filter(c -> c.head().to() <= revision).toList();
-    return new Chain(chain.base(), whole, Optional.empty()).position();
+    return chain.position(revision);
   }
 
   public boolean replays() {

@@ -2,10 +2,11 @@ package sh.crit.e2d.snapshot.internal.delta;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -18,7 +19,6 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -111,21 +111,97 @@ public final class Points {
     if (enough.test(chain)) {
       return chain;
     }
-    List<Entry> others = new ArrayList<>(recordedSince(catalog, listing, chain.base()));
+    Map<Entry, ChainFolder.Listed> others = recordedSince(catalog, listing, chain.base());
     while (!enough.test(chain)) {
       long reach = chain.reach();
       Optional<Entry> next =
-          others.stream()
+          others.keySet().stream()
               .filter(other -> other.origin().revision() <= reach)
               .max(Comparator.comparingLong(other -> other.origin().revision()));
       if (next.isEmpty()) {
         return chain;
       }
-      others.remove(next.get());
-      Chain further = logBreak(chains.follow(catalog, next.get()));
-      chain = further.reach() > reach ? chain.then(further) : chain;
+      chain = continued(catalog, chain, next.get(), others.remove(next.get()));
     }
     return chain;
+  }
+
+  /**
+   * Adds the later changes after another backup. Its last chunk tells whether they are worth
+   * reading.
+   */
+  private Chain continued(Catalog catalog, Chain chain, Entry other, ChainFolder.Listed last)
+      throws E2dException {
+    Optional<Chunk> end = chains.readable(catalog, last);
+    boolean beyond =
+        end.map(chunk -> chunk.head().to()).orElse(last.place().from()) > chain.reach();
+    if (end.isPresent() && !beyond) {
+      return chain;
+    }
+    Chain further = logBreak(chains.follow(catalog, other));
+    // If damage hides the later changes, the result must say so.
+    return further.reach() > chain.reach() || (beyond && chain.broken().isEmpty())
+        ? chain.then(further)
+        : chain;
+  }
+
+  /**
+   * Returns the other backups whose chains may lead further than that of this one. It reads only
+   * last chunks.
+   */
+  Set<String> continuing(Catalog catalog, Listing listing, Entry base) throws E2dException {
+    long reach =
+        extended(Span.of(base), catalog, ChainFolder.list(catalog, base.id())).lastRevision();
+    Set<String> ids = new HashSet<>();
+    for (ChainFolder.Listed last : recordedSince(catalog, listing, base).values()) {
+      if (last.place().from() > reach
+          || chains.readable(catalog, last).filter(chunk -> chunk.head().to() <= reach).isEmpty()) {
+        ids.add(last.place().base());
+      }
+    }
+    return ids;
+  }
+
+  /**
+   * Returns the latest stretch of the current timeline that has no gap; empty without a good
+   * backup. It goes by names and last chunks, so it notices missing chunks, but not damaged ones.
+   */
+  public Optional<Span> span(Catalog catalog, Listing listing) throws E2dException {
+    Optional<Entry> newest = listing.newest();
+    List<Entry> backups =
+        listing.entries().stream()
+            .filter(e -> newest.get().sameTimeline(e) && !e.isContradicted())
+            .sorted(
+                Comparator.comparingLong((Entry e) -> e.origin().revision())
+                    .thenComparing(Entry::time))
+            .toList();
+    Map<String, ChainFolder> folders = backups.isEmpty() ? Map.of() : ChainFolder.survey(catalog);
+    Optional<Span> span = Optional.empty();
+    for (Entry backup : backups) {
+      long revision = backup.origin().revision();
+      Optional<Span> joined = span.filter(before -> before.lastRevision() >= revision);
+      if (joined.isEmpty() && !backup.problem().isEmpty()) {
+        continue;
+      }
+      Span begun = joined.orElse(Span.of(backup)).through(backup.time(), revision);
+      ChainFolder folder = folders.get(backup.id());
+      if (folder != null && folder.hasGap()) {
+        folder = ChainFolder.list(catalog, backup.id());
+      }
+      span = Optional.of(folder == null ? begun : extended(begun, catalog, folder));
+    }
+    return span;
+  }
+
+  private Span extended(Span span, Catalog catalog, ChainFolder folder) throws E2dException {
+    Optional<ChainFolder.Listed> end = folder.end();
+    if (end.isEmpty()) {
+      return span;
+    }
+    return chains
+        .readable(catalog, end.get())
+        .map(chunk -> span.through(chunk.head().last(), chunk.head().to()))
+        .orElse(span.through(span.to(), end.get().place().from() - 1));
   }
 
   /**
@@ -168,29 +244,31 @@ public final class Points {
   /**
    * Returns the backups of the same timeline whose changes may be later than that one: by their
    * revisions, and by the store's clock, because the last ones may begin before it. A copied store
-   * has other times.
+   * has other times. Each comes with its last chunk.
    */
-  private static List<Entry> recordedSince(Catalog catalog, Listing listing, Entry base)
-      throws E2dException {
+  private static Map<Entry, ChainFolder.Listed> recordedSince(
+      Catalog catalog, Listing listing, Entry base) throws E2dException {
     Optional<StoredObject> object = catalog.store().find(base.object());
+    Map<Entry, ChainFolder.Listed> recorded = new LinkedHashMap<>();
     if (object.isEmpty() || listing.entries().size() < 2) {
-      return List.of();
+      return recorded;
     }
     Instant since = object.get().modified().minus(base.duration()).minus(SLACK);
-    Set<String> recorded = new HashSet<>();
-    for (StoredObject chunk : catalog.store().list(catalog.names().changes())) {
-      catalog
-          .names()
-          .place(chunk.name())
-          .filter(
-              place -> place.from() > base.origin().revision() || !chunk.modified().isBefore(since))
-          .map(BackupObjectNames.Place::base)
-          .ifPresent(recorded::add);
+    Map<String, ChainFolder> folders = ChainFolder.survey(catalog);
+    for (Entry other : listing.entries()) {
+      if (!other.id().equals(base.id())
+          && other.sameTimeline(base)
+          && (base.isContradicted() || !other.isContradicted())) {
+        Optional.ofNullable(folders.get(other.id()))
+            .flatMap(ChainFolder::last)
+            .filter(
+                last ->
+                    last.place().from() > base.origin().revision()
+                        || !last.object().modified().isBefore(since))
+            .ifPresent(last -> recorded.put(other, last));
+      }
     }
-    return listing.entries().stream()
-        .filter(e -> recorded.contains(e.id()) && !e.id().equals(base.id()))
-        .filter(e -> e.sameTimeline(base) && (base.isContradicted() || !e.isContradicted()))
-        .toList();
+    return recorded;
   }
 
   /** Logs once why a chain has become shorter. */
@@ -253,7 +331,7 @@ public final class Points {
    * Returns the last backup before a time. Two may be made at once, of which the one with the lower
    * revision may end later.
    */
-  private static Optional<Entry> lastBefore(Instant time, Stream<Entry> of) {
+  static Optional<Entry> lastBefore(Instant time, Stream<Entry> of) {
     List<Entry> before = of.filter(e -> e.problem().isEmpty() && !e.time().isAfter(time)).toList();
     Optional<Entry> last = before.stream().max(Comparator.comparing(Entry::time));
     return before.stream()
@@ -295,10 +373,10 @@ public final class Points {
       if (chunk.head().first().isAfter(time)) {
         return new Point(chain, revision, false);
       }
-      revision =
-          chunk.head().last().isAfter(time)
-              ? within(catalog.store(), chunk, time)
-              : chunk.head().to();
+      if (chunk.head().last().isAfter(time)) {
+        return new Point(chain, Math.max(revision, within(catalog.store(), chunk, time)), false);
+      }
+      revision = chunk.head().to();
     }
     chain.requireWhole();
     return new Point(chain, revision, false);

@@ -44,15 +44,11 @@ public record StoredReach(Optional<Entry> backup, long changes) {
 
   private static long end(Catalog catalog, ChunkStore chunks, Entry base, long wanted)
       throws E2dException {
-    List<Place> places = ChunkNames.places(catalog, base.id());
-    int length = 0;
-    while (length < places.size() && places.get(length).number() == length + 1) {
-      length++;
-    }
-    if (length == 0) {
+    Optional<ChainFolder.Listed> end = ChainFolder.list(catalog, base.id()).end();
+    if (end.isEmpty()) {
       return 0;
     }
-    Place last = places.get(length - 1);
+    Place last = end.get().place();
     try {
       return last.from() >= wanted
           ? last.from()

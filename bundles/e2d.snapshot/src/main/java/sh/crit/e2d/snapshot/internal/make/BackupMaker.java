@@ -24,6 +24,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
+import sh.crit.e2d.snapshot.internal.delta.ChainBarrier;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
@@ -239,6 +240,13 @@ public final class BackupMaker {
     return last;
   }
 
+  private void add(Catalog catalog, Entry backup) throws E2dException {
+    if (!settings.keepChanges().isZero()) {
+      ChainBarrier.inherit(catalog, backup);
+    }
+    catalog.add(backup);
+  }
+
   private Optional<RestoreMarker> marker() throws E2dException {
     return RestoreMarker.of(settings.files(), member);
   }
@@ -369,7 +377,7 @@ public final class BackupMaker {
       Set<Long> agreed = majority.await(compared);
       majority.requireUncontradicted(memberId);
       Entry entry = written.with(new Entry.Agreement(memberId, agreed)).verifiedAt(clock.instant());
-      catalog.add(entry);
+      add(catalog, entry);
       if (first) {
         majority.compareLater(entry);
       } else if (agreed.isEmpty()) {

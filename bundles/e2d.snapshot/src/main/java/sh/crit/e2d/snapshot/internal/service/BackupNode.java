@@ -18,6 +18,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
+import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
@@ -68,6 +69,7 @@ public final class BackupNode {
   private final Optional<Recorder> recorder;
   private final Optional<RecordingLoop> recording;
   private final Optional<RecordingCheck> check;
+  private final Optional<MergeRounds> merging;
   private final List<Schedule> schedules = new CopyOnWriteArrayList<>();
   private final LeaderBackups leader;
 
@@ -99,13 +101,13 @@ public final class BackupNode {
     this.random = random;
     this.leads = parts.leads();
     KnownStore known = KnownStore.of(settings.url(), parts.stores(), settings, timing);
-    boolean encrypted = settings.form().encrypted();
+
     BackupReader reader = new BackupReader(parts.cipher(), settings.caKey());
     ChunkStore chunks =
         new ChunkStore(parts.cipher(), settings.caKey(), settings.form(), settings.files().home());
     Chains chains = new Chains(chunks);
     Points points = new Points(chains, chunks);
-    Pruner pruner = new Pruner(settings.retention(), points, timing);
+    Pruner pruner = new Pruner(settings, points, timing);
     Fetcher fetcher = new Fetcher(reader, parts, new Replayer(chunks, chains.copies()));
     member = new OwnMember(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
     status = known.status();
@@ -116,6 +118,7 @@ public final class BackupNode {
     recorder = recorder(new Recorder.Sources(turns::open, chains, chunks, parts.changes(), member));
     recording = recorder.map(r -> recordingLoop(r, turns));
     check = recorder.map(r -> recordingCheck(known, chunks));
+    merging = merging(known, new ChunkMerger(chains, chunks, timing));
     LatestWrites latest = new LatestWrites(known, member, points, recorder);
     SnapshotService.Tools tools =
         new SnapshotService.Tools(
@@ -128,7 +131,7 @@ public final class BackupNode {
                 parts.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
             new Unpacker(fetcher, points, parts.restore(), member, random::nextInt));
     service = new SnapshotService(known, tools, timing);
-    offers = new BackupOffers(known, encrypted, pruner, fetcher, points, majority.marks());
+    offers = new BackupOffers(known, known.encrypted(), pruner, fetcher, points, majority.marks());
     leader = new LeaderBackups(settings, service, member, recorder);
     repair = repair();
     replication = new StandbyStores(settings, parts.stores(), chunks, offers, recorder, timing);
@@ -141,6 +144,12 @@ public final class BackupNode {
         member,
         known::open,
         work -> once(Duration.ZERO, "the comparison after a backup", work));
+  }
+
+  private Optional<MergeRounds> merging(KnownStore known, ChunkMerger merger) {
+    return recorder
+        .filter(r -> !settings.keepChanges().isZero())
+        .map(r -> new MergeRounds(known, merger, member, r.reach()::stored, leads));
   }
 
   private BackupRepair repair() {
@@ -253,6 +262,7 @@ public final class BackupNode {
       leader.start(this::schedule, leads, status);
       recording.ifPresent(RecordingLoop::start);
       check.ifPresent(RecordingCheck::start);
+      merging.map(MergeRounds::job).ifPresent(this::schedule);
     }
     FollowerBackups followerBackups =
         new FollowerBackups(service, status, member, check, settings, timing);

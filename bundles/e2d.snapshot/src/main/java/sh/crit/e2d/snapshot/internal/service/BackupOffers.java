@@ -23,6 +23,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Point;
@@ -394,7 +395,7 @@ public final class BackupOffers implements Backups {
     }
     long last = state.revision().getAsLong();
     return OptionalLong.of(
-        catalog.store().list(catalog.names().changes(state.id())).stream()
+        ChainFolder.list(catalog, state.id()).widest().stream()
             .filter(o -> catalog.names().place(o.name()).filter(p -> p.from() <= last).isPresent())
             .mapToLong(StoredObject::size)
             .sum());

@@ -65,6 +65,7 @@ final class BackupStatus {
     BACKUP("the last backup failed: "),
     FOLLOWER("the leader's node stores no backups here, and this node cannot either: "),
     PRUNING("old backups are not deleted: "),
+    MERGING("small chunks of changes pile up: "),
     DRILL("the last restore test failed: "),
     CHANGES("changes between backups are not stored: "),
     PUBLISHING(""),

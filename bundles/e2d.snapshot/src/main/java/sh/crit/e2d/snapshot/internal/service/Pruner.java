@@ -16,7 +16,9 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
+import sh.crit.e2d.snapshot.internal.delta.ChangeRetention;
 import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Deletes backups that retention does not keep, and incomplete ones. Safe for several threads. */
@@ -25,16 +27,19 @@ final class Pruner {
   private static final Duration RESERVED = Duration.ofDays(1);
 
   private final RetentionPolicy policy;
+  private final ChangeRetention changes;
   private final Points points;
   private final Timing timing;
   private final AgeClock ages;
   private final Map<String, Duration> reserved = new ConcurrentHashMap<>();
 
-  Pruner(RetentionPolicy policy, Points points, Timing timing) {
-    this.policy = policy;
+  Pruner(BackupSettings settings, Points points, Timing timing) {
+    this.policy = settings.retention();
+    this.changes = new ChangeRetention(settings.keepChanges(), points);
     this.points = points;
     this.timing = timing;
-    this.ages = new AgeClock(timing);
+    // With automatic backups, it is usual that the last one is nearly a day old.
+    this.ages = new AgeClock(timing, Duration.ofDays(settings.auto() ? 2 : 1));
   }
 
   /**
@@ -62,7 +67,11 @@ final class Pruner {
   List<Entry> run(Catalog catalog, boolean dryRun) throws E2dException {
     Listing listing = catalog.listing();
     Instant now = ages.now(listing);
-    List<Entry> superfluous = superfluous(catalog, listing, policy, now);
+    Set<String> history = changes.needed(catalog, listing, now);
+    List<Entry> superfluous =
+        superfluous(catalog, listing, policy, now).stream()
+            .filter(e -> !history.contains(e.id()))
+            .toList();
     if (dryRun) {
       return superfluous;
     }
@@ -81,7 +90,8 @@ final class Pruner {
 
   /**
    * Deletes backups that {@link #run} would only delete when they are older, because a full store
-   * takes no new one: the oldest, until another as large as the newest fits.
+   * takes no new one: the oldest, until another as large as the newest fits. This may shorten the
+   * time in which any second can be restored.
    *
    * @return how many
    */
@@ -125,12 +135,17 @@ final class Pruner {
     private static final Duration BELIEVED = Duration.ofDays(1);
 
     private final Timing timing;
+    private final Duration usual;
     private Instant clock;
     private Duration elapsed;
     private Optional<Duration> ahead = Optional.empty();
     private boolean compared;
 
-    AgeClock(Timing timing) {
+    /**
+     * @param usual up to which age of the last backup the clock is trusted at the start
+     */
+    AgeClock(Timing timing, Duration usual) {
+      this.usual = usual;
       this.timing = timing;
       this.clock = timing.instant();
       this.elapsed = timing.elapsed();
@@ -145,7 +160,7 @@ final class Pruner {
             .map(Entry::time)
             .filter(time -> time.isBefore(start))
             .max(Comparator.naturalOrder())
-            .filter(last -> last.isBefore(start.minus(BELIEVED)))
+            .filter(last -> last.isBefore(start.minus(usual)))
             .ifPresent(last -> clock = last);
       }
     }

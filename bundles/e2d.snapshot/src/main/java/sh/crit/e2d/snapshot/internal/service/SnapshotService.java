@@ -38,7 +38,7 @@ public final class SnapshotService implements Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
 
   private static final String EARLY =
-      "the store is full, so backups were deleted before snapshot.keep.all had passed: enlarge it";
+      "the store is full, so backups were deleted before snapshot.keep.all or .changes had passed: enlarge it";
 
   private final KnownStore known;
   private final Tools tools;

@@ -1,0 +1,23 @@
+package sh.crit.e2d.snapshot.internal.delta;
+
+import java.time.Instant;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+
+/**
+ * A stretch of history in which any second and any revision can be restored.
+ *
+ * @param from when its first backup was completed
+ * @param to the time of its last change or backup
+ */
+public record Span(Instant from, long firstRevision, Instant to, long lastRevision) {
+
+  static Span of(Entry backup) {
+    long revision = backup.origin().revision();
+    return new Span(backup.time(), revision, backup.time(), revision);
+  }
+
+  Span through(Instant time, long revision) {
+    return new Span(
+        from, firstRevision, time.isAfter(to) ? time : to, Math.max(revision, lastRevision));
+  }
+}

@@ -1,0 +1,73 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
+
+/**
+ * The scheduled merging of chunks, which asks the store nothing while the cluster is idle. One
+ * thread at a time.
+ */
+final class MergeRounds implements Schedule.Work {
+  private final KnownStore known;
+  private final ChunkMerger merger;
+  private final OwnMember member;
+  private final LongSupplier recorded;
+  private final BooleanSupplier leads;
+  private long settledAt = -1;
+
+  /**
+   * @param recorded the last revision that this node has stored
+   */
+  MergeRounds(
+      KnownStore known,
+      ChunkMerger merger,
+      OwnMember member,
+      LongSupplier recorded,
+      BooleanSupplier leads) {
+    this.known = known;
+    this.merger = merger;
+    this.member = member;
+    this.recorded = recorded;
+    this.leads = leads;
+  }
+
+  Schedule.Job job() {
+    return new Schedule.Job(
+        "merging of changes",
+        ChunkMerger.INTERVAL,
+        ChunkMerger.INTERVAL,
+        leads,
+        this,
+        this::planned);
+  }
+
+  /** A node that no longer merges cannot tell when a problem ends. */
+  private void planned(Optional<Instant> next) {
+    if (next.isEmpty()) {
+      known.status().tried(Topic.MERGING, "");
+    }
+  }
+
+  @Override
+  public void run() throws E2dException {
+    long revision = recorded.getAsLong();
+    if (revision == 0 || revision == settledAt) {
+      return;
+    }
+    long cluster = member.status().clusterId();
+    try (Catalog catalog = known.open()) {
+      settledAt = merger.run(catalog, cluster) ? revision : -1;
+      known.status().tried(Topic.MERGING, merger.problem().orElse(""));
+    } catch (E2dException e) {
+      known.status().tried(Topic.MERGING, e.getMessage());
+      throw e;
+    }
+  }
+}
