@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.faults;
 
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +62,7 @@ final class World {
   Duration deltaInterval = Duration.ZERO;
 
   boolean auto;
+  Duration keepChanges = Duration.ZERO;
 
   /** The last revision that was told to be stored. */
   long told;
@@ -121,7 +123,7 @@ final class World {
             Bench.DEFAULT_RETENTION,
             deltaInterval,
             auto,
-            Duration.ZERO),
+            keepChanges),
         new BackupNode.Parts(
             through, etcd, etcd, etcd, etcd, SampleSnapshots.CIPHER, leads, () -> "n1"),
         2,
