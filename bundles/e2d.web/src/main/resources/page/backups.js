@@ -19,6 +19,7 @@ let picked = false;
 
 function beforeAge() {
   if (!summary.verified) return "None since this node began to look, ";
+  if (summary.auto) return "The backup and its changes were last verified ";
   return reach && !summary.late
     ? "Later writes are stored as changes. The newest full backup alone held everything "
     : "Later writes are in no full backup yet; the newest last held everything ";
@@ -26,8 +27,14 @@ function beforeAge() {
 
 function promise() {
   if (summary.promise === 0) return "none: backups are made by order only";
-  const promised = `a backup every ${duration(summary.interval)}, and no write waits longer than ${duration(summary.promise)} for one`;
-  if (!summary.lacksSince) return [promised, el("p", { class: "good" }, "The newest holds everything.")];
+  const promised = summary.auto
+    ? `a full backup at least daily, and every write is stored and verified within ${duration(summary.promise)}`
+    : `a backup every ${duration(summary.interval)}, and no write waits longer than ${duration(summary.promise)} for one`;
+  if (!summary.lacksSince)
+    return [
+      promised,
+      el("p", { class: "good" }, summary.auto ? "Everything is stored." : "The newest holds everything."),
+    ];
   const share = (now() - millis(summary.lacksSince)) / 1000 / summary.promise;
   return [
     promised,
@@ -51,7 +58,9 @@ function lastTest() {
 }
 
 function anySecond() {
-  return restorable?.fromTime && `any second from ${dateTime(restorable.fromTime)} to ${dateTime(restorable.toTime)} UTC`;
+  return (
+    restorable?.fromTime && `any second from ${dateTime(restorable.fromTime)} to ${dateTime(restorable.toTime)} UTC`
+  );
 }
 
 function restoreTime() {
@@ -91,7 +100,7 @@ function showSummary() {
       ["Last failure", summary.failure && el("span", { class: "bad" }, summary.failure)],
       ["Unreadable", summary.unreadable && el("span", { class: "bad" }, summary.unreadable)],
       ["Later changes", reach],
-      ["Next", summary.next && age(summary.next)],
+      ["Next", summary.next && [age(summary.next), summary.auto && " at the latest"]],
       ["Restore test", lastTest()],
       ["Restore time", restoreTime()],
       ["Store", summary.url],

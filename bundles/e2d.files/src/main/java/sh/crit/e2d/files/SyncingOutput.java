@@ -6,6 +6,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -23,6 +24,7 @@ public final class SyncingOutput extends FilterOutputStream {
   private final Sync sync;
   private final long step;
   private long since;
+  private long waitedNanos;
 
   /** The kernel reports a failure only once, so it is kept here. */
   private Optional<FutureTask<Void>> running = Optional.empty();
@@ -58,10 +60,17 @@ public final class SyncingOutput extends FilterOutputStream {
     out.write(bytes, offset, length);
     since += length;
     if (since >= step) {
+      long before = System.nanoTime();
       settle();
+      waitedNanos += System.nanoTime() - before;
       since = 0;
       begin();
     }
+  }
+
+  /** Returns how long writes have waited for the disk. */
+  public Duration waited() {
+    return Duration.ofNanos(waitedNanos);
   }
 
   private void begin() {

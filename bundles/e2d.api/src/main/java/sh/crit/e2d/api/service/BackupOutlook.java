@@ -20,8 +20,8 @@ public record BackupOutlook(Optional<Restorable> restorable, Optional<Traffic> t
    * @param fromTime from when on any second can be restored; empty if no changes are stored
    * @param toTime up to when; empty likewise
    * @param changesSize the stored bytes of the changes after the newest backup
-   * @param restoreMillis how long a restore of the newest state would take until etcd can start; 0
-   *     without a restore test
+   * @param restoreMillis how long a restore of the newest state would take until etcd has started;
+   *     0 without a restore test
    * @param testTime when the restore test was that this is scaled from; empty for none
    */
   public record Restorable(

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,15 @@ public abstract class StoreContract {
     try (Store again = open()) {
       assertEquals(Optional.of(written), again.find("a"));
     }
+  }
+
+  /** A store that says that it counts its requests does so. */
+  @Test
+  void requestsAreCountedIfThatIsPromised() throws Exception {
+    AtomicInteger requests = new AtomicInteger();
+    boolean counts = store.countRequests(requests::incrementAndGet);
+    put("a", "first", Condition.NONE);
+    assertEquals(counts, requests.get() > 0);
   }
 
   /** A download can be resumed at any position, also at the end. */

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.etcd;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
 
@@ -18,6 +19,11 @@ import sh.crit.e2d.api.error.E2dException;
 public interface DatabaseWriter extends EtcdChanges.Replay {
   /** The revision of the database, or the last one that was applied. */
   long revision();
+
+  /** How long it has waited for the disk only because it is gentle. */
+  default Duration waited() {
+    return Duration.ZERO;
+  }
 
   /**
    * Writes the new database. It does not end with etcd's hash, and need not be durable.

@@ -27,7 +27,7 @@ public interface Backups {
   Optional<Offer> newest() throws E2dException;
 
   /** The same, and tells how far the check of the changes is. */
-  default Optional<Offer> newest(RestoreProgress progress) throws E2dException {
+  default Optional<Offer> newest(RestoreMeter progress) throws E2dException {
     return newest();
   }
 
@@ -64,7 +64,7 @@ public interface Backups {
   Fetched fetch(String id, Path to) throws E2dException;
 
   /** The same, and tells how far it is. */
-  default Fetched fetch(String id, Path to, RestoreProgress progress) throws E2dException {
+  default Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
     return fetch(id, to);
   }
 

@@ -9,7 +9,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.standby.Standbys;
 import sh.crit.e2d.standby.internal.Succession.Stage;
 
@@ -81,10 +81,10 @@ final class FollowedBackups implements Backups {
 
   /** The newest state in the store of a primary. */
   static Offer newest(StandbyParts parts, String url) throws E2dException {
-    return newest(parts, url, RestoreProgress.untimed(LOG::debug));
+    return newest(parts, url, RestoreMeter.untimed(LOG::debug));
   }
 
-  private static Offer newest(StandbyParts parts, String url, RestoreProgress progress)
+  private static Offer newest(StandbyParts parts, String url, RestoreMeter progress)
       throws E2dException {
     Succession record = parts.store().read(url).record();
     if (record.stage() == Stage.FOLLOWING) {
@@ -140,11 +140,11 @@ final class FollowedBackups implements Backups {
 
   @Override
   public Optional<Offer> newest() throws E2dException {
-    return newest(RestoreProgress.untimed(LOG::debug));
+    return newest(RestoreMeter.untimed(LOG::debug));
   }
 
   @Override
-  public Optional<Offer> newest(RestoreProgress progress) throws E2dException {
+  public Optional<Offer> newest(RestoreMeter progress) throws E2dException {
     Optional<String> source = source(parts);
     if (source.isPresent()) {
       return Optional.of(newest(parts, source.get(), progress));
@@ -190,7 +190,7 @@ final class FollowedBackups implements Backups {
   }
 
   @Override
-  public Fetched fetch(String id, Path to, RestoreProgress progress) throws E2dException {
+  public Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
     return of(id).fetch(plain(id), to, progress);
   }
 

@@ -35,7 +35,7 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
 import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /**
  * Gets backups that other nodes can read and this one cannot, as {@link SharedDatabase} serves
@@ -86,14 +86,14 @@ final class PeerBackups {
    * @param to a file that does not exist yet; deleted after a failure
    * @param own why this node cannot read the backup
    */
-  Backups.Fetched fetch(String backup, Path to, E2dException own, RestoreProgress progress)
+  Backups.Fetched fetch(String backup, Path to, E2dException own, RestoreMeter progress)
       throws E2dException {
     Holder holder = find(backup, own);
     Description database = holder.database();
     LOG.info("downloading backup {} from {}: {}", backup, holder.node().name(), own.getMessage());
     RestoreSpace.require(to, database.bytes(), backup);
     // The other node has applied the changes already.
-    progress.expect(Map.of(Phase.CREATING, RestoreProgress.usualCreation(database.bytes())));
+    progress.expect(Map.of(Phase.CREATING, RestoreMeter.usualCreation(database.bytes())));
     progress.begin(Phase.DOWNLOADING, database.bytes());
     boolean whole = false;
     try {
@@ -191,7 +191,7 @@ final class PeerBackups {
             own);
   }
 
-  private void receive(String backup, Holder holder, Path to, RestoreProgress progress)
+  private void receive(String backup, Holder holder, Path to, RestoreMeter progress)
       throws E2dException {
     long bytes = holder.database().bytes();
     Format format = format(holder, backup);

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /**
  * The restores that this node works on for its cluster, one for each thread. Safe for several
@@ -25,14 +25,14 @@ final class RunningRestores {
   private static final long SAME_RESTORE = Duration.ofMinutes(1).toNanos();
 
   private final LongSupplier nanos;
-  private final Map<Thread, RestoreProgress> running = new ConcurrentHashMap<>();
+  private final Map<Thread, RestoreMeter> running = new ConcurrentHashMap<>();
   private final AtomicReference<Search> searched = new AtomicReference<>();
 
   private record Search(RestoreView end, long atNanos) {}
 
   /** A restore, or a part of one. */
   interface Work<T> {
-    T run(RestoreProgress progress) throws E2dException;
+    T run(RestoreMeter progress) throws E2dException;
   }
 
   RunningRestores(LongSupplier nanos) {
@@ -41,7 +41,7 @@ final class RunningRestores {
 
   /** Follows the search for the newest state, which has to check all changes. */
   <T> T search(Work<T> work) throws E2dException {
-    RestoreProgress progress = create("");
+    RestoreMeter progress = create("");
     T found = shown(progress, work);
     progress
         .view()
@@ -52,11 +52,11 @@ final class RunningRestores {
 
   /** Follows work that ends with that phase, or is a part of what this thread does already. */
   <T> T follow(String backup, Phase last, Work<T> work) throws E2dException {
-    RestoreProgress outer = running.get(Thread.currentThread());
+    RestoreMeter outer = running.get(Thread.currentThread());
     if (outer != null) {
       return work.run(outer);
     }
-    RestoreProgress progress = create(backup);
+    RestoreMeter progress = create(backup);
     progress.endsWith(last);
     Search search = searched.getAndSet(null);
     if (search != null && nanos.getAsLong() - search.atNanos() < SAME_RESTORE) {
@@ -65,11 +65,11 @@ final class RunningRestores {
     return shown(progress, work);
   }
 
-  private RestoreProgress create(String backup) {
-    return new RestoreProgress(backup, "", line -> LOG.info("restore: {}", line), nanos);
+  private RestoreMeter create(String backup) {
+    return new RestoreMeter(backup, "", line -> LOG.info("restore: {}", line), nanos);
   }
 
-  private <T> T shown(RestoreProgress progress, Work<T> work) throws E2dException {
+  private <T> T shown(RestoreMeter progress, Work<T> work) throws E2dException {
     running.put(Thread.currentThread(), progress);
     try {
       return work.run(progress);
@@ -87,6 +87,6 @@ final class RunningRestores {
 
   /** Logs the lines that are due. */
   void tell() {
-    running.values().forEach(RestoreProgress::tell);
+    running.values().forEach(RestoreMeter::tell);
   }
 }

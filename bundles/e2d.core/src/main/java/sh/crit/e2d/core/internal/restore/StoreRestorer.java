@@ -29,7 +29,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.standby.Standbys;
 
 /** Restores backups with the services of the snapshot bundle. One call at a time. */
@@ -172,7 +172,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         });
   }
 
-  private void prepare(Ballot ballot, String name, RestoreProgress progress) throws E2dException {
+  private void prepare(Ballot ballot, String name, RestoreMeter progress) throws E2dException {
     directory.clear();
     announced = peers.announced(ballot.backup()).or(() -> announced);
     Optional<E2dException> unreadable =
@@ -195,7 +195,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   }
 
   private void make(
-      Ballot ballot, String name, Path database, Backups.Fetched fetched, RestoreProgress progress)
+      Ballot ballot, String name, Path database, Backups.Fetched fetched, RestoreMeter progress)
       throws E2dException {
     LOG.atInfo()
         .addKeyValue("bytes", fetched.bytes())

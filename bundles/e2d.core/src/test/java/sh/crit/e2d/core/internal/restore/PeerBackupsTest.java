@@ -46,7 +46,7 @@ import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
 import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /** Node n1 can read backup b1, and n2 downloads it from there. */
 class PeerBackupsTest {
@@ -70,7 +70,7 @@ class PeerBackupsTest {
   private UnaryOperator<Reply> onTheWay = reply -> reply;
   private SharedDatabase shared;
   private PeerBackups peers;
-  private final RestoreProgress progress = RestoreProgress.untimed(line -> {});
+  private final RestoreMeter progress = RestoreMeter.untimed(line -> {});
 
   @BeforeEach
   void connect() {

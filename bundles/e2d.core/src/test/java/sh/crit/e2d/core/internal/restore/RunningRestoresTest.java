@@ -19,7 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /** What the status says while a restore runs, by a clock that the test moves. */
 class RunningRestoresTest {
@@ -31,7 +31,7 @@ class RunningRestoresTest {
   private final LongSupplier nanos = () -> TimeUnit.SECONDS.toNanos(seconds.get());
   private final RunningRestores restores = new RunningRestores(nanos);
 
-  private String work(RestoreProgress progress, Phase phase, long time, long percent) {
+  private String work(RestoreMeter progress, Phase phase, long time, long percent) {
     progress.expect(TEN_SECONDS_EACH);
     progress.begin(phase, phase == Phase.CREATING ? 0 : 100);
     seconds.addAndGet(time);
@@ -78,7 +78,7 @@ class RunningRestoresTest {
   @Test
   void linesComeEveryFiveSecondsAndPausesAreNoWork() {
     List<String> lines = new ArrayList<>();
-    RestoreProgress progress = new RestoreProgress("b", "", lines::add, nanos);
+    RestoreMeter progress = new RestoreMeter("b", "", lines::add, nanos);
     progress.begin(Phase.DOWNLOADING, 12);
     while (seconds.get() < 12) {
       progress.reached(seconds.incrementAndGet());

@@ -91,6 +91,11 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   @Override
+  public Duration waited() {
+    return files.waited();
+  }
+
+  @Override
   public long revision() {
     return revision;
   }

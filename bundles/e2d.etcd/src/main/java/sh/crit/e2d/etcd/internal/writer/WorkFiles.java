@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -32,11 +33,22 @@ final class WorkFiles implements AutoCloseable {
   private final FreeSpace space;
   private final boolean gentle;
   private final List<Handle> open = new ArrayList<>();
+  private long waitedNanos;
 
   WorkFiles(Path directory, FreeSpace space, boolean gentle) {
     this.directory = directory;
     this.space = space;
     this.gentle = gentle;
+  }
+
+  private void spareDisk(RandomAccessFile file) throws IOException {
+    long before = System.nanoTime();
+    file.getFD().sync();
+    waitedNanos += System.nanoTime() - before;
+  }
+
+  Duration waited() {
+    return Duration.ofNanos(waitedNanos);
   }
 
   /** Creates a file without a name, of which not even a killed process leaves anything. */
@@ -106,7 +118,7 @@ final class WorkFiles implements AutoCloseable {
               "no space left but the " + (RESERVE >> 20) + " MiB that etcd needs");
         }
         if (gentle) {
-          file.getFD().sync();
+          spareDisk(file);
         }
       }
     }
@@ -141,7 +153,7 @@ final class WorkFiles implements AutoCloseable {
         // A disk that is told of a gigabyte of free blocks at once holds etcd's writes meanwhile.
         for (long rest = size - STEP; gentle && rest > 0; rest -= STEP) {
           file.setLength(rest);
-          file.getFD().sync();
+          spareDisk(file);
         }
         file.setLength(0);
       } catch (IOException e) {

@@ -101,6 +101,11 @@ public record BackupObjectNames(String newest) {
     return folder() + "newest.json";
   }
 
+  /** The object with the times of the last restore test. */
+  public String pace() {
+    return folder() + "pace.json";
+  }
+
   /** The id of the backup whose sidecar this is. */
   public Optional<String> idOfSidecar(String name) {
     return match(folder(), SIDECAR, name).map(m -> m.group(1));

@@ -36,6 +36,13 @@ public final class Catalog implements AutoCloseable {
   private final CatalogCache cache;
   private final Published published;
   private final Sidecar sidecar;
+  private volatile CheckListener checks = (base, chunks) -> chunk -> {};
+
+  /** Follows the reading of changes through this catalog. */
+  public interface CheckListener {
+    /** Learns which chunks are to be checked, and returns what is told of each that is done. */
+    Consumer<StoredObject> checking(Entry base, List<StoredObject> chunks);
+  }
 
   /** Opens a store; the caller closes its catalog. */
   public interface Opening {
@@ -55,6 +62,14 @@ public final class Catalog implements AutoCloseable {
 
   public BackupObjectNames names() {
     return names;
+  }
+
+  public CheckListener checks() {
+    return checks;
+  }
+
+  public void reportChecksTo(CheckListener listener) {
+    checks = listener;
   }
 
   public Store store() {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
@@ -88,6 +89,7 @@ public final class Chains {
 
     void through(List<ChainFolder.Listed> chunks) throws E2dException {
       List<StoredObject> objects = chunks.stream().map(ChainFolder.Listed::object).toList();
+      Consumer<StoredObject> checked = catalog.checks().checking(end.base(), objects);
       try (var ahead =
           new ReadAhead<>(
               objects, StoredObject::size, Chains.this::remembered, o -> read(catalog, o))) {
@@ -96,6 +98,7 @@ public final class Chains {
           try {
             end = next(catalog, end, ahead.next());
             all.addAll(end.chunks());
+            checked.accept(chunk.object());
           } catch (E2dException e) {
             // A merged chunk that was damaged on its way to the store still has its sources.
             List<ChainFolder.Listed> sources = folder.sources(chunk.place());

@@ -20,6 +20,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StatusView;
@@ -32,6 +33,8 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.Replication;
@@ -51,6 +54,8 @@ public final class SnapshotComponent {
   private final Stores stores = new Stores();
   private final Map<ServiceReference<?>, LazyStorage> plugins = new ConcurrentHashMap<>();
   private final AtomicReference<Appliance> appliance = new AtomicReference<>();
+  private final AtomicReference<Gossip> gossip = new AtomicReference<>();
+  private final TrafficQuestions peers = new TrafficQuestions();
   private final ThreadTiming timing = new ThreadTiming();
   private final BundleContext context;
   private final BackupNode node;
@@ -75,6 +80,7 @@ public final class SnapshotComponent {
             Runtime.getRuntime().availableProcessors(),
             timing,
             new SecureRandom());
+    node.traffic().include(() -> peers.ask(sightings(), status()));
     node.start();
   }
 
@@ -116,6 +122,30 @@ public final class SnapshotComponent {
     node.unbind(gone);
   }
 
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      unbind = "unsetGossip")
+  void setGossip(Gossip present) {
+    gossip.set(present);
+  }
+
+  void unsetGossip(Gossip gone) {
+    gossip.compareAndSet(gone, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      unbind = "unsetQuestions")
+  void setQuestions(Questions present) {
+    peers.serve(present, node.traffic());
+  }
+
+  void unsetQuestions(Questions gone) {
+    peers.leave(gone);
+  }
+
   /** Called after {@link #addStorage}, so that nobody misses a storage plugin that is present. */
   @Activate
   void register() {
@@ -148,5 +178,9 @@ public final class SnapshotComponent {
 
   private Optional<StatusView> status() {
     return Optional.ofNullable(appliance.get()).map(Appliance::status);
+  }
+
+  private List<PeerSighting> sightings() {
+    return Optional.ofNullable(gossip.get()).map(Gossip::sightings).orElse(List.of());
   }
 }

@@ -59,6 +59,7 @@ public final class BackupNode {
   private final BooleanSupplier leads;
   private final OwnMember member;
   private final BackupStatus status;
+  private final ClusterTraffic traffic;
   private final SnapshotService service;
   private final BackupOffers offers;
   private final Replication replication;
@@ -100,8 +101,9 @@ public final class BackupNode {
     this.timing = timing;
     this.random = random;
     this.leads = parts.leads();
-    KnownStore known = KnownStore.of(settings.url(), parts.stores(), settings, timing);
-
+    traffic = new ClusterTraffic(settings, parts.name(), timing);
+    Stores stores = parts.stores().countedBy(traffic.own());
+    KnownStore known = KnownStore.of(settings.url(), stores, settings, timing);
     BackupReader reader = new BackupReader(parts.cipher(), settings.caKey());
     ChunkStore chunks =
         new ChunkStore(parts.cipher(), settings.caKey(), settings.form(), settings.files().home());
@@ -119,22 +121,29 @@ public final class BackupNode {
     recording = recorder.map(r -> recordingLoop(r, turns));
     check = recorder.map(r -> recordingCheck(known, chunks));
     merging = merging(known, new ChunkMerger(chains, chunks, timing));
-    LatestWrites latest = new LatestWrites(known, member, points, recorder);
-    SnapshotService.Tools tools =
-        new SnapshotService.Tools(
-            maker(points, parts, cores),
-            reader,
-            chains,
-            pruner,
-            tester,
-            new Copier(
-                parts.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
-            new Unpacker(fetcher, points, parts.restore(), member, random::nextInt));
-    service = new SnapshotService(known, tools, timing);
+    service =
+        new SnapshotService(known, tools(known, fetcher, chains, points, pruner, cores), timing);
     offers = new BackupOffers(known, known.encrypted(), pruner, fetcher, points, majority.marks());
     leader = new LeaderBackups(settings, service, member, recorder);
     repair = repair();
-    replication = new StandbyStores(settings, parts.stores(), chunks, offers, recorder, timing);
+    replication = new StandbyStores(settings, stores, chunks, offers, recorder, timing);
+  }
+
+  private SnapshotService.Tools tools(
+      KnownStore known, Fetcher fetcher, Chains chains, Points points, Pruner pruner, int cores) {
+    Parts parts = fetcher.parts();
+    BackupReader reader = fetcher.reader();
+    ChunkStore chunks = fetcher.replayer().chunks();
+    LatestWrites latest = new LatestWrites(known, member, points, recorder);
+    return new SnapshotService.Tools(
+        maker(points, parts, cores),
+        reader,
+        chains,
+        pruner,
+        tester,
+        new Copier(known.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
+        new Unpacker(fetcher, points, parts.restore(), member, random::nextInt),
+        new StoreOutlook(known, points, traffic, timing));
   }
 
   private MajorityCheck majorityCheck(KnownStore known) {
@@ -241,6 +250,10 @@ public final class BackupNode {
     return service;
   }
 
+  public ClusterTraffic traffic() {
+    return traffic;
+  }
+
   public BackupOffers offers() {
     return offers;
   }
@@ -308,6 +321,7 @@ public final class BackupNode {
    */
   private void checkStore(FollowerBackups followerBackups) throws E2dException {
     offers.tidy();
+    once(Duration.ZERO, "the saving of the store's traffic", traffic.own()::save);
     Listing listing;
     try {
       listing = service.refreshStatus();
@@ -333,6 +347,7 @@ public final class BackupNode {
     schedules.forEach(Schedule::close);
     check.ifPresent(RecordingCheck::close);
     recording.ifPresent(RecordingLoop::close);
+    traffic.own().save();
   }
 
   /** Starts a restore test, unless another node has made one recently. */

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +33,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
@@ -128,7 +127,17 @@ public final class BackupOffers implements Backups {
 
   @Override
   public Optional<Offer> newest() throws E2dException {
+    return newest(logged());
+  }
+
+  private static RestoreMeter logged() {
+    return RestoreMeter.untimed(line -> LOG.info("restore: {}", line));
+  }
+
+  @Override
+  public Optional<Offer> newest(RestoreMeter progress) throws E2dException {
     try (Catalog catalog = known.open(silence -> answers.incrementAndGet())) {
+      RestoreForecast.follow(catalog, progress);
       return points.copies().keeping(() -> newest(catalog, marks.applyTo(catalog.listing())));
     }
   }
@@ -282,6 +291,11 @@ public final class BackupOffers implements Backups {
 
   @Override
   public Fetched fetch(String id, Path to) throws E2dException {
+    return fetch(id, to, logged());
+  }
+
+  @Override
+  public Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
     PointId wanted = PointId.parse(id);
     Optional<Stuck> before = preventing(wanted);
     if (before.isPresent()) {
@@ -289,7 +303,7 @@ public final class BackupOffers implements Backups {
     }
     pruner.reserve(wanted.id());
     try (Catalog catalog = known.open()) {
-      Fetched fetched = fetch(catalog, wanted, to);
+      Fetched fetched = fetch(catalog, wanted, to, progress);
       stuck = stuck.filter(s -> !s.prevents(wanted));
       return fetched;
     } catch (E2dException e) {
@@ -320,17 +334,20 @@ public final class BackupOffers implements Backups {
     return why;
   }
 
-  private Fetched fetch(Catalog catalog, PointId wanted, Path to) throws E2dException {
+  private Fetched fetch(Catalog catalog, PointId wanted, Path to, RestoreMeter progress)
+      throws E2dException {
+    RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
     Listing listing = catalog.listing();
     Entry base = catalog.find(listing, wanted.id());
     Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
+    forecast.found(point);
     if (base.isContradicted()) {
       String warning = "backup " + base.id() + " is restored, but " + base.problem();
       LOG.warn("{}", warning);
       known.status().happened(warning);
     }
     try {
-      return read(catalog.store(), point, to);
+      return read(catalog.store(), point, to, progress);
     } catch (E2dException e) {
       // Damage at the beginning can look like another key, or like a file that is not a backup.
       boolean mayBeDamage = Failures.isDamage(e) || e.code() == ErrorCode.WRONG_KEY;
@@ -338,7 +355,7 @@ public final class BackupOffers implements Backups {
         throw e;
       }
       LOG.error("{}; trying its published copy", e.getMessage());
-      return read(catalog.store(), point.withBaseAt(catalog.names().newest()), to);
+      return read(catalog.store(), point.withBaseAt(catalog.names().newest()), to, progress);
     }
   }
 
@@ -348,8 +365,8 @@ public final class BackupOffers implements Backups {
         && listing.published().filter(o -> o.size() == entry.stored().bytes()).isPresent();
   }
 
-  private Fetched read(Store store, Point point, Path to) throws E2dException {
-    Consumer<String> progress = line -> LOG.info("restore: {}", line);
+  private Fetched read(Store store, Point point, Path to, RestoreMeter progress)
+      throws E2dException {
     Entry base = point.chain().base();
     // The reader refuses plain bytes in place of a backup that is known to be encrypted.
     Entry seen = BackupReader.inspect(store, base);
@@ -361,7 +378,7 @@ public final class BackupOffers implements Backups {
                 base.isForeign() ? Point.of(seen) : point,
                 to,
                 Fetcher.Purpose.CLUSTER,
-                RestoreProgress.untimed(progress))
+                progress)
             .database();
 
     Optional<Instant> asOf = point.chain().time(point.revision());

@@ -37,6 +37,7 @@ final class BackupStatus {
   private final Map<String, Instant> incidents = new LinkedHashMap<>();
   private final Map<String, String> unusable = new ConcurrentHashMap<>();
   private String reach = "";
+  private long changesRevision;
   private String overdueChanges = "";
   private Optional<Instant> nextTime = Optional.empty();
 
@@ -99,6 +100,15 @@ final class BackupStatus {
         current
             .filter(time -> time.isAfter(then) && !time.isAfter(now))
             .or(() -> Optional.of(then));
+  }
+
+  /** Records a revision that the changes in the store were seen to reach; 0 for none. */
+  synchronized void changesSeen(long revision) {
+    changesRevision = revision;
+  }
+
+  synchronized long changesRevision() {
+    return changesRevision;
   }
 
   /** Reports an incident for a day. */

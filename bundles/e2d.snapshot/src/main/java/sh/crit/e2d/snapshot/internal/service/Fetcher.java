@@ -41,7 +41,7 @@ import sh.crit.e2d.spi.etcd.DatabaseWriter;
 import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
@@ -79,7 +79,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
     }
   }
 
-  private record Job(Store store, Point point, Path to, Purpose purpose, RestoreProgress progress) {
+  private record Job(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress) {
     Entry backup() {
       return point.chain().base();
     }
@@ -121,7 +121,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
    * @return the backup as it was read, with the database of that file
    * @throws E2dException a {@link ReplayFailure} if the changes cannot all be applied
    */
-  Report fetch(Store store, Point point, Path to, Purpose purpose, RestoreProgress progress)
+  Report fetch(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress)
       throws E2dException {
     requireNew(to);
     Job job = new Job(store, point, to, purpose, progress);
@@ -198,7 +198,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
     return Failures.rereadIfDamaged(() -> write(job, to, source));
   }
 
-  private static OutputStream reporting(OutputStream sink, RestoreProgress progress) {
+  private static OutputStream reporting(OutputStream sink, RestoreMeter progress) {
     return new FilterOutputStream(sink) {
       private long written;
 
@@ -233,6 +233,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
       boolean hasOld =
           writer.finish(job.to(), job.purpose().old, job.step(reading + applying, writing));
       job.progress().reached(reading + applying + writing);
+      job.progress().paused(writer.waited());
       if (!hasOld && job.purpose().old == OldRevisions.KEEP_IF_ROOM) {
         job.progress().accept("earlier revisions are compacted, because they would fill the quota");
       }
@@ -313,6 +314,9 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
     boolean whole = false;
     try (sink) {
       Report report = source.into(sink);
+      if (sink instanceof SyncingOutput gentle) {
+        job.progress().paused(gentle.waited());
+      }
       whole = true;
       return report;
     } catch (IOException e) {

@@ -34,6 +34,6 @@ record KnownStore(
 
   /** Opens it and reports its progress, as {@link ProgressStore} does. */
   Catalog open(Consumer<Duration> sign) throws E2dException {
-    return new Catalog(new ProgressStore(stores.open(url), sign), cache);
+    return new Catalog(new ProgressStore(stores.open(url), sign::accept), cache);
   }
 }

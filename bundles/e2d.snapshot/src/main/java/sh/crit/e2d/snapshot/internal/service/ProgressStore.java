@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
@@ -23,19 +22,32 @@ final class ProgressStore implements Store {
   private static final int MEBI = 20;
 
   private final Store store;
-  private final Consumer<Duration> sign;
+  private final Listener sign;
   private final Map<String, Long> sizes = new ConcurrentHashMap<>();
 
-  /**
-   * @param sign receives how long the next progress may take, beyond the usual limit
-   */
-  ProgressStore(Store store, Consumer<Duration> sign) {
+  /** Follows the work of a store, on the threads that do it. */
+  interface Listener {
+    /** Receives how long the next progress may take, beyond the usual limit. */
+    void progressed(Duration patience);
+
+    /** An operation begins. */
+    default void called() {}
+
+    default void transferred(long uploaded, long downloaded) {}
+  }
+
+  ProgressStore(Store store, Listener sign) {
     this.store = store;
     this.sign = sign;
   }
 
+  private Store called() {
+    sign.called();
+    return store;
+  }
+
   private <T> T heard(T answer) {
-    sign.accept(Duration.ZERO);
+    sign.progressed(Duration.ZERO);
     return answer;
   }
 
@@ -56,27 +68,31 @@ final class ProgressStore implements Store {
 
   @Override
   public Optional<StoredObject> find(String name) throws E2dException {
-    return heard(store.find(name));
+    return heard(called().find(name));
   }
 
   @Override
   public List<StoredObject> list(String prefix) throws E2dException {
-    List<StoredObject> objects = store.list(prefix);
+    List<StoredObject> objects = called().list(prefix);
     objects.forEach(this::sized);
     return heard(objects);
   }
 
   @Override
   public InputStream read(String name, long offset) throws E2dException {
-    return new FilterInputStream(heard(store.read(name, offset))) {
+    return new FilterInputStream(heard(called().read(name, offset))) {
       @Override
       public int read() throws IOException {
-        return heard(in.read());
+        int value = in.read();
+        sign.transferred(0, value < 0 ? 0 : 1);
+        return heard(value);
       }
 
       @Override
       public int read(byte[] bytes, int offset, int length) throws IOException {
-        return heard(in.read(bytes, offset, length));
+        int count = in.read(bytes, offset, length);
+        sign.transferred(0, Math.max(0, count));
+        return heard(count);
       }
     };
   }
@@ -88,15 +104,21 @@ final class ProgressStore implements Store {
 
   @Override
   public Upload write(String name, long expectedBytes) throws E2dException {
-    Upload upload = heard(store.write(name, expectedBytes));
+    Upload upload = heard(called().write(name, expectedBytes));
     AtomicLong written = new AtomicLong();
     OutputStream stream =
         new FilterOutputStream(upload.stream()) {
           @Override
+          public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+          }
+
+          @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             out.write(bytes, offset, length);
             written.addAndGet(length);
-            sign.accept(Duration.ZERO);
+            sign.transferred(length, 0);
+            sign.progressed(Duration.ZERO);
           }
         };
     return new Upload() {
@@ -108,7 +130,7 @@ final class ProgressStore implements Store {
       @Override
       public StoredObject complete(Condition condition) throws E2dException {
         // Like a copy: a file system may only now write the bytes to its disk.
-        sign.accept(Duration.ofSeconds(written.get() >> MEBI));
+        sign.progressed(Duration.ofSeconds(written.get() >> MEBI));
         return sized(upload.complete(condition));
       }
 
@@ -122,14 +144,14 @@ final class ProgressStore implements Store {
   /** A copy reports nothing before its end, so it gets a second for each MiB. */
   @Override
   public StoredObject copy(String from, String to, Condition condition) throws E2dException {
-    sign.accept(Duration.ofSeconds(sizes.getOrDefault(from, 0L) >> MEBI));
-    return heard(store.copy(from, to, condition));
+    sign.progressed(Duration.ofSeconds(sizes.getOrDefault(from, 0L) >> MEBI));
+    return heard(called().copy(from, to, condition));
   }
 
   @Override
   public void delete(String name) throws E2dException {
-    store.delete(name);
-    sign.accept(Duration.ZERO);
+    called().delete(name);
+    sign.progressed(Duration.ZERO);
   }
 
   @Override

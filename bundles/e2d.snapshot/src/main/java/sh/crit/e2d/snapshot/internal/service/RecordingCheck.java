@@ -264,6 +264,7 @@ final class RecordingCheck implements AutoCloseable {
       outage.ifPresent(current -> current.moved = timing.elapsed());
     }
     stored = reach;
+    status.changesSeen(reach.changes());
     if (reach.changes() >= (late ? now.revision() : due.revision())) {
       mended();
     }
@@ -339,6 +340,7 @@ final class RecordingCheck implements AutoCloseable {
     postpone();
     excused = 0;
     stored = new StoredReach(Optional.empty(), 0);
+    status.changesSeen(0);
     mended();
   }
 

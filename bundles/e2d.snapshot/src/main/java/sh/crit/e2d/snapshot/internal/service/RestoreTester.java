@@ -5,22 +5,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
+import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /**
  * Tests a backup by restoring it into a scratch etcd. It must reach its revision. Its keys must
@@ -30,7 +32,7 @@ import sh.crit.e2d.spi.snapshot.RestoreProgress;
  * @param directory for the scratch files of this object alone; created when needed
  */
 record RestoreTester(
-    Fetcher fetcher, Points points, BackupNode.Parts parts, Path directory, InstantSource clock) {
+    Fetcher fetcher, Points points, BackupNode.Parts parts, Path directory, Timing clock) {
 
   /**
    * Tests a backup. Only one test may run at a time, so that remains of a killed one can be
@@ -38,8 +40,10 @@ record RestoreTester(
    *
    * @param id a backup alone, or ID@REVISION; empty for the newest and all changes after it
    */
-  synchronized Snapshots.Drill drill(Catalog catalog, String id, Consumer<String> progress)
+  synchronized Snapshots.Drill drill(Catalog catalog, String id, Consumer<String> lines)
       throws E2dException {
+    RestoreMeter progress = RestoreMeter.ofTest(lines, () -> clock.elapsed().toNanos());
+    RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
     Point point = points.find(catalog, id, null, OptionalLong.empty());
     Entry backup = point.chain().base();
     Instant begin = clock.instant();
@@ -56,6 +60,7 @@ record RestoreTester(
           new Entry.RestoreTest(
               end, found.revision(), found.keys(), found.hash(), base.compared(), millis, "");
       Entry good = catalog.recordGood(base.backup(), entry -> entry.drilledAs(test), progress);
+      recordPace(catalog, backup, forecast.size(point), progress);
       return new Snapshots.Drill(
           Views.of(catalog.store(), good),
           found.revision(),
@@ -72,6 +77,19 @@ record RestoreTester(
     }
   }
 
+  /** A test downloads the changes again while it applies them, so their check is not counted. */
+  private void recordPace(Catalog catalog, Entry backup, RestoreSize size, RestoreMeter progress) {
+    if (!backup.isForeign()) {
+      new RestorePace(
+              clock.instant().toString(),
+              size,
+              progress.worked(Phase.DOWNLOADING).toMillis(),
+              progress.worked(Phase.APPLYING).toMillis(),
+              progress.worked(Phase.CREATING).toMillis())
+          .write(catalog);
+    }
+  }
+
   /**
    * A backup that was restored without its changes.
    *
@@ -84,23 +102,20 @@ record RestoreTester(
     T ask(String endpoint, Report report) throws E2dException;
   }
 
-  private <T> T asked(Catalog catalog, Point point, Consumer<String> progress, Question<T> question)
+  private <T> T asked(Catalog catalog, Point point, RestoreMeter progress, Question<T> question)
       throws E2dException {
     clean();
     try {
       make();
       Path database = directory.resolve("database");
       Report report =
-          fetcher.fetch(
-              catalog.store(),
-              point,
-              database,
-              Fetcher.Purpose.TEST,
-              RestoreProgress.untimed(progress));
+          fetcher.fetch(catalog.store(), point, database, Fetcher.Purpose.TEST, progress);
       progress.accept("backup " + point.id() + " is unpacked; starting a scratch etcd on it");
+      progress.begin(Phase.CREATING, 1);
       boolean hashed = report.database().proven();
       try (EtcdRestore.Scratch etcd =
           parts.restore().scratch(database, hashed, directory.resolve("etcd"))) {
+        progress.reached(1);
         return question.ask(etcd.endpoint(), report);
       }
     } finally {
@@ -108,7 +123,7 @@ record RestoreTester(
     }
   }
 
-  private EtcdContent.Proof replayed(Catalog catalog, Point point, Consumer<String> progress)
+  private EtcdContent.Proof replayed(Catalog catalog, Point point, RestoreMeter progress)
       throws E2dException {
     EtcdContent.Proof found = asked(catalog, point, progress, (etcd, report) -> prove(etcd, 0));
     if (found.revision() != point.revision()) {
@@ -124,7 +139,7 @@ record RestoreTester(
     return parts.content().prove(scratch, revision, EtcdRestore.Scratch.NO_DEADLINE);
   }
 
-  private Tested restored(Catalog catalog, Entry backup, Consumer<String> progress)
+  private Tested restored(Catalog catalog, Entry backup, RestoreMeter progress)
       throws E2dException {
     return asked(
         catalog,

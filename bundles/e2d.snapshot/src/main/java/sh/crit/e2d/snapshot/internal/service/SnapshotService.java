@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.service;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,8 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.Snapshots.Drill;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
@@ -30,6 +33,7 @@ import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
@@ -54,7 +58,8 @@ public final class SnapshotService implements Snapshots {
       Pruner pruner,
       RestoreTester tester,
       Copier copier,
-      Unpacker unpacker) {}
+      Unpacker unpacker,
+      StoreOutlook outlook) {}
 
   SnapshotService(KnownStore known, Tools tools, Timing clock) {
     this.known = known;
@@ -67,6 +72,21 @@ public final class SnapshotService implements Snapshots {
   @Override
   public State state() {
     return status.state(clock.instant(), turn.isProgressing());
+  }
+
+  @Override
+  public long changesRevision() {
+    return status.changesRevision();
+  }
+
+  @Override
+  public List<RestoreView> unpacking() {
+    return tools.unpacker().underWay();
+  }
+
+  @Override
+  public BackupOutlook outlook(Duration age, Duration patience) {
+    return tools.outlook().get(age, patience);
   }
 
   @Override
@@ -396,7 +416,10 @@ public final class SnapshotService implements Snapshots {
       tools.copier().latest().tell(progress);
     }
     try (Catalog catalog = known.open()) {
-      return warned(tools.unpacker().unpack(catalog, id, at, to, progress));
+      Consumer<String> lines = progress.andThen(line -> LOG.info("restore to {}: {}", to, line));
+      RestoreMeter meter =
+          new RestoreMeter(id, to.toString(), lines, () -> clock.elapsed().toNanos());
+      return warned(tools.unpacker().unpack(catalog, id, at, to, meter));
     }
   }
 

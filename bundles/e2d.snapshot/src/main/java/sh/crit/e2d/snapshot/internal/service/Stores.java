@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -9,7 +10,22 @@ import sh.crit.e2d.spi.storage.Store;
 
 /** The available storage plugins. Safe for several threads. */
 public final class Stores {
-  private final List<StorageProvider> providers = new CopyOnWriteArrayList<>();
+  private final List<StorageProvider> providers;
+  private final BiFunction<String, Store, Store> wrapper;
+
+  public Stores() {
+    this(new CopyOnWriteArrayList<>(), (url, store) -> store);
+  }
+
+  private Stores(List<StorageProvider> providers, BiFunction<String, Store, Store> wrapper) {
+    this.providers = providers;
+    this.wrapper = wrapper;
+  }
+
+  /** Returns the same plugins, now and later, with their traffic counted. */
+  Stores countedBy(StoreTraffic traffic) {
+    return new Stores(providers, traffic::counted);
+  }
 
   public void add(StorageProvider provider) {
     providers.add(provider);
@@ -42,7 +58,7 @@ public final class Stores {
   Store openUrl(String url) throws E2dException {
     for (StorageProvider provider : providers) {
       if (provider.accepts(url)) {
-        return provider.open(url);
+        return wrapper.apply(url, provider.open(url));
       }
     }
     throw new E2dException(

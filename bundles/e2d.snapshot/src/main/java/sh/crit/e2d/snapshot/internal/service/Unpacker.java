@@ -7,11 +7,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,6 +20,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -30,7 +31,7 @@ import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.snapshot.RestoreProgress;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Restores a backup into a data directory for a single etcd with default settings. */
@@ -49,7 +50,7 @@ final class Unpacker {
   private final IntSupplier random;
 
   /** Targets in use; other scratch files beside them are remains of killed processes. */
-  private final Set<Path> busy = ConcurrentHashMap.newKeySet();
+  private final Map<Path, RestoreMeter> busy = new ConcurrentHashMap<>();
 
   Unpacker(
       Fetcher fetcher, Points points, EtcdRestore restore, OwnMember member, IntSupplier random) {
@@ -68,11 +69,11 @@ final class Unpacker {
    *     null
    * @param to a new directory, whose parent exists
    */
-  BackupView unpack(Catalog catalog, String id, Instant at, Path to, Consumer<String> progress)
+  BackupView unpack(Catalog catalog, String id, Instant at, Path to, RestoreMeter progress)
       throws E2dException {
     Path target = to.toAbsolutePath().normalize();
     requireNew(target);
-    if (!busy.add(target)) {
+    if (busy.putIfAbsent(target, progress) != null) {
       throw new E2dException(
           ErrorCode.REFUSED_FOR_NOW,
           OPERATION,
@@ -87,6 +88,10 @@ final class Unpacker {
     } finally {
       busy.remove(target);
     }
+  }
+
+  List<RestoreView> underWay() {
+    return busy.values().stream().flatMap(progress -> progress.view().stream()).toList();
   }
 
   /** Deletes the scratch files of a killed process, each as large as a database. */
@@ -113,9 +118,11 @@ final class Unpacker {
   }
 
   private BackupView unpackTo(
-      Path target, Catalog catalog, String id, Instant at, Consumer<String> progress)
+      Path target, Catalog catalog, String id, Instant at, RestoreMeter progress)
       throws E2dException {
+    RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
     Point point = points.copies().keeping(() -> points.find(catalog, id, at, running()));
+    forecast.found(point);
     Entry base = point.chain().base();
     String unique = String.format("%08x", random.getAsInt());
     Path database = target.resolveSibling("." + target.getFileName() + "-" + unique + ".db");
@@ -124,16 +131,12 @@ final class Unpacker {
     }
     try {
       Report report =
-          fetcher.fetch(
-              catalog.store(),
-              point,
-              database,
-              Fetcher.Purpose.DIRECTORY,
-              RestoreProgress.untimed(progress));
+          fetcher.fetch(catalog.store(), point, database, Fetcher.Purpose.DIRECTORY, progress);
       progress.accept("backup " + base.id() + " is unpacked; making the data directory");
       if (!point.replays() && !report.database().proven()) {
         progress.accept("backup " + base.id() + " has no hash by etcd, so this cannot be checked");
       }
+      progress.begin(Phase.CREATING, 0);
       // The hash was checked while the file was written.
       restore.restore(
           new EtcdRestore.Order(

@@ -17,14 +17,14 @@ import sh.crit.e2d.api.service.RestoreView.Phase;
  * by the thread that created it, and by callers of {@link #accept} and {@link #tell}.
  * <b>Errors.</b> None.
  */
-public final class RestoreProgress implements Consumer<String> {
+public final class RestoreMeter implements Consumer<String> {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final long BETWEEN_LINES = 5 * SECOND;
 
   /** After this time the pace of a phase counts as much as what was expected of it. */
   private static final double SETTLING = SECOND;
 
-  private final String backup;
+  private String backup;
   private final String to;
   private final Consumer<String> lines;
   private final LongSupplier nanos;
@@ -40,6 +40,7 @@ public final class RestoreProgress implements Consumer<String> {
   private long total;
   private int percent;
   private long nextLine;
+  private boolean silent;
 
   /**
    * Starts the clock of a restore.
@@ -49,7 +50,7 @@ public final class RestoreProgress implements Consumer<String> {
    * @param lines gets a line for each phase and every five seconds, after the first second
    * @param nanos a monotonic clock
    */
-  public RestoreProgress(String backup, String to, Consumer<String> lines, LongSupplier nanos) {
+  public RestoreMeter(String backup, String to, Consumer<String> lines, LongSupplier nanos) {
     this.backup = backup;
     this.to = to;
     this.lines = lines;
@@ -58,13 +59,25 @@ public final class RestoreProgress implements Consumer<String> {
   }
 
   /** Returns one whose clock stands still, so that it only passes on the lines that it is given. */
-  public static RestoreProgress untimed(Consumer<String> lines) {
-    return new RestoreProgress("", "", lines, () -> 0);
+  public static RestoreMeter untimed(Consumer<String> lines) {
+    return new RestoreMeter("", "", lines, () -> 0);
+  }
+
+  /** Returns one for a restore test, which measures the phases, but adds no lines of its own. */
+  public static RestoreMeter ofTest(Consumer<String> lines, LongSupplier nanos) {
+    RestoreMeter progress = new RestoreMeter("", "", lines, nanos);
+    progress.silent = true;
+    return progress;
   }
 
   @Override
   public void accept(String line) {
     lines.accept(line);
+  }
+
+  /** Names the state that is restored, once it is found. */
+  public synchronized void chosen(String id) {
+    backup = id;
   }
 
   /** Sets how long phases are likely to take, in place of an earlier forecast. */
@@ -147,7 +160,7 @@ public final class RestoreProgress implements Consumer<String> {
 
   private synchronized Optional<RestoreView> due() {
     long spent = nanos.getAsLong() - begun;
-    if (spent < nextLine) {
+    if (silent || spent < nextLine) {
       return Optional.empty();
     }
     nextLine = spent + BETWEEN_LINES;

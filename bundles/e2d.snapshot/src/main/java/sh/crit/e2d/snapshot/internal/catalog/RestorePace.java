@@ -1,0 +1,111 @@
+package sh.crit.e2d.snapshot.internal.catalog;
+
+import com.google.gson.Gson;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.spi.storage.Condition;
+
+/**
+ * What the last restore test took without its pauses. It is an object of its own in the store,
+ * because retention may delete the tested backup within an hour. The components are the fields of
+ * its JSON.
+ *
+ * @param time when the test ended, ISO-8601 in UTC
+ * @param changesMillis for reading and applying the changes
+ * @param startMillis for making the data directory and starting etcd
+ */
+public record RestorePace(
+    String time, RestoreSize size, long downloadMillis, long changesMillis, long startMillis) {
+  private static final Logger LOG = LoggerFactory.getLogger(RestorePace.class);
+
+  /** Shorter work shows mostly chance, and little about the speed of longer work. */
+  private static final double TELLING_MILLIS = 1000;
+
+  public RestorePace {
+    time = Instant.parse(time).truncatedTo(ChronoUnit.SECONDS).toString();
+    if (LongStream.of(
+            size.databaseBytes(),
+            size.chunks(),
+            size.changeBytes(),
+            size.revisions(),
+            downloadMillis,
+            changesMillis,
+            startMillis)
+        .anyMatch(figure -> figure < 0 || figure > 1L << 50)) {
+      throw new IllegalArgumentException("has an impossible figure");
+    }
+  }
+
+  /** Returns the stored one; empty if it cannot be read, because nothing depends on it. */
+  public static Optional<RestorePace> read(Catalog catalog) {
+    try {
+      String text = SmallObjects.read(catalog.store(), catalog.names().pace());
+      return Optional.ofNullable(new Gson().fromJson(text, RestorePace.class));
+    } catch (E2dException | RuntimeException e) {
+      LOG.debug("the times of the last restore test are not known", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Replaces the stored one. A failure is only logged. */
+  public void write(Catalog catalog) {
+    try {
+      SmallObjects.write(
+          catalog.store(), catalog.names().pace(), new Gson().toJson(this), Condition.NONE);
+    } catch (E2dException e) {
+      LOG.warn("the times of the restore test are not stored: {}", e.getMessage());
+    }
+  }
+
+  /** Returns how long a restore of that size takes, including the start of etcd. */
+  public Duration untilServing(RestoreSize now) {
+    return bounded(
+        now.usualMillis(Phase.DOWNLOADING) * slowness(Phase.DOWNLOADING, now)
+            + now.usualChangesMillis() * slowness(Phase.APPLYING, now)
+            + now.usualStartMillis() * slowness(Phase.CREATING, now));
+  }
+
+  /** Returns how long each phase takes; without a test, on an ordinary machine. */
+  public static Map<Phase, Duration> forecast(Optional<RestorePace> test, RestoreSize now) {
+    Map<Phase, Duration> times = new EnumMap<>(Phase.class);
+    for (Phase phase : Phase.values()) {
+      times.put(
+          phase,
+          bounded(
+              now.usualMillis(phase) * test.map(pace -> pace.slowness(phase, now)).orElse(1.0)));
+    }
+    return times;
+  }
+
+  private static Duration bounded(double millis) {
+    return Duration.ofMillis(Math.min(Integer.MAX_VALUE, Math.round(millis)));
+  }
+
+  /** Returns how many times the usual time a phase takes here. */
+  private double slowness(Phase phase, RestoreSize now) {
+    return switch (phase) {
+      case DOWNLOADING -> ratio(downloadMillis, size.usualMillis(phase), now.usualMillis(phase));
+      case CHECKING, APPLYING ->
+          ratio(changesMillis, size.usualChangesMillis(), now.usualChangesMillis());
+      case CREATING -> ratio(startMillis, size.usualStartMillis(), now.usualStartMillis());
+    };
+  }
+
+  /** What goes beyond the test is scaled by it the more, the longer the test was. */
+  private static double ratio(long measured, long usualThen, long usualNow) {
+    if (usualNow <= usualThen) {
+      return (double) measured / Math.max(1, usualThen);
+    }
+    double beyond = (measured + TELLING_MILLIS) / (usualThen + TELLING_MILLIS);
+    return (measured + beyond * (usualNow - usualThen)) / usualNow;
+  }
+}

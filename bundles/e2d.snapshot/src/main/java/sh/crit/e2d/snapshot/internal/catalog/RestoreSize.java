@@ -1,0 +1,60 @@
+package sh.crit.e2d.snapshot.internal.catalog;
+
+import java.util.Collection;
+import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * How much a restore has to do, and how long an ordinary machine takes for that. The rates only
+ * have to be right in relation to each other, because a {@link RestorePace} scales them.
+ *
+ * @param databaseBytes of the backup
+ * @param chunks the number of objects with changes
+ * @param changeBytes their stored size
+ */
+public record RestoreSize(long databaseBytes, long chunks, long changeBytes, long revisions) {
+  /** Returns the size of a backup with these chunks, which lead to that revision. */
+  public static RestoreSize of(Entry base, Collection<StoredObject> chunks, long revision) {
+    return new RestoreSize(
+        base.databaseBytes().orElse(base.stored().bytes()),
+        chunks.size(),
+        chunks.stream().mapToLong(StoredObject::size).sum(),
+        Math.max(0, revision - base.origin().revision()));
+  }
+
+  /** Returns the size with only the first of its revisions. */
+  public RestoreSize first(long count) {
+    double share = revisions == 0 ? 0 : (double) Math.max(0, count) / revisions;
+    return new RestoreSize(
+        databaseBytes,
+        (long) Math.ceil(chunks * share),
+        (long) (changeBytes * share),
+        Math.max(0, count));
+  }
+
+  /** Whether it is over too soon to be worth a request for a better forecast. */
+  public boolean isSmall() {
+    return databaseBytes + changeBytes < 16 << 20 && chunks < 100;
+  }
+
+  long usualMillis(Phase phase) {
+    return switch (phase) {
+      case CHECKING -> 2 * chunks + changeBytes / 100_000 + revisions / 1000;
+      case DOWNLOADING -> 100 + databaseBytes / 200_000;
+      case APPLYING ->
+          chunks == 0 ? 0 : 200 + (databaseBytes + changeBytes) / 300_000 + revisions / 200;
+      case CREATING -> RestoreMeter.usualCreation(databaseBytes + changeBytes).toMillis();
+    };
+  }
+
+  /** Returns the time for reading and applying the changes. */
+  long usualChangesMillis() {
+    return usualMillis(Phase.CHECKING) + usualMillis(Phase.APPLYING);
+  }
+
+  /** Returns the time for making the data directory and starting etcd, which reads all keys. */
+  long usualStartMillis() {
+    return usualMillis(Phase.CREATING) + 500 + databaseBytes / 500_000 + revisions / 500;
+  }
+}

@@ -1,0 +1,57 @@
+package sh.crit.e2d.snapshot.internal.osgi;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.snapshot.internal.service.ClusterTraffic;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+
+/** Exchanges the traffic of the store with the other nodes. Safe for several threads. */
+final class TrafficQuestions {
+  private static final String TOPIC = "store-traffic";
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final long PRESENCE = Duration.ofSeconds(6).toNanos();
+
+  private final Map<Questions, Gossip.Subscription> served = new ConcurrentHashMap<>();
+
+  void serve(Questions questions, ClusterTraffic traffic) {
+    served.put(
+        questions, questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> traffic.answer()));
+  }
+
+  void leave(Questions questions) {
+    Optional.ofNullable(served.remove(questions)).ifPresent(Gossip.Subscription::close);
+  }
+
+  /** Returns the answers by the names of the nodes; an empty one for a member that gives none. */
+  Map<String, String> ask(List<PeerSighting> sightings, Optional<StatusView> status) {
+    List<MemberView> members = status.map(StatusView::members).orElse(List.of());
+    Map<String, String> answers = new HashMap<>();
+    members.forEach(member -> answers.put(member.name(), ""));
+    Map<String, CompletableFuture<Questions.Reply>> replies = new HashMap<>();
+    Optional<Questions> questions = served.keySet().stream().findAny();
+    for (PeerSighting peer : sightings) {
+      if (questions.isPresent() && System.nanoTime() - peer.heardNanos() < PRESENCE) {
+        replies.put(peer.info().name(), questions.get().ask(peer.info(), TOPIC, "", TIMEOUT));
+      } else if (members.isEmpty()) {
+        answers.put(peer.info().name(), "");
+      }
+    }
+    replies.forEach((name, reply) -> answers.put(name, text(reply.join())));
+    answers.remove("");
+    status.map(StatusView::node).ifPresent(answers::remove);
+    return answers;
+  }
+
+  private static String text(Questions.Reply reply) {
+    return reply.outcome() == Questions.Outcome.ANSWERED ? reply.text() : "";
+  }
+}
