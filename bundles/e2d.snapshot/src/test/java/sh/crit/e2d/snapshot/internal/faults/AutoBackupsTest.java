@@ -126,6 +126,17 @@ class AutoBackupsTest {
   }
 
   @Test
+  void aLargerDatabaseWaitsForHalfItsSize() throws Exception {
+    world.etcd.pages = (36 << 20) / 4096;
+    lead();
+    world.etcd.pages = 8;
+    writeMebibytes(17);
+    expectAllStored(1);
+    writeMebibytes(1);
+    expectAllStored(2);
+  }
+
+  @Test
   void anIdleClusterIsNotLateAndGetsABackupWithinEachDay() throws Exception {
     lead();
     expectRequests(2000, () -> write(60));

@@ -134,6 +134,10 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
 
   /** A snapshot as etcd sends it. */
   static byte[] encode(State state) {
+    return encode(state, PAGES);
+  }
+
+  private static byte[] encode(State state, int pages) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     try {
       DataOutputStream out = new DataOutputStream(content);
@@ -144,7 +148,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
         out.writeUTF(key.getKey());
         out.writeUTF(key.getValue());
       }
-      byte[] database = SampleSnapshots.database(PAGES);
+      byte[] database = SampleSnapshots.database(pages);
       System.arraycopy(content.toByteArray(), 0, database, CONTENT_AT, content.size());
       ByteBuffer.wrap(database).putLong(TRANSACTION_AT, state.revision());
       return SampleSnapshots.withHash(database);
@@ -172,7 +176,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
 
   @Override
   public Snapshot snapshot(String endpoint, Duration silence) {
-    byte[] bytes = encode(of(endpoint));
+    byte[] bytes = encode(of(endpoint), pages);
     InputStream stream = new ByteArrayInputStream(bytes);
     return new Snapshot() {
       @Override
