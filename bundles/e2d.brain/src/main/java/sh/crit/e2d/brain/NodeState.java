@@ -25,6 +25,8 @@ import sh.crit.e2d.api.model.Stance;
  * @param rewind the order to restore a backup in place, until it is carried out or withdrawn
  * @param machine the machine for which the name was invented, until this node has used the name in
  *     a cluster; empty for all other names
+ * @param promisedTo the node that may have recovered the cluster without the data here, because
+ *     this node has agreed to that; empty for none
  */
 public record NodeState(
     String name,
@@ -35,11 +37,21 @@ public record NodeState(
     boolean startEmpty,
     List<RecoveryRecord> recoveries,
     Optional<Rewind> rewind,
-    String machine) {
+    String machine,
+    String promisedTo) {
   /** A node that has never run. */
   public static final NodeState NEW =
       new NodeState(
-          "", Stance.ACTIVE, FoundingRecord.NONE, false, 0, false, List.of(), Optional.empty(), "");
+          "",
+          Stance.ACTIVE,
+          FoundingRecord.NONE,
+          false,
+          0,
+          false,
+          List.of(),
+          Optional.empty(),
+          "",
+          "");
 
   public NodeState {
     recoveries = List.copyOf(recoveries);
@@ -53,7 +65,16 @@ public record NodeState(
   /** With a name that was invented for a machine. */
   public NodeState withName(String newName, String on) {
     return new NodeState(
-        newName, stance, founding, heldData, removedBy, startEmpty, recoveries, rewind, on);
+        newName,
+        stance,
+        founding,
+        heldData,
+        removedBy,
+        startEmpty,
+        recoveries,
+        rewind,
+        on,
+        promisedTo);
   }
 
   /** With one more promise, which ends the commitment to the previous one. */
@@ -69,7 +90,8 @@ public record NodeState(
         startEmpty,
         recoveries,
         rewind,
-        "");
+        "",
+        promisedTo);
   }
 
   public NodeState withCommitted(boolean committed) {
@@ -82,7 +104,8 @@ public record NodeState(
         startEmpty,
         recoveries,
         rewind,
-        machine);
+        machine,
+        promisedTo);
   }
 
   public NodeState withHeldData(boolean held) {
@@ -95,34 +118,85 @@ public record NodeState(
         startEmpty,
         recoveries,
         rewind,
-        held ? "" : machine);
+        held ? "" : machine,
+        promisedTo);
   }
 
   /** With the cluster that removed this node; 0 for none. */
   public NodeState withRemovedBy(long cluster) {
     return new NodeState(
-        name, stance, founding, heldData, cluster, startEmpty, recoveries, rewind, machine);
+        name,
+        stance,
+        founding,
+        heldData,
+        cluster,
+        startEmpty,
+        recoveries,
+        rewind,
+        machine,
+        promisedTo);
   }
 
   public NodeState withStance(Stance wanted) {
     return new NodeState(
-        name, wanted, founding, heldData, removedBy, startEmpty, recoveries, rewind, machine);
+        name,
+        wanted,
+        founding,
+        heldData,
+        removedBy,
+        startEmpty,
+        recoveries,
+        rewind,
+        machine,
+        promisedTo);
   }
 
   public NodeState withStartEmpty(boolean wanted) {
     return new NodeState(
-        name, stance, founding, heldData, removedBy, wanted, recoveries, rewind, machine);
+        name,
+        stance,
+        founding,
+        heldData,
+        removedBy,
+        wanted,
+        recoveries,
+        rewind,
+        machine,
+        promisedTo);
   }
 
   public NodeState withRecoveries(List<RecoveryRecord> known) {
     return new NodeState(
-        name, stance, founding, heldData, removedBy, startEmpty, known, rewind, machine);
+        name,
+        stance,
+        founding,
+        heldData,
+        removedBy,
+        startEmpty,
+        known,
+        rewind,
+        machine,
+        promisedTo);
+  }
+
+  public NodeState withPromisedTo(String node) {
+    return new NodeState(
+        name, stance, founding, heldData, removedBy, startEmpty, recoveries, rewind, machine, node);
   }
 
   /** With an order to restore a backup in place, or with none any more. */
   public NodeState withRewind(Optional<Rewind> order) {
     return new NodeState(
-        name, stance, founding, heldData, removedBy, startEmpty, recoveries, order, machine);
+        name,
+        stance,
+        founding,
+        heldData,
+        removedBy,
+        startEmpty,
+        recoveries,
+        order,
+        machine,
+        promisedTo);
   }
 
   /** Without any promise, because the cluster that they were for is given up. */
@@ -136,7 +210,8 @@ public record NodeState(
         startEmpty,
         recoveries,
         rewind,
-        machine);
+        machine,
+        promisedTo);
   }
 
   /** Without an order to restore a backup in place, unless this node knows that it is decided. */

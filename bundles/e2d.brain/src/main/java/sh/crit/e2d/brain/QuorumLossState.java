@@ -10,9 +10,24 @@ import sh.crit.e2d.api.model.RecoveryBallot;
  * @param sinceNanos since when this node has seen the loss without interruption; empty while no
  *     loss is certain
  * @param promise the recovery that this node last agreed to, and announces to its peers
+ * @param binding whether the promise must be saved before it is announced, because the copies that
+ *     the recovery gives up could be a majority
  */
-public record QuorumLossState(OptionalLong sinceNanos, Optional<RecoveryBallot> promise) {
+public record QuorumLossState(
+    OptionalLong sinceNanos, Optional<RecoveryBallot> promise, boolean binding) {
   /** Nothing is lost. */
   public static final QuorumLossState NONE =
       new QuorumLossState(OptionalLong.empty(), Optional.empty());
+
+  /** A state with a promise that a restart may forget. */
+  public QuorumLossState(OptionalLong sinceNanos, Optional<RecoveryBallot> promise) {
+    this(sinceNanos, promise, false);
+  }
+
+  /** Returns the node whose name must be saved before the promise is announced. */
+  public Optional<String> unsaved(NodeState state) {
+    return promise
+        .map(RecoveryBallot::candidate)
+        .filter(n -> binding && !n.equals(state.promisedTo()));
+  }
 }

@@ -50,11 +50,16 @@ final class AbandonedCopies {
 
   /** Whether all nodes are heard, and none has other data than what the recovery gave up. */
   private static boolean isLost(RuleContext context, RecoveryRecord recovery) {
-    return context.clusterPeers().size() + 1 >= context.size()
-        && NoClusterRules.unheard(context).isEmpty()
-        && QuorumLossDetector.unread(context).isEmpty()
+    return areAllKnown(context)
         && context.clusterPeers().stream()
             .allMatch(p -> !p.data().isIntact() || recovery.gaveUp(p.data()));
+  }
+
+  /** Whether all nodes are heard, and have read their data. */
+  static boolean areAllKnown(RuleContext context) {
+    return context.clusterPeers().size() + 1 >= context.size()
+        && NoClusterRules.unheard(context).isEmpty()
+        && QuorumLossDetector.unread(context).isEmpty();
   }
 
   /** Whether any known recovery continued without this copy. */

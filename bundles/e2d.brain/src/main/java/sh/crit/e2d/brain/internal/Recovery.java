@@ -36,7 +36,8 @@ import sh.crit.e2d.brain.Step;
  * </ul>
  *
  * <p>A node that restarts forgets its promises. But each ballot names the instance that proposed
- * it, so an old promise does not count for a new ballot.
+ * it, so an old promise does not count for a new ballot. After a change of addresses it remembers
+ * to whom it has promised, see {@link #awaitCandidate}.
  */
 final class Recovery {
   private static final List<ErrorCode> OUT_OF_REACH =
@@ -67,11 +68,14 @@ final class Recovery {
         isDue(context, loss, since) && loss.survivors().stream().noneMatch(s -> s.running());
     RuleContext settled =
         context.with(isOverdue(context, since) ? withoutUnreadable(context) : memory);
+    Optional<RecoveryBallot> promise = ripe ? promise(settled, loss, before) : Optional.empty();
+    boolean binding =
+        loss.separated()
+            && context.data().isIntact()
+            && promise.filter(b -> !b.peerUrl().equals(context.self().peerUrl())).isPresent();
     return settled
         .memory()
-        .withQuorumLoss(
-            new QuorumLossState(
-                OptionalLong.of(since), ripe ? promise(settled, loss, before) : Optional.empty()));
+        .withQuorumLoss(new QuorumLossState(OptionalLong.of(since), promise, binding));
   }
 
   /** Rejects a backup that this node still cannot read, or whose store does not answer. */
@@ -205,6 +209,26 @@ final class Recovery {
                 new DecisionBuilder(context, Situation.MAJORITY_LOST)
                     .wait(NodeStatus.WAITING, "the nodes compare their data", unread))
         .findFirst();
+  }
+
+  /**
+   * Keeps a member from starting while the node that got its promise is silent. That node may have
+   * recovered the cluster without having been able to tell anybody.
+   */
+  static Optional<Decision> awaitCandidate(RuleContext context) {
+    String candidate = context.state().promisedTo();
+    if (candidate.isEmpty()
+        || AbandonedCopies.areAllKnown(context)
+        || context.clusterPeers().stream()
+            .anyMatch(p -> p.name().equals(candidate) && p.data().isIntact())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new DecisionBuilder(context, Situation.MAJORITY_LOST)
+            .wait(
+                "node " + candidate + " may have recovered the cluster without this member",
+                "that node; or, if it is lost for good, the operator: e2d recover on the node with"
+                    + " the freshest data"));
   }
 
   /** The next step of the recovery. Empty when no majority is lost. */

@@ -117,7 +117,7 @@ final class StoppedMemberRules {
           .or(() -> Successors.await(context, Situation.SINGLE_RESTARTS))
           .orElseGet(() -> single(context, cluster));
     }
-    Optional<Decision> moved = whileMoved(context);
+    Optional<Decision> moved = whileMoved(context).or(() -> Recovery.awaitCandidate(context));
     if (moved.isPresent()) {
       return moved.get();
     }

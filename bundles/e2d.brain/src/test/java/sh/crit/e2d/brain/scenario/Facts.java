@@ -112,6 +112,7 @@ final class Facts {
                 false,
                 recoveries,
                 rewind,
+                "",
                 ""),
             new Observation.Peers(named, sightings, heartbeats),
             cluster,

@@ -62,6 +62,14 @@ final class DirectedRun {
     assertTrue(condition.getAsBoolean(), this::report);
   }
 
+  /** Stops in the millisecond in which the condition comes true. */
+  void catchMoment(BooleanSupplier condition) {
+    for (int i = 0; i < 150_000 && !condition.getAsBoolean(); i++) {
+      sim.world().runUntil(sim.world().now() + SECOND / 1000);
+    }
+    assertTrue(condition.getAsBoolean(), this::report);
+  }
+
   /** Lets time pass, and requires that no node has ever acted on a sick member. */
   void assertNoActionFor(int seconds) {
     pass(seconds);

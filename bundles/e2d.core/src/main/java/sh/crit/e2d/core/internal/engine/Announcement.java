@@ -10,6 +10,7 @@ import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.QuorumLossState;
 
 /** Builds the message that this node gossips after each round. */
 final class Announcement {
@@ -36,7 +37,10 @@ final class Announcement {
         seen.etcd().running(),
         data(seen),
         state.founding(),
-        decision.flatMap(d -> d.memory().quorumLoss().promise()),
+        decision
+            .map(d -> d.memory().quorumLoss())
+            .filter(loss -> loss.unsaved(state).isEmpty())
+            .flatMap(QuorumLossState::promise),
         recoveries(state, seen),
         Optional.of(seen.state().stance()),
         state.rewind(),

@@ -136,7 +136,8 @@ public final class Engine implements AutoCloseable {
     if (observer.data().atNanos() == unsavedNanos) {
       return;
     }
-    NodeState next = ObservationNotes.of(state, seen);
+    NodeState next =
+        Recoveries.withPromise(ObservationNotes.of(state, seen), seen, memory.quorumLoss());
     if (!next.equals(state)) {
       long at = observer.data().atNanos();
       slot.save(state, before -> next, outcome -> remembered(outcome, at));

@@ -10,6 +10,7 @@ import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.QuorumLossState;
 
 /**
  * The recoveries that a node's data has gone through. A member that joined later learns them from
@@ -54,6 +55,18 @@ final class Recoveries {
         .filter(r -> r.gaveUp(own) && !r.isBehind(own) && !state.recoveries().contains(r))
         .findFirst()
         .map(r -> Stream.concat(state.recoveries().stream(), Stream.of(r)).toList());
+  }
+
+  /** A saved promise ends with the data that it is about, or when that data serves again. */
+  static NodeState withPromise(NodeState state, Observation seen, QuorumLossState loss) {
+    Optional<ClusterReading> cluster = seen.cluster().value().filter(c -> seen.etcd().running());
+    boolean ended =
+        seen.etcd()
+            .data()
+            .value()
+            .filter(d -> d.isAbsent() || cluster.filter(c -> isMember(c, d)).isPresent())
+            .isPresent();
+    return state.withPromisedTo(ended ? "" : loss.unsaved(state).orElse(state.promisedTo()));
   }
 
   private static boolean isMember(ClusterReading cluster, DataDescriptor data) {

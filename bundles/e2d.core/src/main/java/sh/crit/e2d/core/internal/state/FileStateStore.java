@@ -56,7 +56,8 @@ public final class FileStateStore implements StateStore {
       List<RecoveryRecord> recoveries,
       Rewind rewind,
       List<Ballot> votes,
-      String machine) {}
+      String machine,
+      String promisedTo) {}
 
   /** Gson reports content that does not fit a record with several kinds of unchecked exceptions. */
   @Override
@@ -88,7 +89,8 @@ public final class FileStateStore implements StateStore {
         document.startEmpty(),
         document.recoveries() == null ? List.of() : document.recoveries(),
         Optional.ofNullable(document.rewind()),
-        Objects.requireNonNullElse(document.machine(), ""));
+        Objects.requireNonNullElse(document.machine(), ""),
+        Objects.requireNonNullElse(document.promisedTo(), ""));
   }
 
   /** An unknown value may mean that this node must not take part, so it is refused. */
@@ -142,7 +144,8 @@ public final class FileStateStore implements StateStore {
                 state.recoveries(),
                 state.rewind().orElse(null),
                 state.founding().votes(),
-                state.machine()));
+                state.machine(),
+                state.promisedTo().isEmpty() ? null : state.promisedTo()));
     try {
       DurableFile.replace(file, json);
       onDisk = Optional.of(state);
