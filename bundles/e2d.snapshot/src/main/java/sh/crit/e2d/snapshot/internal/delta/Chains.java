@@ -92,7 +92,11 @@ public final class Chains {
       Consumer<StoredObject> checked = catalog.checks().checking(end.base(), objects);
       try (var ahead =
           new ReadAhead<>(
-              objects, StoredObject::size, Chains.this::remembered, o -> read(catalog, o))) {
+              catalog.url(),
+              objects,
+              StoredObject::size,
+              Chains.this::remembered,
+              o -> read(catalog, o))) {
         for (ChainFolder.Listed chunk : chunks) {
           requireNext(chunk);
           try {

@@ -30,6 +30,7 @@ final class ReadAhead<T, R> implements AutoCloseable {
 
   private static final long END_SECONDS = 5;
 
+  private final String url;
   private final Iterator<T> rest;
   private final ToLongFunction<T> size;
   private final Predicate<T> atHand;
@@ -47,9 +48,16 @@ final class ReadAhead<T, R> implements AutoCloseable {
   private record Begun<R>(Future<R> result, long bytes) {}
 
   /**
+   * @param url names the store in messages
    * @param atHand whether an object is read without the store, which is not worth a thread
    */
-  ReadAhead(List<T> objects, ToLongFunction<T> size, Predicate<T> atHand, Reading<T, R> reading) {
+  ReadAhead(
+      String url,
+      List<T> objects,
+      ToLongFunction<T> size,
+      Predicate<T> atHand,
+      Reading<T, R> reading) {
+    this.url = url;
     this.atHand = atHand;
     this.rest = objects.iterator();
     this.size = size;
@@ -81,7 +89,11 @@ final class ReadAhead<T, R> implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new E2dException(
-          ErrorCode.CANCELLED, "snapshot.delta", "", "reading the changes was interrupted", e);
+          ErrorCode.CANCELLED,
+          "snapshot.delta",
+          url,
+          url + ": reading the changes was interrupted",
+          e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof E2dException failure) {
         throw failure;

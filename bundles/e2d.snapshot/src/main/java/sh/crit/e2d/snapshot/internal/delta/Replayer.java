@@ -59,6 +59,7 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
         ChunkFile file = new ChunkFile(job.directory(), Long.MAX_VALUE);
         var ahead =
             new ReadAhead<>(
+                job.store().url(job.store().newest()),
                 needed,
                 Chunk::bytes,
                 kept::has,

@@ -39,7 +39,7 @@ class ReadAheadTest {
           assertTrue(opens(begun));
           return object;
         };
-    try (var ahead = new ReadAhead<>(OBJECTS, object -> size, object -> false, reading)) {
+    try (var ahead = new ReadAhead<>("store", OBJECTS, object -> size, object -> false, reading)) {
       for (int object : OBJECTS) {
         assertEquals(object, ahead.next());
         assertTrue(furthest.get() < object + together);
@@ -63,7 +63,7 @@ class ReadAheadTest {
           waiting.decrementAndGet();
           return opened;
         };
-    try (var ahead = new ReadAhead<>(OBJECTS, object -> 1, object -> false, reading)) {
+    try (var ahead = new ReadAhead<>("store", OBJECTS, object -> 1, object -> false, reading)) {
       assertTrue(ahead.next());
       assertSame(failure, assertThrows(E2dException.class, ahead::next));
     }
