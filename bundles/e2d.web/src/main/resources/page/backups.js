@@ -35,6 +35,8 @@ function promise() {
       promised,
       el("p", { class: "good" }, summary.auto ? "Everything is stored." : "The newest holds everything."),
     ];
+  // Only the leader's node verifies the changes, so the others do not know when that was.
+  if (summary.auto && !summary.next && !summary.late) return promised;
   const share = (now() - millis(summary.lacksSince)) / 1000 / summary.promise;
   return [
     promised,
@@ -52,6 +54,7 @@ function promise() {
 
 function lastTest() {
   const tested = backups.filter((backup) => backup.drilled).sort((a, b) => millis(b.drilled) - millis(a.drilled))[0];
+  if (!tested && restorable?.testTime) return ["passed ", age(restorable.testTime)];
   return tested
     ? ["passed ", age(tested.drilled), `, with the backup of ${dateTime(tested.time)}`]
     : ["none of these backups has had one: ", el("code", {}, "e2d snapshot drill")];

@@ -66,7 +66,7 @@ public enum Command {
   SNAPSHOT_STATUS(
       Group.BACKUP,
       "snapshot status",
-      "shows the state of the node's backups, without asking the store",
+      "shows the state of the backups, and how long a restore takes",
       ""),
   SNAPSHOT_VERIFY(
       Group.BACKUP,

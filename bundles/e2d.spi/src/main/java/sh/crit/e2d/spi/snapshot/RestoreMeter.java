@@ -100,6 +100,9 @@ public final class RestoreMeter implements Consumer<String> {
   public synchronized void resume(RestoreView search) {
     begun -= search.seconds() * SECOND;
     percent = search.percent();
+    phase = search.phase();
+    phaseBegun = nanos.getAsLong();
+    nextLine = phaseBegun - begun + BETWEEN_LINES;
   }
 
   /** Leaves the later phases out of the estimate, as when a backup is only verified. */

@@ -2,9 +2,9 @@ package sh.crit.e2d.core.internal.restore;
 
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -14,10 +14,7 @@ import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
-/**
- * The restores that this node works on for its cluster, one for each thread. Safe for several
- * threads.
- */
+/** The restores that this node works on for its cluster. Safe for several threads. */
 final class RunningRestores {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRestores.class);
 
@@ -25,8 +22,10 @@ final class RunningRestores {
   private static final long SAME_RESTORE = Duration.ofMinutes(1).toNanos();
 
   private final LongSupplier nanos;
-  private final Map<Thread, RestoreMeter> running = new ConcurrentHashMap<>();
+  private final List<Part> running = new CopyOnWriteArrayList<>();
   private final AtomicReference<Search> searched = new AtomicReference<>();
+
+  private record Part(String backup, Phase last, RestoreMeter progress) {}
 
   private record Search(RestoreView end, long atNanos) {}
 
@@ -42,7 +41,7 @@ final class RunningRestores {
   /** Follows the search for the newest state, which has to check all changes. */
   <T> T search(Work<T> work) throws E2dException {
     RestoreMeter progress = create("");
-    T found = shown(progress, work);
+    T found = shown(add(new Part("", Phase.CHECKING, progress)), work);
     progress
         .view()
         .filter(end -> end.seconds() > 0)
@@ -50,43 +49,60 @@ final class RunningRestores {
     return found;
   }
 
-  /** Follows work that ends with that phase, or is a part of what this thread does already. */
+  /**
+   * Follows work that ends with that phase. All work on one backup is one restore, because a peer's
+   * question may start the download that this node needs too.
+   */
   <T> T follow(String backup, Phase last, Work<T> work) throws E2dException {
-    RestoreMeter outer = running.get(Thread.currentThread());
-    if (outer != null) {
-      return work.run(outer);
-    }
+    return shown(join(backup, last), work);
+  }
+
+  private synchronized Part join(String backup, Phase last) {
+    Optional<Part> other =
+        running.stream()
+            .filter(part -> part.backup().equals(backup))
+            .max(Comparator.comparing(Part::last));
+    RestoreMeter progress = other.map(Part::progress).orElseGet(() -> afterSearch(backup));
+    progress.endsWith(other.map(Part::last).filter(end -> end.compareTo(last) > 0).orElse(last));
+    return add(new Part(backup, last, progress));
+  }
+
+  private Part add(Part part) {
+    running.add(part);
+    return part;
+  }
+
+  private RestoreMeter afterSearch(String backup) {
     RestoreMeter progress = create(backup);
-    progress.endsWith(last);
     Search search = searched.getAndSet(null);
     if (search != null && nanos.getAsLong() - search.atNanos() < SAME_RESTORE) {
       progress.resume(search.end());
     }
-    return shown(progress, work);
+    return progress;
   }
 
   private RestoreMeter create(String backup) {
     return new RestoreMeter(backup, "", line -> LOG.info("restore: {}", line), nanos);
   }
 
-  private <T> T shown(RestoreMeter progress, Work<T> work) throws E2dException {
-    running.put(Thread.currentThread(), progress);
+  private <T> T shown(Part part, Work<T> work) throws E2dException {
+
     try {
-      return work.run(progress);
+      return work.run(part.progress());
     } finally {
-      running.remove(Thread.currentThread());
+      running.remove(part);
     }
   }
 
   /** Returns the one that has come furthest, because the search is repeated beside a restore. */
   Optional<RestoreView> view() {
-    return running.values().stream()
-        .flatMap(progress -> progress.view().stream())
+    return running.stream()
+        .flatMap(part -> part.progress().view().stream())
         .max(Comparator.comparing(RestoreView::phase));
   }
 
   /** Logs the lines that are due. */
   void tell() {
-    running.values().forEach(RestoreMeter::tell);
+    running.forEach(part -> part.progress().tell());
   }
 }

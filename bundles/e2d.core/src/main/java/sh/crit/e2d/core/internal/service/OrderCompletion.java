@@ -129,6 +129,7 @@ final class OrderCompletion {
   private String await(Ending ending, Consumer<String> progress) throws E2dException {
     Optional<EngineState> first = Optional.empty();
     String said = "";
+    long nextLine = 0;
     long most = ending.longest().toMillis() / LOOK_MILLIS;
     for (long look = 0; look < (first.isPresent() ? most : LOOKS_TO_BEGIN); look++) {
       Optional<EngineState> now = state.get();
@@ -142,8 +143,10 @@ final class OrderCompletion {
         said = essence;
         progress.accept(reason);
       }
-      if ((look + 1) % LOOKS_BETWEEN_LINES == 0) {
-        restore.get().map(RestoreView::summary).ifPresent(progress);
+      Optional<RestoreView> underWay = restore.get();
+      if (underWay.isPresent() && look >= nextLine) {
+        nextLine = look + LOOKS_BETWEEN_LINES;
+        progress.accept(underWay.get().summary());
       }
       try {
         wait.pause(LOOK_MILLIS);

@@ -87,4 +87,13 @@ class RunningRestoresTest {
     assertEquals(3, lines.size(), lines.toString());
     assertEquals(Duration.ofSeconds(8), progress.worked(Phase.DOWNLOADING));
   }
+
+  @Test
+  void aDownloadThatAPeerHasStartedBecomesPartOfTheOwnRestore() throws E2dException {
+    RunningRestores.Work<String> own = progress -> work(progress, Phase.APPLYING, 5, 50);
+    assertEquals(
+        "25 % done after 5 s, about 15 s left: applying the changes (50 %)",
+        restores.follow("b", Phase.APPLYING, any -> restores.follow("b", Phase.CREATING, own)));
+    assertEquals(Optional.empty(), restores.view());
+  }
 }

@@ -143,7 +143,8 @@ public final class BackupNode {
         tester,
         new Copier(known.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
         new Unpacker(fetcher, points, parts.restore(), member, random::nextInt),
-        new StoreOutlook(known, points, traffic, timing));
+        new StoreOutlook(
+            known, catalog -> service.refreshStatus(catalog), points, traffic, timing));
   }
 
   private MajorityCheck majorityCheck(KnownStore known) {

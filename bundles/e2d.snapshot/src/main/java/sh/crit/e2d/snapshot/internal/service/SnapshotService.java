@@ -127,7 +127,7 @@ public final class SnapshotService implements Snapshots {
     }
   }
 
-  private Listing refreshStatus(Catalog catalog) throws E2dException {
+  Listing refreshStatus(Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
     tell(catalog, listing, foreign(catalog, listing));
     return listing;

@@ -32,9 +32,15 @@ final class StoreOutlook {
   private final Answer<BackupOutlook.Restorable> restorable;
   private final Answer<BackupOutlook.Traffic> traffic;
 
-  StoreOutlook(KnownStore known, Points points, ClusterTraffic cluster, Timing timing) {
+  /** Lists the backups, and brings the rest of the status up to date with them. */
+  interface Lister {
+    Listing list(Catalog catalog) throws E2dException;
+  }
+
+  StoreOutlook(
+      KnownStore known, Lister lister, Points points, ClusterTraffic cluster, Timing timing) {
     this.timing = timing;
-    this.restorable = new Answer<>(() -> read(known, points));
+    this.restorable = new Answer<>(() -> read(known, lister, points));
     this.traffic = new Answer<>(() -> Optional.of(cluster.total()));
   }
 
@@ -46,9 +52,10 @@ final class StoreOutlook {
     return new BackupOutlook(restorable.await(end), traffic.await(end));
   }
 
-  private static Optional<BackupOutlook.Restorable> read(KnownStore known, Points points) {
+  private static Optional<BackupOutlook.Restorable> read(
+      KnownStore known, Lister lister, Points points) {
     try (Catalog catalog = known.open()) {
-      Listing listing = catalog.listing();
+      Listing listing = lister.list(catalog);
       if (listing.newest().isEmpty()) {
         return Optional.empty();
       }

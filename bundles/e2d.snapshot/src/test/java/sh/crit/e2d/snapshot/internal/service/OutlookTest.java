@@ -107,4 +107,11 @@ class OutlookTest {
     assertEquals(List.of("n1", "n2"), other.total().nodes());
     assertEquals(List.of("n3", "n4"), other.total().missing());
   }
+
+  @Test
+  void theNewestBackupIsAsFreshAsTheOutlook() {
+    BackupNode other = bench.node();
+    assertTrue(outlook(other).restorable().isPresent());
+    assertEquals(made, other.service().state().newest());
+  }
 }
