@@ -386,6 +386,42 @@ class MergedChainTest {
   }
 
   @Test
+  void aFullStoreShortensTheHistoryAtItsOldEnd() throws Exception {
+    prepare(17);
+    merge();
+    for (int i = 0; i < 4; i++) {
+      world.backup();
+      world.record(1);
+    }
+    WatchedStore full =
+        new WatchedStore(
+            (verb, name) -> {
+              if (verb.equals("write") && names().get(0).contains(base.id())) {
+                throw Steps.Event.FULL.failure(name);
+              }
+              return store();
+            });
+    world
+        .node(World.URL, full.everywhere(), () -> true, world.timing)
+        .service()
+        .make(false, line -> {});
+    assertEquals(5, world.list().size());
+    assertWhole("after making room");
+  }
+
+  @Test
+  void aBackupOfYesterdayIsNoSignOfAWrongClockWithAutomaticBackups() throws Exception {
+    prepare(17);
+    for (int i = 0; i < 4; i++) {
+      world.backup();
+    }
+    world.timing.pass(Duration.ofHours(30));
+    assertEquals(0, world.node().service().prune(true).size());
+    world.auto = true;
+    assertEquals(1, world.node().service().prune(true).size());
+  }
+
+  @Test
   void retentionKeepsTheChainThatCoversTheFirstSecond() throws Exception {
     prepare(17);
     world.keepChanges = Duration.ofDays(40);
