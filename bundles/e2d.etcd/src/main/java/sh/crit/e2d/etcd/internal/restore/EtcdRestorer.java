@@ -12,7 +12,6 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
-import sh.crit.e2d.etcd.internal.writer.DirectWriter;
 import sh.crit.e2d.files.EtcdQuota;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.files.SearchPath;
@@ -32,7 +31,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   private final PreparedData prepared;
   private final ScratchRunner scratches;
   private final LeaseExpiry leases;
-  private final FreeSpace space;
+  private final WriterChoice writers;
   private final long quota;
 
   /** Begins with {@link #tidy}. */
@@ -52,14 +51,14 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
    * @param etcd locates the etcd whose directory also has the restore tool
    */
   EtcdRestorer(NodeFiles files, BinaryLocator etcd, FreeSpace space, long quota) {
-    this.space = space;
+    writers = new WriterChoice(etcd, space);
     this.quota = quota;
     MemberRestorer restorer = new MemberRestorer(etcd, space);
     prepared = new PreparedData(files);
     scratches =
         new ScratchRunner(
             new ScratchStart(etcd, restorer), new ScratchRegister(files.home().resolve("scratch")));
-    leases = new LeaseExpiry(scratches, restorer, space);
+    leases = new LeaseExpiry(scratches, restorer, writers);
   }
 
   private static BinaryLocator locator(BundleContext context, EtcdConfig config) {
@@ -103,7 +102,8 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   @Override
   public Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
       throws E2dException {
-    return DirectWriter.open(database, quota, space, gentle, progress).map(writer -> writer);
+    Path beside = database.toAbsolutePath().getParent();
+    return writers.open(database, beside, quota, gentle, progress).map(writer -> writer);
   }
 
   /** Ends the running scratch etcds. */

@@ -26,7 +26,6 @@ import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.internal.writer.DirectWriter;
 import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Pace;
@@ -52,10 +51,10 @@ final class LeaseExpiry {
 
   private final ScratchRunner scratches;
   private final MemberRestorer restorer;
-  private final FreeSpace space;
+  private final WriterChoice writers;
 
-  LeaseExpiry(ScratchRunner scratches, MemberRestorer restorer, FreeSpace space) {
-    this.space = space;
+  LeaseExpiry(ScratchRunner scratches, MemberRestorer restorer, WriterChoice writers) {
+    this.writers = writers;
     this.scratches = scratches;
     this.restorer = restorer;
   }
@@ -97,7 +96,7 @@ final class LeaseExpiry {
       // Founders may have different quotas, so none decides whether old revisions stay.
       OldRevisions old = restorer.bumps(order) ? OldRevisions.DROP : OldRevisions.KEEP_IF_ROOM;
       Optional<DirectWriter> known =
-          DirectWriter.open(order.database(), Long.MAX_VALUE, space, false, share -> {});
+          writers.open(order.database(), workDir.getParent(), Long.MAX_VALUE, false, share -> {});
       if (known.isEmpty()) {
         return false;
       }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.DatabaseReader;
@@ -48,11 +49,12 @@ final class BaseDatabase {
       Set.of(SCHEDULED, FINISHED, STORAGE_VERSION, "consistent_index", "term", "confState");
 
   /** Before a version is added, read its package schema, and run the property test with it. */
-  private static final Pattern VERSIONS = Pattern.compile("3\\.[0-7]\\.\\d+");
+  private static final Pattern VERSIONS = Pattern.compile("3\\.([0-7])\\.\\d+");
 
   private final Path path;
   private final BoltFile file;
   private long recordBytes;
+  private int storageMinor;
 
   BaseDatabase(Path path, BoltFile file) {
     this.path = path;
@@ -86,7 +88,7 @@ final class BaseDatabase {
   }
 
   private void requireKnownLayout() throws IOException, CorruptDataException {
-    requireKnownVersion(META, STORAGE_VERSION);
+    storageMinor = requireKnownVersion(META, STORAGE_VERSION);
     requireKnownVersion(CLUSTER, "clusterVersion");
     for (String name : names()) {
       if (!BUCKETS.contains(name)) {
@@ -104,12 +106,22 @@ final class BaseDatabase {
     }
   }
 
-  private void requireKnownVersion(String bucket, String key)
+  /** Returns its minor number, or 0 if there is no version. */
+  private int requireKnownVersion(String bucket, String key)
       throws IOException, CorruptDataException {
     String version = bucket(bucket).get(key).map(BaseDatabase::text).orElse("");
-    if (!version.isEmpty() && !VERSIONS.matcher(version).matches()) {
+    if (version.isEmpty()) {
+      return 0;
+    }
+    Matcher known = VERSIONS.matcher(version);
+    if (!known.matches()) {
       throw unknown(key + " " + version);
     }
+    return Integer.parseInt(known.group(1));
+  }
+
+  int storageMinor() {
+    return storageMinor;
   }
 
   /** Returns the size of the keys and values in the bucket of records. */

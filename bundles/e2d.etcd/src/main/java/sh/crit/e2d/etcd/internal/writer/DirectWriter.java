@@ -62,11 +62,18 @@ public final class DirectWriter implements DatabaseWriter {
   /**
    * See {@link sh.crit.e2d.spi.etcd.EtcdRestore#writer}. A damaged database cannot be told from one
    * of a later format, so it is left to etcd too.
+   *
+   * @param directory for temporary files
    */
   public static Optional<DirectWriter> open(
-      Path database, long quota, FreeSpace space, boolean gentle, DoubleConsumer progress)
+      Path database,
+      Path directory,
+      long quota,
+      FreeSpace space,
+      boolean gentle,
+      DoubleConsumer progress)
       throws E2dException {
-    WorkFiles files = new WorkFiles(database.toAbsolutePath().getParent(), space, gentle);
+    WorkFiles files = new WorkFiles(directory, space, gentle);
     try {
       BoltFile source = BoltFile.open(database);
       try {
@@ -88,6 +95,11 @@ public final class DirectWriter implements DatabaseWriter {
     } catch (IOException | InternalError e) {
       throw failure(database, e);
     }
+  }
+
+  /** Returns the minor number of the database's storage version; 0 if it has none. */
+  public int storageMinor() {
+    return base.storageMinor();
   }
 
   @Override

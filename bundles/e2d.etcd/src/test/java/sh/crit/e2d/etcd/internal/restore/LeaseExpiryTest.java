@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -120,6 +121,7 @@ class LeaseExpiryTest {
 
   @Test
   void foundersThatRestoreSeparatelyAgreeOnExpiredLeases() throws Exception {
+    FileTime before = Files.getLastModifiedTime(shared);
     Set<EtcdTools.Content> contents = new HashSet<>();
     for (RealEtcd member : restored(AGE, "a", "b", "c")) {
       assertEquals(WITHOUT_SHORT_LEASES, keys(member));
@@ -128,6 +130,8 @@ class LeaseExpiryTest {
       assertEquals("found 1 leases\n0000000000000010\n", leases);
     }
     assertEquals(1, contents.size(), contents.toString());
+    assertEquals(
+        before, Files.getLastModifiedTime(shared), "the backup may be on a read-only disk");
   }
 
   @Test

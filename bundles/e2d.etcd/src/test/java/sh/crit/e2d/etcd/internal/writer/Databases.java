@@ -21,7 +21,8 @@ final class Databases {
   private Databases() {}
 
   static Optional<DirectWriter> writer(Path database, long quota) throws E2dException {
-    return DirectWriter.open(database, quota, path -> FreeSpace.UNKNOWN, false, share -> {});
+    return DirectWriter.open(
+        database, database.getParent(), quota, path -> FreeSpace.UNKNOWN, false, share -> {});
   }
 
   /** Returns the hashes of a bucket's values by their keys, both in hexadecimal digits. */

@@ -268,7 +268,7 @@ class DirectWriterTest {
   @Test
   void theLastOfTheDiskIsLeftToEtcd() throws Exception {
     try (DatabaseWriter writer =
-        DirectWriter.open(base(dir), Long.MAX_VALUE, path -> 100 << 20, true, QUIET)
+        DirectWriter.open(base(dir), dir, Long.MAX_VALUE, path -> 100 << 20, true, QUIET)
             .orElseThrow()) {
       fails(ErrorCode.STORAGE_UNUSABLE, () -> create(writer, 20, 1 << 20));
     }

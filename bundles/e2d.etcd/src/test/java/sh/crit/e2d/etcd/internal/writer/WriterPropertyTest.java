@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.internal.writer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.etcd.internal.writer.Databases.bucket;
 import static sh.crit.e2d.etcd.internal.writer.Databases.hex;
@@ -100,6 +101,7 @@ class WriterPropertyTest {
         bucket(compacted, "key").headMap(hex(revision)));
     leasesExpireAsIn(copy, compacted);
     goesOn(copy);
+    authenticationStaysEnabled(whole);
   }
 
   /** What has happened before the backup. */
@@ -171,6 +173,27 @@ class WriterPropertyTest {
     copy.put("/last", new byte[1]);
     compact(copy, copy.status().revision());
     Databases.check(binaries, snapshot(copy));
+  }
+
+  private void authenticationStaysEnabled(RealEtcd etcd) throws E2dException {
+    String root = "--user=root:secret";
+    etcd.put("/guarded", new byte[] {'x'});
+    call(etcd, "auth/user/add", Map.of("name", "root", "password", "secret"));
+    call(etcd, "auth/user/grant", Map.of("user", "root", "role", "root"));
+    call(etcd, "auth/enable", Map.of());
+    Path guarded = newFile();
+    etcd.etcdctl(root, "snapshot", "save", guarded.toString());
+    Path result = newFile();
+    try (DatabaseWriter writer = Databases.writer(guarded, Long.MAX_VALUE).orElseThrow()) {
+      writer.finish(result, OldRevisions.DROP, share -> {});
+    }
+    RealEtcd copy = Databases.restored(binaries, result);
+    started.add(copy);
+    copy.foundAlone("--unsafe-no-fsync").awaitServing();
+    assertTrue(copy.etcdctl(root, "get", "/guarded").contains("/guarded\nx"));
+    String refusal =
+        assertThrows(AssertionError.class, () -> copy.etcdctl("get", "/guarded")).getMessage();
+    assertTrue(refusal.contains("user name is empty"), refusal);
   }
 
   private void leasesExpireAsIn(RealEtcd etcd, Path database) throws Exception {

@@ -28,9 +28,12 @@ final class BoltPage {
   /** Far more than the values that are read here need; protects the heap from damaged lengths. */
   private static final int LONGEST_VALUE = 1 << 20;
 
-  /** A copy of a database holds an entry in a few buffers at once. */
-  private static final long LONGEST_PASSED =
-      Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
+  /**
+   * A copy of a database holds an entry in a few buffers at once. This fits the default heap, and
+   * the 10 MiB above which etcd warns of its limit for requests. It must not depend on the heap:
+   * founders that apply changes in different ways may keep different leases.
+   */
+  private static final long LONGEST_PASSED = 11 << 20;
 
   private final BoltFile file;
   private final long base;
@@ -108,7 +111,7 @@ final class BoltPage {
         throw file.corrupt("the page at offset " + base + " holds an unexpected element");
       }
       if (value > LONGEST_PASSED) {
-        throw file.corrupt("has a value of " + value + " bytes, which is too large for the heap");
+        throw file.corrupt("has a value of " + value + " bytes, which is too large to copy");
       }
       file.pass(offset, (int) key, (int) value, sink);
     }

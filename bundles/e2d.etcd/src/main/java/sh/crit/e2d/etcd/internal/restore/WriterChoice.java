@@ -1,0 +1,42 @@
+package sh.crit.e2d.etcd.internal.restore;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.etcd.internal.process.BinaryLocator;
+import sh.crit.e2d.etcd.internal.process.EtcdBinary;
+import sh.crit.e2d.etcd.internal.process.EtcdVersion;
+import sh.crit.e2d.etcd.internal.writer.DirectWriter;
+import sh.crit.e2d.files.FreeSpace;
+
+/**
+ * Opens a writer only if this node's etcd can use the result. A cluster moves its data aside once a
+ * database is written, so it would learn too late that no member starts on it.
+ */
+record WriterChoice(BinaryLocator etcd, FreeSpace space) {
+  /**
+   * Returns empty if the database is left to a scratch etcd, which serves it or says why not.
+   *
+   * @param directory for temporary files
+   * @throws E2dException ETCD_MISSING, also without etcd's tool
+   */
+  Optional<DirectWriter> open(
+      Path database, Path directory, long quota, boolean gentle, DoubleConsumer progress)
+      throws E2dException {
+    EtcdBinary binary = etcd.locate();
+    RestoreTool unused = RestoreTool.beside(binary);
+    Optional<DirectWriter> writer =
+        DirectWriter.open(database, directory, quota, space, gentle, progress);
+    if (writer.isPresent() && refuses(binary.version(), writer.get().storageMinor())) {
+      writer.get().close();
+      return Optional.empty();
+    }
+    return writer;
+  }
+
+  /** From 3.6 on, etcd refuses a later storage version, although its tool accepts it. */
+  private static boolean refuses(EtcdVersion version, int storageMinor) {
+    return version.atLeast(3, 6) && !version.atLeast(3, storageMinor);
+  }
+}
