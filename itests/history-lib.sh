@@ -2,6 +2,7 @@
 # Functions for the scripts that write a history to appliances and get it back. Sourced after benchmark-lib.sh.
 
 scheme=http
+store=$work/store
 
 fail() {
   echo "$1" >&2
@@ -28,8 +29,9 @@ field() { sed -n "s/^\"$1\" : //p"; }
 
 begun=$SECONDS
 step() { # what, command that succeeds when it is done
-  local deadline=$((SECONDS + ${patience:-240}))
+  local pid deadline=$((SECONDS + ${patience:-240}))
   until "${@:2}" >"$work/step.log" 2>&1; do
+    for pid in "${pids[@]}"; do kill -0 "$pid" || fail "an appliance has ended"; done
     [ "$SECONDS" -lt "$deadline" ] || fail "not in time: $1: $(cat "$work/step.log")"
     sleep 1
   done
@@ -47,7 +49,7 @@ revision() { ctl "$1" get any -w fields | field Revision; } # node
 # Prints the keys below /app/ with their values, revisions, versions and leases.
 content() { ctl "$1" get /app/ --prefix -w fields | sed -n '/^"Key"/,$p'; } # node
 
-backed_up() { compgen -G "$work/store/etcd.snapshot.history/2*.json"; }
+backed_up() { compgen -G "$store/etcd.snapshot.history/2*.json"; }
 
 stored() { e2d "$1" snapshot status | tee /dev/stderr | grep -E "up to revision $(revision "$1")\b"; } # the leader's node
 
