@@ -50,6 +50,7 @@ class SnapshotOSGiTest {
     "sh.crit.e2d.api.service",
     "sh.crit.e2d.spi.crypto",
     "sh.crit.e2d.spi.etcd",
+    "sh.crit.e2d.spi.gossip",
     "sh.crit.e2d.spi.notice",
     "sh.crit.e2d.spi.snapshot",
     "sh.crit.e2d.spi.storage",
