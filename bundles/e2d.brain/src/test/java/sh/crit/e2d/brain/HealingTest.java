@@ -226,6 +226,8 @@ class HealingTest {
     cluster.n2.comparison = new Vitals.Comparison(SickCluster.ID, 10, split);
     assertNoStepFor(5);
     cluster.n2.comparison = new Vitals.Comparison(SickCluster.ID, 8, split);
+    assertNoStepFor(5);
+    cluster.n2.comparison = N1_DIFFERS;
     assertStepWithin(1, "leave cluster");
   }
 

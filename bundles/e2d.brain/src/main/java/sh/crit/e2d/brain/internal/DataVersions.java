@@ -24,11 +24,12 @@ final class DataVersions {
   }
 
   private List<List<Member>> versions(MeasuredNode witness) {
-    Vitals.Comparison comparison = witness.vitals().comparison();
     // A node without an etcd compares no more, so it would never learn that a difference is gone.
-    if (!witness.running()
-        || comparison.clusterId() != clusterId
-        || comparison.versions().size() < 2) {
+    return witness.running() ? versions(witness.vitals().comparison()) : List.of();
+  }
+
+  private List<List<Member>> versions(Vitals.Comparison comparison) {
+    if (comparison.clusterId() != clusterId || comparison.versions().size() < 2) {
       return List.of();
     }
     return comparison.versions().stream()
@@ -76,7 +77,23 @@ final class DataVersions {
   /** Whether a difference is known, and the member is not known to have the right version. */
   boolean isDisputed(long memberId, List<MeasuredNode> witnesses) {
     List<MeasuredNode> finders = witnesses.stream().filter(w -> versions(w).size() > 1).toList();
-    return !finders.isEmpty() && finders.stream().noneMatch(w -> vouches(w, memberId, finders));
+    return witnesses.stream().anyMatch(w -> isNodeOf(w, memberId) && doubts(w, memberId))
+        || (!finders.isEmpty() && finders.stream().noneMatch(w -> vouches(w, memberId, finders)));
+  }
+
+  /** A node that has just moved is not yet listed at its address. */
+  private boolean isNodeOf(MeasuredNode node, long memberId) {
+    return node.id() == memberId
+        || members.stream().anyMatch(m -> m.id() == memberId && m.name().equals(node.name()));
+  }
+
+  /** This holds until the node has compared again, also if its etcd ends meanwhile. */
+  private boolean doubts(MeasuredNode node, long memberId) {
+    List<List<Member>> found = versions(node.vitals().comparison());
+    return found.size() > 1
+        && found.stream()
+            .anyMatch(
+                v -> includes(v, memberId) && voters(v) < ClusterSpec.quorum(voters(members)));
   }
 
   /**

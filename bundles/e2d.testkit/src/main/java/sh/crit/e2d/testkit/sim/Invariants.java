@@ -325,9 +325,14 @@ final class Invariants implements EtcdListener {
     for (ClusterHistory cluster : clusters.values()) {
       if (cluster.led()) {
         any = true;
-        boolean voter =
-            host.disk().data().filter(d -> cluster.membership().isVoter(d.memberId())).isPresent();
-        if (holders(cluster) - (voter ? 1 : 0) < cluster.membership().quorum()) {
+        // A founder that was killed before its first entry has nothing to start from.
+        long going =
+            hosts.get().stream()
+                .flatMap(
+                    h -> h.disk().data().filter(d -> h.equals(host) || d.tookNoPart()).stream())
+                .filter(d -> cluster.membership().isVoter(d.memberId()))
+                .count();
+        if (holders(cluster) - going < cluster.membership().quorum()) {
           return false;
         }
       }

@@ -2,6 +2,8 @@ package sh.crit.e2d.testkit.sim;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -32,6 +34,7 @@ final class SimScheduler implements Scheduler, OrderWait {
   private final BooleanSupplier alive;
   private final LongSupplier frozenUntil;
   private final LongSupplier wall;
+  private final Queue<Runnable> submitted = new ArrayDeque<>();
   private boolean working;
 
   /**
@@ -69,7 +72,9 @@ final class SimScheduler implements Scheduler, OrderWait {
 
   @Override
   public void execute(Runnable task) {
-    world.after(0, () -> onLane(task));
+    // Overlapping suspensions reorder the events, but a real executor keeps the order of its tasks.
+    submitted.add(task);
+    world.after(0, () -> onLane(() -> submitted.remove().run()));
   }
 
   @Override

@@ -31,6 +31,13 @@ class HealingSimTest {
     assertEquals(Map.of(Situation.SICK_LEADER, 1), run.cures());
   }
 
+  /** In these schedules, the leader's own node has found no majority for its data. */
+  @ParameterizedTest
+  @CsvSource({"3, 1772", "5, 2719"})
+  void nobodyCopiesALeaderThatDoubtsItsOwnData(int nodes, long seed) {
+    Campaign.of(nodes, seed, 1, FaultSchedule::sick).requireNoViolation();
+  }
+
   @Test
   void movesTheLeadershipToAMemberThatReachesAll() {
     DirectedRun run = new DirectedRun(3, 0);
