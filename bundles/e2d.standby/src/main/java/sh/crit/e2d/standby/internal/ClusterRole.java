@@ -65,6 +65,21 @@ record ClusterRole(
     }
   }
 
+  /** The role with which a cluster begins to follow a store, or to take back from it. */
+  static ClusterRole first(
+      State state, String source, Replication.History history, long sourceSerial, long supersedes) {
+    return new ClusterRole(
+        HexId.format(state.clusterId()),
+        source,
+        history,
+        sourceSerial,
+        supersedes,
+        null,
+        0,
+        0,
+        null);
+  }
+
   /** The role of a cluster; empty if it was never a standby. */
   static Optional<ClusterRole> of(State state) throws E2dException {
     if (state.role().isEmpty()) {

@@ -6,7 +6,6 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.standby.internal.Succession.Stage;
@@ -109,16 +108,12 @@ final class RoleKeeper {
                 () -> StandbyParts.refused("this standby does not know its primary: set follow"));
     StandbyStore store = parts.store();
     ClusterRole role =
-        new ClusterRole(
-            HexId.format(state.clusterId()),
+        ClusterRole.first(
+            state,
             source,
             store.call(source, () -> store.replication().history(source, origin.backup())),
             store.read(source).record().serial(),
-            parts.memory().get().seen().id(),
-            null,
-            0,
-            0,
-            null);
+            parts.memory().get().seen().id());
     if (parts
         .etcd()
         .setRole(node.clientUrl(), state, role.text(), Optional.of(origin.position()))) {

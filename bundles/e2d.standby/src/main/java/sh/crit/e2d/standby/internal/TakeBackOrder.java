@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.standby.internal.Succession.Stage;
@@ -52,17 +51,7 @@ final class TakeBackOrder {
     long shared =
         FollowOrder.since(record, before)
             .orElse(before.map(r -> r.takeover().ownRevision()).orElse(1L));
-    ClusterRole role =
-        new ClusterRole(
-            HexId.format(state.clusterId()),
-            source,
-            null,
-            theirs.serial(),
-            record.id(),
-            null,
-            0,
-            0,
-            null);
+    ClusterRole role = ClusterRole.first(state, source, null, theirs.serial(), record.id());
     return new PreparedOrder(
         role.cluster() + " " + record.id() + " " + record.stage() + " " + doubts.size(),
         effects(record, known.isStopped()),
