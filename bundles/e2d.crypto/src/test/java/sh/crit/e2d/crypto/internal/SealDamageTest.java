@@ -80,7 +80,7 @@ class SealDamageTest {
             UnusableObjectException.class,
             () -> Sealing.open(SealFormat.SEALED, Sealing.RSA, altered, out));
     assertEquals(ErrorCode.SNAPSHOT_DAMAGED, thrown.error().code());
-    assertTrue(thrown.getMessage().contains("chunk " + chunk), thrown.getMessage());
+    assertTrue(thrown.getMessage().contains("block " + chunk), thrown.getMessage());
     assertArrayEquals(Arrays.copyOf(plain, chunk * 65_536), out.toByteArray());
   }
 

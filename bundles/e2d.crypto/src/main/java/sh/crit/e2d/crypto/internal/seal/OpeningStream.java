@@ -82,6 +82,6 @@ public final class OpeningStream extends CheckedStream {
   }
 
   private IOException altered() {
-    return damaged("is damaged: chunk " + number + " was altered or moved");
+    return damaged("is damaged: its encrypted block " + number + " was altered or moved");
   }
 }

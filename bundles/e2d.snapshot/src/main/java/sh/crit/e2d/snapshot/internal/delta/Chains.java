@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class Chains {
 
   private final ChunkCopies copies;
   private final Map<Key, Chunk> known = new ConcurrentHashMap<>();
+  private final Map<String, Span> beforeDamage = new ConcurrentHashMap<>();
 
   private record Key(String name, String version) {}
 
@@ -60,9 +62,55 @@ public final class Chains {
 
   Chain follow(Catalog catalog, Entry base, ChainFolder folder) throws E2dException {
     tidy(base, folder);
+    Chain chain = walk(new Walk(catalog, base, folder), ChainFolder.outermost(folder.all()));
+    if (chain.broken().filter(Chains::isBreak).isPresent()) {
+      Instant time = chain.time(chain.reach()).orElse(base.time());
+      beforeDamage.put(base.id(), Span.of(base).through(time, chain.reach()));
+    } else {
+      beforeDamage.remove(base.id());
+    }
+    return chain;
+  }
+
+  /** Returns how far the chain of a backup led, if its last reading ended at damage. */
+  Optional<Span> beforeDamage(Entry base) {
+    return Optional.ofNullable(beforeDamage.get(base.id()));
+  }
+
+  /**
+   * Reads only the part of a chain that leads beyond a revision. A recorder goes on behind a
+   * damaged chunk until it notices the next backup, and those changes continue that backup.
+   *
+   * @return empty if the chunk with the next revision is itself missing or damaged
+   */
+  Optional<Chain> beyond(Catalog catalog, Entry base, long revision) throws E2dException {
+    ChainFolder folder = ChainFolder.list(catalog, base.id());
+    List<ChainFolder.Listed> listed = ChainFolder.outermost(folder.all());
+    int begun = (int) listed.stream().takeWhile(c -> c.place().from() <= revision + 1).count();
+    if (begun == 0) {
+      return Optional.empty();
+    }
+    Optional<Chunk> first =
+        readable(catalog, listed.get(begun - 1))
+            .filter(chunk -> chunk.head().to() > revision && belongsTo(base, chunk));
+    if (first.isEmpty()) {
+      return Optional.empty();
+    }
     Walk walk = new Walk(catalog, base, folder);
+    walk.all.add(first.get());
+    walk.end = new Chain(base, walk.all, Optional.empty());
+    return Optional.of(walk(walk, listed.subList(begun, listed.size())));
+  }
+
+  private static boolean belongsTo(Entry base, Chunk chunk) {
+    return (chunk.sealed() || base.seal().isEmpty())
+        && chunk.head().clusterId() == base.origin().clusterId();
+  }
+
+  private static Chain walk(Walk walk, List<ChainFolder.Listed> chunks) throws E2dException {
+    Entry base = walk.end.base();
     try {
-      walk.through(ChainFolder.outermost(folder.all()));
+      walk.through(chunks);
       return new Chain(walk.end.base(), walk.all, Optional.empty());
     } catch (E2dException e) {
       // With the wrong key the backup is useless too, and reading it reports that.
@@ -217,8 +265,7 @@ public final class Chains {
     Chain before = new Chain(base, chain.chunks(), Optional.empty());
     boolean follows =
         catalog.names().chunk(chunk.place()).equals(chunk.object())
-            && (chunk.sealed() || base.seal().isEmpty())
-            && head.clusterId() == base.origin().clusterId()
+            && belongsTo(base, chunk)
             && head.from() == before.reach() + 1
             && head.previous().equals(before.tip());
     if (!follows) {

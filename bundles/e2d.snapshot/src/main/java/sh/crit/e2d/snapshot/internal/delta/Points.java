@@ -139,6 +139,9 @@ public final class Points {
       return chain;
     }
     Chain further = logBreak(chains.follow(catalog, other));
+    if (further.broken().filter(Chains::isBreak).isPresent() && further.reach() <= chain.reach()) {
+      further = logBreak(chains.beyond(catalog, other, chain.reach()).orElse(further));
+    }
     // If damage hides the later changes, the result must say so.
     return further.reach() > chain.reach() || (beyond && chain.broken().isEmpty())
         ? chain.then(further)
@@ -164,7 +167,8 @@ public final class Points {
 
   /**
    * Returns the latest stretch of the current timeline that has no gap; empty without a good
-   * backup. It goes by names and last chunks, so it notices missing chunks, but not damaged ones.
+   * backup. It goes by names and last chunks, so it knows of damage only where this node has found
+   * it.
    */
   public Optional<Span> span(Catalog catalog, Listing listing) throws E2dException {
     Optional<Entry> newest = listing.newest();
@@ -188,7 +192,13 @@ public final class Points {
       if (folder != null && folder.hasGap()) {
         folder = ChainFolder.list(catalog, backup.id());
       }
-      span = Optional.of(folder == null ? begun : extended(begun, catalog, folder));
+      Span listed = folder == null ? begun : extended(begun, catalog, folder);
+      span =
+          Optional.of(
+              chains
+                  .beforeDamage(backup)
+                  .map(good -> begun.through(good.to(), good.lastRevision()))
+                  .orElse(listed));
     }
     return span;
   }
@@ -354,7 +364,7 @@ public final class Points {
     String id = other.get().id();
     String former = HexId.format(other.get().origin().clusterId());
     return ("no backup of cluster %s was made before %s. Backup %s of cluster %s was, at %s; to"
-            + " go back to that cluster: e2d restore --at %s %s")
+            + " go back to that cluster, add that backup to your command: --at %s %s")
         .formatted(HexId.format(cluster.get()), time, id, former, other.get().time(), time, id);
   }
 

@@ -374,6 +374,7 @@ public final class SnapshotService implements Snapshots {
           try (Catalog catalog = known.open()) {
             return tools.tester().drill(catalog, id, progress);
           } catch (E2dException e) {
+            rereadAfter(e);
             boolean ofChanges = ReplayFailure.lastWorking(e).isPresent() || Chains.isBreak(e);
             throw id.isEmpty() && ofChanges ? replaced("a restore test", e, progress) : e;
           }
@@ -403,6 +404,24 @@ public final class SnapshotService implements Snapshots {
   public BackupView copy(String id, String to, Consumer<String> progress) throws E2dException {
     try (Catalog catalog = known.open()) {
       return tools.copier().copy(catalog, id, to, progress);
+    } catch (E2dException e) {
+      rereadAfter(e);
+      throw e;
+    }
+  }
+
+  /** Damage that any reader finds must reach the recorder, which relies on earlier readings. */
+  private void rereadAfter(E2dException failure) {
+    if (!Failures.isDamage(failure)) {
+      return;
+    }
+    try (Catalog catalog = known.open()) {
+      Optional<Entry> newest = catalog.listing().newest().filter(e -> !e.isForeign());
+      if (newest.isPresent()) {
+        tools.chains().reread(catalog, newest.get());
+      }
+    } catch (E2dException e) {
+      failure.addSuppressed(e);
     }
   }
 
@@ -420,6 +439,9 @@ public final class SnapshotService implements Snapshots {
       RestoreMeter meter =
           new RestoreMeter(id, to.toString(), lines, () -> clock.elapsed().toNanos());
       return warned(tools.unpacker().unpack(catalog, id, at, to, meter));
+    } catch (E2dException e) {
+      rereadAfter(e);
+      throw e;
     }
   }
 

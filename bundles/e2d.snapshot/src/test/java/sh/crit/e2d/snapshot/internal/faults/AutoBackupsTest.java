@@ -207,6 +207,40 @@ class AutoBackupsTest {
   }
 
   @Test
+  void changesBehindADamagedChunkContinueTheNextBackup() throws Exception {
+    world.backup();
+    follow(world.store);
+    Recorder recorder = world.recorder();
+    for (int i = 0; i < 3; i++) {
+      world.change();
+      recorder.turn(true);
+    }
+    world.store.objects.compute(
+        chunks().get(1), (name, kept) -> new MemoryStore.Kept(kept.object(), Bytes.of("rot")));
+    machine.node().service().make(false, line -> {});
+    world.change();
+    recorder.turn(true);
+
+    assertEquals(1, chunks().stream().map(name -> Path.of(name).getParent()).distinct().count());
+    assertEquals(world.etcd.revision, machine.offers().newest().orElseThrow().revision());
+  }
+
+  @Test
+  void damageThatARestoreFindsCausesABackup() throws Exception {
+    lead();
+    write(1);
+    world.store.objects.compute(
+        chunks().get(1), (name, kept) -> new MemoryStore.Kept(kept.object(), Bytes.of("rot")));
+
+    assertThrows(
+        E2dException.class,
+        () -> machine.node().service().unpack("", null, dir.resolve("restored"), line -> {}));
+
+    pass(7);
+    expectAllStored(2);
+  }
+
+  @Test
   void aChunkCountsOnlyWhenItWasReadBack() throws Exception {
     world.backup();
     follow(world.store);
