@@ -182,7 +182,7 @@ public final class RestoreMeter implements Consumer<String> {
     long secondsLeft = -1;
     if (left >= 0) {
       left += later();
-      percent = Math.max(percent, (int) Math.min(99, 100.0 * spent / (spent + left)));
+      percent = Math.max(percent, (int) Math.min(ceiling(), 100.0 * spent / (spent + left)));
       secondsLeft = Math.max(1, Math.round(left / SECOND));
     }
     int ofPhase = total > 0 ? (int) (100 * share) : -1;
@@ -203,6 +203,16 @@ public final class RestoreMeter implements Consumer<String> {
     // The forecast counts like one more second of work, so that a slow beginning distorts little.
     double weight = Math.min(1, SETTLING / Math.max(1, spent)) * Math.min(SETTLING, forecast / 4);
     return (1 - share) * (spent + weight) / (share + weight / forecast);
+  }
+
+  /** The percentage never falls, so a slow phase must not use up the share of the later ones. */
+  private double ceiling() {
+    double all =
+        expected.entrySet().stream()
+            .filter(each -> each.getKey().compareTo(last) <= 0)
+            .mapToDouble(each -> (double) each.getValue().toNanos())
+            .sum();
+    return Math.min(99, 100 * (all - later() + 1) / (all + 1));
   }
 
   private double later() {

@@ -127,7 +127,8 @@ public final class RestoreReadiness implements AutoCloseable {
   /** Changes can lead a day beyond the time of their backup, so with them the revision decides. */
   private static boolean isNewer(String id, long millis, Restorer.Known chosen) {
     Matcher named = REVISION.matcher(id);
-    return (id.contains("@") || chosen.id().contains("@")) && chosen.revision() > 0 && named.find()
+    boolean hasChanges = id.contains("@") || chosen.id().contains("@");
+    return hasChanges && chosen.revision() > 0 && named.find()
         ? Long.parseLong(named.group(1)) > chosen.revision()
         : millis > Instant.parse(chosen.time()).toEpochMilli();
   }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,8 +27,8 @@ class RunningRestoresTest {
           .collect(Collectors.toMap(phase -> phase, phase -> Duration.ofSeconds(10)));
 
   private final AtomicLong seconds = new AtomicLong();
-  private final LongSupplier nanos = () -> TimeUnit.SECONDS.toNanos(seconds.get());
-  private final RunningRestores restores = new RunningRestores(nanos);
+  private final RunningRestores restores =
+      new RunningRestores(() -> TimeUnit.SECONDS.toNanos(seconds.get()));
 
   private String work(RestoreMeter progress, Phase phase, long time, long percent) {
     progress.expect(TEN_SECONDS_EACH);
@@ -78,7 +77,8 @@ class RunningRestoresTest {
   @Test
   void linesComeEveryFiveSecondsAndPausesAreNoWork() {
     List<String> lines = new ArrayList<>();
-    RestoreMeter progress = new RestoreMeter("b", "", lines::add, nanos);
+    RestoreMeter progress =
+        new RestoreMeter("b", "", lines::add, () -> TimeUnit.SECONDS.toNanos(seconds.get()));
     progress.begin(Phase.DOWNLOADING, 12);
     while (seconds.get() < 12) {
       progress.reached(seconds.incrementAndGet());

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.DoubleConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +44,6 @@ import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 
 /** The writer's limits and refusals, on databases that the test makes. */
 class DirectWriterTest {
-  private static final DoubleConsumer QUIET = share -> {};
 
   @TempDir Path dir;
   private final SortedMap<String, SortedMap<String, byte[]>> buckets = new TreeMap<>();
@@ -132,7 +130,7 @@ class DirectWriterTest {
       fails(ErrorCode.PRECONDITION_FAILED, () -> writer.apply(stranger));
       assertEquals(2, writer.revision());
       assertThrows(
-          IllegalStateException.class, () -> writer.finish(result, OldRevisions.DROP, QUIET));
+          IllegalStateException.class, () -> writer.finish(result, OldRevisions.DROP, share -> {}));
     }
     assertEquals(Set.of("base"), names(dir));
   }
@@ -162,7 +160,7 @@ class DirectWriterTest {
     store("alarm", "full", new byte[0]);
     try (DatabaseWriter writer = writer()) {
       assertEquals(9, writer.revision());
-      writer.finish(result, OldRevisions.KEEP_IF_ROOM, QUIET);
+      writer.finish(result, OldRevisions.KEEP_IF_ROOM, share -> {});
     }
     assertEquals(Set.of(), bucket(result, "alarm").keySet());
   }
@@ -173,7 +171,7 @@ class DirectWriterTest {
       create(writer, 2, 1);
       writer.apply(revision(4, new Delete(Bytes.of("key2"))));
       writer.apply(revision(5, new Delete(Bytes.of("key3"))));
-      writer.finish(result, OldRevisions.DROP, QUIET);
+      writer.finish(result, OldRevisions.DROP, share -> {});
     }
     assertEquals(Set.of(hex(5) + "5f" + hex(0) + "74"), bucket(result, "key").keySet());
   }
@@ -203,13 +201,13 @@ class DirectWriterTest {
       create(writer, 3000, 300);
       create(writer, 2, 1_500_000);
       create(writer, 3000, 0);
-      writer.finish(result, OldRevisions.DROP, QUIET);
+      writer.finish(result, OldRevisions.DROP, share -> {});
     }
     Databases.check(EtcdBinaries.provided(), result);
     assertEquals(6002, bucket(result, "key").size());
     Path again = dir.resolve("again");
     try (DatabaseWriter writer = Databases.writer(result, Long.MAX_VALUE).orElseThrow()) {
-      writer.finish(again, OldRevisions.DROP, QUIET);
+      writer.finish(again, OldRevisions.DROP, share -> {});
     }
     assertEquals(-1, Files.mismatch(result, again));
   }
@@ -222,7 +220,7 @@ class DirectWriterTest {
         writer.grant(id % 2 == 0 ? id : -id, 60);
       }
       writer.apply(revision(2, put("a", 1, -1, 2, 1), put("b", 1, 2, 2, 1)));
-      writer.finish(result, OldRevisions.DROP, QUIET);
+      writer.finish(result, OldRevisions.DROP, share -> {});
     }
     Set<String> leases = bucket(result, "lease").keySet();
     assertTrue(leases.containsAll(Set.of(hex(-1), hex(2))));
@@ -240,7 +238,7 @@ class DirectWriterTest {
       assertEquals(0, writer.expire(Duration.ofMillis(4999)));
       assertEquals(2, writer.expire(Duration.ofSeconds(5)));
       assertEquals(4, writer.revision());
-      writer.finish(result, OldRevisions.DROP, QUIET);
+      writer.finish(result, OldRevisions.DROP, share -> {});
     }
     assertEquals(2, bucket(result, "key").size());
   }
@@ -257,7 +255,7 @@ class DirectWriterTest {
             ErrorCode.STORAGE_UNUSABLE,
             () -> {
               create(writer, keys, size);
-              writer.finish(base.resolveSibling("result"), OldRevisions.DROP, QUIET);
+              writer.finish(base.resolveSibling("result"), OldRevisions.DROP, share -> {});
             });
       }
       assertEquals(Set.of("base"), names(disk.root()));
@@ -268,7 +266,7 @@ class DirectWriterTest {
   @Test
   void theLastOfTheDiskIsLeftToEtcd() throws Exception {
     try (DatabaseWriter writer =
-        DirectWriter.open(base(dir), dir, Long.MAX_VALUE, path -> 100 << 20, true, QUIET)
+        DirectWriter.open(base(dir), dir, Long.MAX_VALUE, path -> 100 << 20, true, share -> {})
             .orElseThrow()) {
       fails(ErrorCode.STORAGE_UNUSABLE, () -> create(writer, 20, 1 << 20));
     }
@@ -293,7 +291,9 @@ class DirectWriterTest {
   void noFileIsOverwritten() throws Exception {
     Files.writeString(result, "precious");
     try (DatabaseWriter writer = writer()) {
-      fails(ErrorCode.PRECONDITION_FAILED, () -> writer.finish(result, OldRevisions.DROP, QUIET));
+      fails(
+          ErrorCode.PRECONDITION_FAILED,
+          () -> writer.finish(result, OldRevisions.DROP, share -> {}));
     }
     assertEquals("precious", Files.readString(result));
   }
