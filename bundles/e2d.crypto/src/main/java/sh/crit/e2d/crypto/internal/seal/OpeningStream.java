@@ -77,7 +77,8 @@ public final class OpeningStream extends CheckedStream {
 
   private void fill(int at, int length) throws IOException {
     if (sealed.readNBytes(chunk, at, length) < length) {
-      throw damaged("is truncated: it ends in chunk " + number + ", before its last one");
+      throw damaged(
+          "is truncated: it ends in its encrypted block " + number + ", before its last one");
     }
   }
 
