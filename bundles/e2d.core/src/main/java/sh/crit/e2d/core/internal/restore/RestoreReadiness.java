@@ -128,7 +128,7 @@ public final class RestoreReadiness implements AutoCloseable {
   private static boolean isNewer(String id, long millis, Restorer.Known chosen) {
     Matcher named = REVISION.matcher(id);
     boolean hasChanges = id.contains("@") || chosen.id().contains("@");
-    return hasChanges && chosen.revision() > 0 && named.find()
+    return (hasChanges && chosen.revision() > 0 && named.find())
         ? Long.parseLong(named.group(1)) > chosen.revision()
         : millis > Instant.parse(chosen.time()).toEpochMilli();
   }
