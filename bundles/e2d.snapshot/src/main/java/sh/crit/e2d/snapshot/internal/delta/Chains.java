@@ -194,8 +194,9 @@ public final class Chains {
   }
 
   /** Makes the next reader check the chunks after a backup again. */
-  void forget(Entry base) {
-    known.values().removeIf(chunk -> chunk.head().base().equals(base.id()));
+  void forget(Catalog catalog, Entry base) {
+    String folder = catalog.names().changes(base.id());
+    known.keySet().removeIf(key -> key.name().startsWith(folder));
   }
 
   /** Forgets the chunks of a chain that have been merged into others. */
@@ -226,7 +227,7 @@ public final class Chains {
 
   /** Reads a chain from the store again, because a chunk can decay without a new version. */
   public Chain reread(Catalog catalog, Entry base) throws E2dException {
-    known.keySet().removeIf(key -> key.name().startsWith(catalog.names().changes(base.id())));
+    forget(catalog, base);
     return follow(catalog, base);
   }
 

@@ -119,7 +119,7 @@ public final class ChunkMerger {
     } catch (E2dException e) {
       if (Failures.isDamage(e)) {
         // A source may have decayed since it was checked. Then the recorder must learn of it.
-        chains.forget(base);
+        chains.forget(catalog, base);
       }
       if (!Failures.isAboutKey(e)) {
         Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.PRECONDITION_FAILED);

@@ -153,8 +153,7 @@ public final class Points {
    * last chunks.
    */
   Set<String> continuing(Catalog catalog, Listing listing, Entry base) throws E2dException {
-    long reach =
-        extended(Span.of(base), catalog, ChainFolder.list(catalog, base.id())).lastRevision();
+    long reach = new Spans(chains).listed(catalog, base).lastRevision();
     Set<String> ids = new HashSet<>();
     for (ChainFolder.Listed last : recordedSince(catalog, listing, base).values()) {
       if (last.place().from() > reach
@@ -163,55 +162,6 @@ public final class Points {
       }
     }
     return ids;
-  }
-
-  /**
-   * Returns the latest stretch of the current timeline that has no gap; empty without a good
-   * backup. It goes by names and last chunks, so it knows of damage only where this node has found
-   * it.
-   */
-  public Optional<Span> span(Catalog catalog, Listing listing) throws E2dException {
-    Optional<Entry> newest = listing.newest();
-    List<Entry> backups =
-        listing.entries().stream()
-            .filter(e -> newest.get().sameTimeline(e) && !e.isContradicted())
-            .sorted(
-                Comparator.comparingLong((Entry e) -> e.origin().revision())
-                    .thenComparing(Entry::time))
-            .toList();
-    Map<String, ChainFolder> folders = backups.isEmpty() ? Map.of() : ChainFolder.survey(catalog);
-    Optional<Span> span = Optional.empty();
-    for (Entry backup : backups) {
-      long revision = backup.origin().revision();
-      Optional<Span> joined = span.filter(before -> before.lastRevision() >= revision);
-      if (joined.isEmpty() && !backup.problem().isEmpty()) {
-        continue;
-      }
-      Span begun = joined.orElse(Span.of(backup)).through(backup.time(), revision);
-      ChainFolder folder = folders.get(backup.id());
-      if (folder != null && folder.hasGap()) {
-        folder = ChainFolder.list(catalog, backup.id());
-      }
-      Span listed = folder == null ? begun : extended(begun, catalog, folder);
-      span =
-          Optional.of(
-              chains
-                  .beforeDamage(backup)
-                  .map(good -> begun.through(good.to(), good.lastRevision()))
-                  .orElse(listed));
-    }
-    return span;
-  }
-
-  private Span extended(Span span, Catalog catalog, ChainFolder folder) throws E2dException {
-    Optional<ChainFolder.Listed> end = folder.end();
-    if (end.isEmpty()) {
-      return span;
-    }
-    return chains
-        .readable(catalog, end.get())
-        .map(chunk -> span.through(chunk.head().last(), chunk.head().to()))
-        .orElse(span.through(span.to(), end.get().place().from() - 1));
   }
 
   /**

@@ -23,6 +23,7 @@ import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.delta.Replayer;
+import sh.crit.e2d.snapshot.internal.delta.Spans;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
@@ -144,7 +145,7 @@ public final class BackupNode {
         new Copier(known.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
         new Unpacker(fetcher, points, parts.restore(), member, random::nextInt),
         new StoreOutlook(
-            known, catalog -> service.refreshStatus(catalog), points, traffic, timing));
+            known, catalog -> service.refreshStatus(catalog), new Spans(chains), traffic, timing));
   }
 
   private MajorityCheck majorityCheck(KnownStore known) {

@@ -49,6 +49,7 @@ public final class SnapshotService implements Snapshots {
   private final BackupStatus status;
   private final Timing clock;
   private final BackupLock turn;
+  private final DamagedChanges damage;
 
   /** The parts that do the work. */
   record Tools(
@@ -67,6 +68,7 @@ public final class SnapshotService implements Snapshots {
     this.status = known.status();
     this.clock = clock;
     this.turn = new BackupLock(known, clock);
+    this.damage = new DamagedChanges(known, tools.chains(), this::safeguard);
   }
 
   @Override
@@ -330,19 +332,9 @@ public final class SnapshotService implements Snapshots {
       Instant now = clock.instant();
       Entry good = catalog.recordGood(entry.read(report), e -> e.verifiedAt(now), progress);
       if (!good.isForeign()) {
-        verifyChanges(catalog, good, progress);
+        damage.verify(catalog, good, progress);
       }
       return Views.of(catalog.store(), good);
-    }
-  }
-
-  private void verifyChanges(Catalog catalog, Entry base, Consumer<String> progress)
-      throws E2dException {
-    Optional<E2dException> damage =
-        tools.chains().reread(catalog, base).broken().filter(Chains::isBreak);
-    if (damage.isPresent()) {
-      boolean newest = catalog.listing().newest().filter(e -> e.id().equals(base.id())).isPresent();
-      throw newest ? replaced("a verification", damage.get(), progress) : damage.get();
     }
   }
 
@@ -374,30 +366,9 @@ public final class SnapshotService implements Snapshots {
           try (Catalog catalog = known.open()) {
             return tools.tester().drill(catalog, id, progress);
           } catch (E2dException e) {
-            rereadAfter(e);
-            boolean ofChanges = ReplayFailure.lastWorking(e).isPresent() || Chains.isBreak(e);
-            throw id.isEmpty() && ofChanges ? replaced("a restore test", e, progress) : e;
+            throw damage.afterTest(e, id.isEmpty(), progress);
           }
         });
-  }
-
-  /**
-   * Makes a full backup, because the newest changes cannot be restored. The next test will pass, so
-   * the failure is reported as an incident too.
-   *
-   * @return the failure, with what was done about it
-   */
-  private E2dException replaced(String test, E2dException failure, Consumer<String> progress) {
-    String remedy;
-    try {
-      remedy = "backup " + safeguard(progress).id() + " has the current state";
-      status.happened(test + " failed: " + failure.getMessage() + "; " + remedy);
-    } catch (E2dException e) {
-      remedy = "no new backup could be made: " + e.getMessage();
-    }
-    String message = failure.getMessage() + "; " + remedy;
-    return new E2dException(
-        failure.code(), failure.operation(), failure.subject(), message, failure);
   }
 
   @Override
@@ -405,23 +376,8 @@ public final class SnapshotService implements Snapshots {
     try (Catalog catalog = known.open()) {
       return tools.copier().copy(catalog, id, to, progress);
     } catch (E2dException e) {
-      rereadAfter(e);
+      damage.rereadAfter(e);
       throw e;
-    }
-  }
-
-  /** Damage that any reader finds must reach the recorder, which relies on earlier readings. */
-  private void rereadAfter(E2dException failure) {
-    if (!Failures.isDamage(failure)) {
-      return;
-    }
-    try (Catalog catalog = known.open()) {
-      Optional<Entry> newest = catalog.listing().newest().filter(e -> !e.isForeign());
-      if (newest.isPresent()) {
-        tools.chains().reread(catalog, newest.get());
-      }
-    } catch (E2dException e) {
-      failure.addSuppressed(e);
     }
   }
 
@@ -440,7 +396,7 @@ public final class SnapshotService implements Snapshots {
           new RestoreMeter(id, to.toString(), lines, () -> clock.elapsed().toNanos());
       return warned(tools.unpacker().unpack(catalog, id, at, to, meter));
     } catch (E2dException e) {
-      rereadAfter(e);
+      damage.rereadAfter(e);
       throw e;
     }
   }

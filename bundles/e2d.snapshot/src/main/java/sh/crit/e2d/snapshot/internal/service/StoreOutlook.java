@@ -16,8 +16,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
 import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
 import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
-import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Span;
+import sh.crit.e2d.snapshot.internal.delta.Spans;
 import sh.crit.e2d.spi.notice.Loop;
 
 /**
@@ -38,9 +38,9 @@ final class StoreOutlook {
   }
 
   StoreOutlook(
-      KnownStore known, Lister lister, Points points, ClusterTraffic cluster, Timing timing) {
+      KnownStore known, Lister lister, Spans spans, ClusterTraffic cluster, Timing timing) {
     this.timing = timing;
-    this.restorable = new Answer<>(() -> read(known, lister, points));
+    this.restorable = new Answer<>(() -> read(known, lister, spans));
     this.traffic = new Answer<>(() -> Optional.of(cluster.total()));
   }
 
@@ -53,7 +53,7 @@ final class StoreOutlook {
   }
 
   private static Optional<BackupOutlook.Restorable> read(
-      KnownStore known, Lister lister, Points points) {
+      KnownStore known, Lister lister, Spans spans) {
     try (Catalog catalog = known.open()) {
       Listing listing = lister.list(catalog);
       if (listing.newest().isEmpty()) {
@@ -61,8 +61,8 @@ final class StoreOutlook {
       }
       Entry newest = listing.newest().get();
       Optional<Span> span =
-          points
-              .span(catalog, listing)
+          spans
+              .latest(catalog, listing)
               .filter(found -> found.lastRevision() > found.firstRevision());
       RestoreSize size =
           RestoreSize.of(

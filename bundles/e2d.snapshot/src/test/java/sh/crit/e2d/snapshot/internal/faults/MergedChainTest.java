@@ -35,6 +35,7 @@ import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.delta.Spans;
 import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
@@ -453,8 +454,8 @@ class MergedChainTest {
     Catalog catalog = catalog(store());
     assertEquals(
         world.etcd.revision,
-        new Points(new Chains(chunks), chunks)
-            .span(catalog, catalog.listing())
+        new Spans(new Chains(chunks))
+            .latest(catalog, catalog.listing())
             .orElseThrow()
             .firstRevision(),
         "after the last gap");
