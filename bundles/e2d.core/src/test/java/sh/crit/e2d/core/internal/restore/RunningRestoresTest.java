@@ -57,6 +57,13 @@ class RunningRestoresTest {
   }
 
   @Test
+  void aSlowPhaseLeavesTheLaterOnesTheirShare() throws E2dException {
+    assertEquals(
+        "25 % done after 10 min, about 30 s left: checking the changes (100 %)",
+        restores.search(progress -> work(progress, Phase.CHECKING, 600, 100)));
+  }
+
+  @Test
   void aForecastThatHasPassedIsNotRepeated() throws E2dException {
     String late =
         restores.follow("b", Phase.CREATING, progress -> work(progress, Phase.CREATING, 11, 0));

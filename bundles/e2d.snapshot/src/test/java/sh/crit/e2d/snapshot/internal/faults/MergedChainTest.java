@@ -35,6 +35,7 @@ import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.delta.Span;
 import sh.crit.e2d.snapshot.internal.delta.Spans;
 import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
@@ -130,6 +131,32 @@ class MergedChainTest {
               node.service().find("", time).revision()));
     }
     return facts;
+  }
+
+  @Test
+  void knownDamageEndsTheSpanUntilItIsRepaired() throws Exception {
+    prepare(17);
+    Chains chains = new Chains(chunks);
+    Spans spans = new Spans(chains);
+    Catalog catalog = catalog(store());
+    Listing listing = catalog.listing();
+    Entry backup = listing.newest().orElseThrow();
+    Span whole = spans.latest(catalog, listing).orElseThrow();
+    assertEquals(world.etcd.revision, whole.lastRevision());
+    long lastGood = base.revision() + 8;
+    Instant then = chain(store()).time(lastGood).orElseThrow();
+    String third = names().stream().filter(n -> n.contains("/00000003-")).findAny().orElseThrow();
+
+    byte[] intact = world.bytes(world.store.folder + third);
+    world.store.put(third, Arrays.copyOf(intact, intact.length / 2), Condition.NONE);
+    chains.reread(catalog, backup);
+    assertEquals(
+        new Span(whole.from(), base.revision(), then, lastGood),
+        spans.latest(catalog, listing).orElseThrow());
+
+    world.store.put(third, intact, Condition.NONE);
+    chains.reread(catalog, backup);
+    assertEquals(whole, spans.latest(catalog, listing).orElseThrow());
   }
 
   @Test
