@@ -70,6 +70,7 @@ class BackupKeysTest {
       value = {
         "keep: {changes: 7d} | no changes are stored",
         "compressEncrypted: true | has no effect without snapshot.encryption",
+        "encryption: true, compressEncrypted: true, compression: none | has no effect with snapshot.compression none",
         "interval: auto, format: e2d | up to a day old"
       })
   void doubtfulCombinationCausesAWarning(String keys, String expected) {

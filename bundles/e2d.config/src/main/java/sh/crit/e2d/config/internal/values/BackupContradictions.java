@@ -74,6 +74,11 @@ final class BackupContradictions {
       values.refuse(
           Keys.COMPRESS_ENCRYPTED,
           "true is not supported by the Go program; remove it, or remove snapshot.format");
+    } else if (values.isValid(Keys.SNAPSHOT_COMPRESSION)
+        && configuration.get(Keys.SNAPSHOT_COMPRESSION) == Compression.NONE) {
+      values.warn(
+          Keys.COMPRESS_ENCRYPTED,
+          "has no effect with snapshot.compression none; remove one of the two");
     }
   }
 
