@@ -199,23 +199,30 @@ final class BackupStatus {
    * @param progressing whether a backup is running and makes progress
    */
   synchronized List<String> warnings(Instant now, boolean progressing) {
+    incidents.values().removeIf(time -> time.isBefore(now.minus(TOLD)));
     List<String> warnings = new ArrayList<>();
     for (Topic topic : Topic.values()) {
       String problem = problem(topic);
-      boolean told = topic == Topic.READING && !problem(Topic.BACKUP).isEmpty();
       // A new cluster makes its first backup by itself, and says so if that fails or is late.
       boolean early = problem.equals(BackupState.FIRST_BACKUP_AWAITED) && overdueChanges.isEmpty();
-      if (!problem.isEmpty() && !told && !early) {
+      if (!problem.isEmpty() && !isToldElsewhere(topic) && !early) {
         warnings.add(topic.begins + problem + (topic == Topic.BACKUP ? age(now) : ""));
       } else if (topic == Topic.BACKUP && !progressing && late(now)) {
         warnings.add(overdue() + age(now));
       }
     }
-    incidents.values().removeIf(time -> time.isBefore(now.minus(TOLD)));
     warnings.addAll(incidents.keySet());
     warnings.addAll(broken);
     unusable.values().forEach(why -> warnings.add("a backup cannot be restored: " + why));
     return warnings;
+  }
+
+  private boolean isToldElsewhere(Topic topic) {
+    return switch (topic) {
+      case READING -> !problem(Topic.BACKUP).isEmpty();
+      case DRILL -> incidents.keySet().stream().anyMatch(what -> what.endsWith(problem(topic)));
+      default -> false;
+    };
   }
 
   /**

@@ -186,6 +186,7 @@ class UnreplayableChangesTest {
 
     assertThrows(E2dException.class, () -> node.service().drill("", line -> {}));
 
+    assertEquals(1, node.warnings().stream().filter(w -> w.contains("test failed")).count());
     BackupView failed = world.list().get(1);
     assertEquals(base, failed.id());
     assertEquals("", failed.drilled(), "the test that it passed before no longer counts");
