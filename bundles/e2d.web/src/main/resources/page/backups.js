@@ -7,6 +7,9 @@ const DAY = 86_400_000;
 const WEEKS = 5;
 const WEEKDAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
+const hasSuspectChanges = (backup) => backup.problem?.startsWith("has changes that may be wrong: ");
+const isUnusable = (backup) => backup.problem && !hasSuspectChanges(backup);
+
 /** Newest first. */
 let backups = [];
 let summary;
@@ -133,7 +136,7 @@ function cell(time, chosen) {
   const dayOfMonth = el("span", {}, String(Number(date.slice(8))));
   if (all.length === 0) return el("td", { class: "muted" }, time <= now() && dayOfMonth);
   const tested = all.some((backup) => backup.drilled);
-  const damaged = all.some((backup) => backup.problem);
+  const damaged = all.some(isUnusable);
   const label = [
     date,
     count(all.length, "backup"),
@@ -219,7 +222,8 @@ function option(backup) {
     `revision ${number(backup.revision)}`,
     bytes(backup.storedSize),
     backup.drilled && "tested",
-    backup.problem ? "unusable" : !backup.verified && "not verified",
+    hasSuspectChanges(backup) && "later changes may be wrong",
+    isUnusable(backup) ? "unusable" : !backup.verified && "not verified",
   ];
   return el(
     "option",
@@ -234,7 +238,7 @@ function showRestore() {
   const latest = Math.max(millis(backups[0].time), millis(restorable?.toTime) || 0);
   if (!picked) byId("at").value = secondAfter({ time: latest });
   const at = millis(`${byId("at").value}Z`);
-  const base = backups.find((backup) => millis(backup.time) <= at && !backup.problem);
+  const base = backups.find((backup) => millis(backup.time) <= at && !isUnusable(backup));
   const chosen = day(at);
   render("calendar", [backups, chosen, day(now())], () => calendar(chosen));
   render("backup", ofDay(chosen), (all) => all.map(option));

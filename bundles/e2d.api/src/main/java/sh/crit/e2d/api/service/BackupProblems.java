@@ -10,5 +10,8 @@ public final class BackupProblems {
       "is not encrypted, but snapshot.encryption is enabled: anybody who can write there may have"
           + " made it";
 
+  /** How the problem begins if the backup is good, and only the changes after it are in doubt. */
+  public static final String SUSPECT_CHANGES = "has changes that may be wrong: ";
+
   private BackupProblems() {}
 }

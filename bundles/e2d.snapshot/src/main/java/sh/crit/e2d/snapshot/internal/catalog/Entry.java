@@ -41,9 +41,15 @@ public record Entry(
    *
    * @param member its ID; 0 if unknown
    * @param agreed the majority that had the same data; empty if they were not compared
+   * @param suspect the name of a member that differed later and may have recorded the changes after
+   *     the backup; or empty
    */
-  public record Agreement(long member, Set<Long> agreed) {
+  public record Agreement(long member, Set<Long> agreed, String suspect) {
     public static final Agreement NONE = new Agreement(0, Set.of());
+
+    public Agreement(long member, Set<Long> agreed) {
+      this(member, agreed, "");
+    }
   }
 
   /**
@@ -227,6 +233,15 @@ public record Entry(
             + "it was taken from member "
             + member
             + ", whose data differed from that of the other members");
+  }
+
+  /** Whether the changes after it may be wrong. That is no problem of the backup itself. */
+  public boolean hasSuspectChanges() {
+    return !agreement.suspect().isEmpty();
+  }
+
+  public Entry suspecting(String member) {
+    return with(new Agreement(agreement.member(), agreement.agreed(), member));
   }
 
   public Entry verifiedAt(Instant when) {

@@ -130,14 +130,7 @@ public record Listing(
    * the majority. Earlier versions recorded only the name of the node.
    */
   public List<Entry> sinceLastAgreement(Contradiction member) {
-    return entries.stream()
-        .filter(e -> e.origin().clusterId() == member.clusterId())
-        // The clocks of the nodes may differ, but their log does not.
-        .sorted(
-            Comparator.comparingLong((Entry e) -> e.origin().term())
-                .thenComparingLong(e -> e.origin().index())
-                .thenComparing(Entry::time)
-                .reversed())
+    return latestFirst(member.clusterId()).stream()
         .takeWhile(e -> !e.agreement().agreed().contains(member.memberId()))
         .filter(Entry::isDescribed)
         .filter(
@@ -145,6 +138,29 @@ public record Listing(
                 e.agreement().member() == 0
                     ? e.origin().node().equals(member.name())
                     : e.agreement().member() == member.memberId())
+        .toList();
+  }
+
+  /**
+   * Returns the backups of any member, back to the last one at which this member agreed with the
+   * majority. The changes after them may be its own.
+   */
+  List<Entry> fromLastAgreement(Contradiction member) {
+    List<Entry> all = latestFirst(member.clusterId());
+    long later =
+        all.stream().takeWhile(e -> !e.agreement().agreed().contains(member.memberId())).count();
+    return all.stream().limit(later + 1).filter(Entry::isDescribed).toList();
+  }
+
+  /** The clocks of the nodes may differ, but their log does not. */
+  private List<Entry> latestFirst(long clusterId) {
+    return entries.stream()
+        .filter(e -> e.origin().clusterId() == clusterId)
+        .sorted(
+            Comparator.comparingLong((Entry e) -> e.origin().term())
+                .thenComparingLong(e -> e.origin().index())
+                .thenComparing(Entry::time)
+                .reversed())
         .toList();
   }
 

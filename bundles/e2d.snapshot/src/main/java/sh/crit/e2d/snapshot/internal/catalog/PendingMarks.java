@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.files.DurableFile;
 import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /**
@@ -25,10 +27,15 @@ public final class PendingMarks {
   private static final Logger LOG = LoggerFactory.getLogger(PendingMarks.class);
 
   private final Path file;
+  private final BiPredicate<Contradiction, Entry> mayHaveLed;
   private final CopyOnWriteArrayList<Contradiction> pending = new CopyOnWriteArrayList<>();
 
-  public PendingMarks(Path file) {
+  /**
+   * @param mayHaveLed whether a member may have been the leader since a backup began
+   */
+  public PendingMarks(Path file, BiPredicate<Contradiction, Entry> mayHaveLed) {
     this.file = file;
+    this.mayHaveLed = mayHaveLed;
     try {
       for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
         if (line.matches("([0-9a-f]{1,16} ){2}.*")) {
@@ -82,6 +89,9 @@ public final class PendingMarks {
       listing
           .sinceLastAgreement(member)
           .forEach(e -> marked.put(e.id(), e.contradicted(member.name())));
+      listing
+          .fromLastAgreement(member)
+          .forEach(e -> marked.putIfAbsent(e.id(), e.suspecting(member.name())));
     }
     List<Entry> entries =
         listing.entries().stream().map(e -> marked.getOrDefault(e.id(), e)).toList();
@@ -97,6 +107,32 @@ public final class PendingMarks {
           LOG.warn("backup {} {}", marked.id(), marked.problem());
         }
       }
+      markChanges(catalog, member);
     }
+  }
+
+  /** A chunk does not name its recorder, but only the leader's node records. */
+  private void markChanges(Catalog catalog, Contradiction member) throws E2dException {
+    Listing listing = catalog.listing();
+    List<Place> chunks =
+        catalog.store().list(catalog.names().changes()).stream()
+            .flatMap(object -> catalog.names().place(object.name()).stream())
+            .toList();
+    for (Entry entry : listing.fromLastAgreement(member)) {
+      if (!entry.isContradicted()
+          && !entry.hasSuspectChanges()
+          && chunks.stream().anyMatch(chunk -> follows(listing, chunk, entry))
+          && mayHaveLed.test(member, entry)) {
+        Entry marked = catalog.update(entry.id(), found -> found.suspecting(member.name()));
+        SuspectChanges.after(listing, marked)
+            .ifPresent(warning -> LOG.warn("backup {}: {}", marked.id(), warning));
+      }
+    }
+  }
+
+  /** The first changes after a backup are stored with the former one. */
+  private static boolean follows(Listing listing, Place chunk, Entry backup) {
+    return chunk.from() > backup.origin().revision()
+        && listing.entry(chunk.base()).filter(backup::sameTimeline).isPresent();
   }
 }

@@ -69,7 +69,7 @@ record Sidecar(Store store, BackupObjectNames names) {
       FailedDrill drillFailed,
       Compared comparison) {}
 
-  private record Compared(String member, List<String> agreed) {}
+  private record Compared(String member, List<String> agreed, String suspect) {}
 
   private record Proof(long revision, long compactRevision, String hash, long keys) {}
 
@@ -158,7 +158,7 @@ record Sidecar(Store store, BackupObjectNames names) {
             entry.problem(),
             entry.drilled().filter(Entry.RestoreTest::passed).map(Sidecar::drill).orElse(null),
             entry.drilled().filter(test -> !test.passed()).map(Sidecar::failed).orElse(null),
-            entry.agreement().member() == 0 ? null : agreement(entry.agreement())));
+            entry.agreement().equals(Entry.Agreement.NONE) ? null : agreement(entry.agreement())));
   }
 
   /**
@@ -229,13 +229,16 @@ record Sidecar(Store store, BackupObjectNames names) {
 
   private static Compared agreement(Entry.Agreement from) {
     return new Compared(
-        HexId.format(from.member()), from.agreed().stream().map(HexId::format).sorted().toList());
+        HexId.format(from.member()),
+        from.agreed().stream().map(HexId::format).sorted().toList(),
+        from.suspect().isEmpty() ? null : from.suspect());
   }
 
   private static Entry.Agreement agreement(Compared from) {
     return new Entry.Agreement(
         HexId.parse(from.member()),
-        from.agreed().stream().map(HexId::parse).collect(Collectors.toUnmodifiableSet()));
+        from.agreed().stream().map(HexId::parse).collect(Collectors.toUnmodifiableSet()),
+        Objects.requireNonNullElse(from.suspect(), ""));
   }
 
   /** Old sidecars have no timeline, but record where a cluster continued from older data. */

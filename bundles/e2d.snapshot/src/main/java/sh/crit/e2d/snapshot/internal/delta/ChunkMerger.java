@@ -37,9 +37,6 @@ public final class ChunkMerger {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkMerger.class);
 
-  /** A node that sees no new backup makes one itself, and so shows its version within this time. */
-  private static final Duration MIXED = Duration.ofHours(4);
-
   private static final Duration AFTER_REFUSAL = Duration.ofHours(1);
 
   private final Chains chains;
@@ -75,9 +72,6 @@ public final class ChunkMerger {
       finished.clear();
     }
     finished.retainAll(own.stream().map(Entry::id).collect(Collectors.toSet()));
-    if (own.stream().anyMatch(this::showsEarlierVersion)) {
-      return true;
-    }
     boolean settled = true;
     for (Entry base : own) {
       if (base.equals(newest.get())) {
@@ -94,11 +88,6 @@ public final class ChunkMerger {
   /** Returns why the originals of merged chunks are not deleted; empty if they are. */
   public Optional<String> problem() {
     return refusal.map(Refusal::why);
-  }
-
-  /** While such a node is in the cluster, the changes stay in the form that it can restore. */
-  private boolean showsEarlierVersion(Entry backup) {
-    return backup.agreement().member() == 0 && isWithin(MIXED, backup.time());
   }
 
   private boolean isWithin(Duration age, Instant time) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ public final class Recorder {
   private boolean etcdFailed; // since the last good turn
   private volatile boolean restart;
   private volatile Consumer<String> loss = line -> {};
+  private volatile BooleanSupplier contradicted = () -> false;
   private String storedAfter = ""; // the backup of the last report
   private long storedUpTo;
   private long failedAt = -1; // the stored revision when a turn last failed
@@ -81,6 +83,11 @@ public final class Recorder {
   /** Tells a listener in one line when the store has lost changes. Any thread. */
   public void onLoss(Consumer<String> listener) {
     this.loss = listener;
+  }
+
+  /** Makes a turn store nothing if the member has turned out to differ during it. Any thread. */
+  public void discardWhile(BooleanSupplier contradicted) {
+    this.contradicted = contradicted;
   }
 
   /** Makes the next turn look for a new backup. Any thread. */
@@ -182,6 +189,10 @@ public final class Recorder {
 
   private void record(ChainWatch watch) throws E2dException {
     watch.collect(watch.next().isPresent() ? shortly() : interval, reach::wanted);
+    if (contradicted.getAsBoolean()) {
+      endSession(); // the next leader's node reads these changes from its own member
+      return;
+    }
     boolean search = choice.isSearchDue(watch);
     if (!watch.isDue() && !search && watch.next().isEmpty()) {
       report(watch.restorable());

@@ -137,7 +137,8 @@ public record MajorityCheck(
 
   private void recordAgreement(String backup, Entry.Agreement agreement) {
     try (Catalog catalog = store.open()) {
-      catalog.update(backup, found -> found.with(agreement));
+      catalog.update(
+          backup, found -> found.with(agreement).suspecting(found.agreement().suspect()));
     } catch (E2dException e) {
       LOG.debug("backup {} stays without a comparison", backup, e);
     }

@@ -15,6 +15,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /**
  * The node's own member, the source of backups and changes. Safe for several threads.
@@ -60,6 +61,20 @@ public record OwnMember(
 
   public EtcdCluster.MemberStatus status() throws E2dException {
     return cluster.status(endpoint, DEADLINE);
+  }
+
+  /** Whether a member may have led since a backup began. A term has only one leader. */
+  public boolean mayHaveLed(Contradiction member, Entry backup) {
+    try {
+      EtcdCluster.MemberStatus now = status();
+      return now.clusterId() != member.clusterId()
+          || now.term() != backup.origin().term()
+          || now.leaderId() == 0
+          || now.leaderId() == member.memberId();
+    } catch (E2dException e) {
+      LOG.debug("the leader since backup {} is not known", backup.id(), e);
+      return true;
+    }
   }
 
   /** Returns the members of the cluster, as this one knows them. */

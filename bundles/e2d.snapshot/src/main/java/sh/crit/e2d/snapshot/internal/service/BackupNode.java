@@ -151,7 +151,7 @@ public final class BackupNode {
   private MajorityCheck majorityCheck(KnownStore known) {
     return new MajorityCheck(
         () -> Optional.ofNullable(comparison.get()),
-        new PendingMarks(settings.files().contradicted()),
+        new PendingMarks(settings.files().contradicted(), member::mayHaveLed),
         member,
         known::open,
         work -> once(Duration.ZERO, "the comparison after a backup", work));
@@ -160,7 +160,7 @@ public final class BackupNode {
   private Optional<MergeRounds> merging(KnownStore known, ChunkMerger merger) {
     return recorder
         .filter(r -> !settings.keepChanges().isZero())
-        .map(r -> new MergeRounds(known, merger, member, r.reach()::stored, leads));
+        .map(r -> new MergeRounds(known, merger, member, r.reach()::stored, leads, traffic));
   }
 
   private BackupRepair repair() {
@@ -205,6 +205,7 @@ public final class BackupNode {
       return Optional.empty();
     }
     Recorder made = new Recorder(interval, sources, timing, () -> leader.soon(), status::recorded);
+    made.discardWhile(majority::isContradicted);
     made.onLoss(
         what -> {
           status.happened(what);

@@ -22,6 +22,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
 import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
@@ -341,8 +342,12 @@ public final class BackupOffers implements Backups {
     Entry base = catalog.find(listing, wanted.id());
     Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
     forecast.found(point);
-    if (base.isContradicted()) {
-      String warning = "backup " + base.id() + " is restored, but " + base.problem();
+    Optional<String> doubt =
+        base.isContradicted()
+            ? Optional.of(base.problem())
+            : SuspectChanges.upTo(marks.applyTo(listing), base, point.revision());
+    if (doubt.isPresent()) {
+      String warning = "backup " + base.id() + " is restored, but " + doubt.get();
       LOG.warn("{}", warning);
       known.status().happened(warning);
     }

@@ -11,7 +11,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
@@ -130,7 +129,9 @@ final class BackupRepair implements DataComparison.Listener {
   /** Whether this node's store has marks or doubtful changes, and nobody has made up for that. */
   private boolean lacksBackup(Instant since) throws E2dException {
     Listing listing = service.refreshStatus();
-    return (auto || listing.entries().stream().anyMatch(Entry::isContradicted))
+    return (auto
+            || listing.entries().stream()
+                .anyMatch(e -> e.isContradicted() || e.hasSuspectChanges()))
         && listing
             .verifiedOf(majority.member().status().clusterId())
             .filter(e -> e.time().isAfter(since))

@@ -48,6 +48,11 @@ public final class ClusterTraffic {
     return new Gson().toJson(own.lastDay());
   }
 
+  /** Asks the other nodes, and returns the names of those that give no answer. */
+  List<String> silent() {
+    return total().missing();
+  }
+
   /** Asks the other nodes, and waits for them. */
   BackupOutlook.Traffic total() {
     Map<String, String> answers = new TreeMap<>(others.get());

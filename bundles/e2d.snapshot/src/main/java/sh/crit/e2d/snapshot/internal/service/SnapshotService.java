@@ -114,7 +114,8 @@ public final class SnapshotService implements Snapshots {
       tell(catalog, listing, foreign);
       return Stream.concat(
               foreign.stream(),
-              listing.entries().stream().map(entry -> Views.of(catalog.store(), entry)))
+              listing.entries().stream()
+                  .map(entry -> Views.listed(catalog.store(), listing, entry)))
           .toList();
     }
   }

@@ -25,6 +25,7 @@ import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
@@ -124,6 +125,8 @@ final class Unpacker {
     Point point = points.copies().keeping(() -> points.find(catalog, id, at, running()));
     forecast.found(point);
     Entry base = point.chain().base();
+    Optional<String> warning = warning(catalog, point);
+    warning.ifPresent(text -> progress.accept("warning: backup " + base.id() + " " + text));
     String unique = String.format("%08x", random.getAsInt());
     Path database = target.resolveSibling("." + target.getFileName() + "-" + unique + ".db");
     if (at != null && !point.replays()) {
@@ -141,7 +144,7 @@ final class Unpacker {
       restore.restore(
           new EtcdRestore.Order(
               database, false, target, ALONE.name(), List.of(ALONE), "unpacked-" + unique, 0));
-      BackupView backup = Views.of(catalog.store(), base.read(report));
+      BackupView backup = Views.withProblem(Views.of(catalog.store(), base.read(report)), warning);
       return point.replays() ? Views.upTo(point.revision(), backup) : backup;
     } catch (E2dException e) {
       throw ReplayFailure.offering("e2d restore --to " + target, e);
@@ -159,7 +162,16 @@ final class Unpacker {
       base = catalog.lasting(object.orElseThrow(() -> catalog.missing(id)));
     }
     BackupView view = Views.of(catalog.store(), BackupReader.inspect(catalog.store(), base));
-    return new Snapshots.Target(base.isForeign() ? base.id() : point.id(), point.revision(), view);
+    return new Snapshots.Target(
+        base.isForeign() ? base.id() : point.id(),
+        point.revision(),
+        Views.withProblem(view, warning(catalog, point)));
+  }
+
+  private static Optional<String> warning(Catalog catalog, Point point) throws E2dException {
+    return point.replays()
+        ? SuspectChanges.upTo(catalog.listing(), point.chain().base(), point.revision())
+        : Optional.empty();
   }
 
   /** The cluster of this node; empty while its etcd does not answer. */

@@ -2,11 +2,14 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.storage.Store;
 
@@ -18,6 +21,11 @@ final class Views {
     Report report = entry.report();
     String encryption = report.seal().map(Views::word).orElse("none");
     return of(store, entry, word(report.compression()), encryption);
+  }
+
+  /** Describes a backup, with the warning if the changes after it may be wrong. */
+  static BackupView listed(Store store, Listing listing, Entry entry) {
+    return withProblem(of(store, entry), SuspectChanges.after(listing, entry));
   }
 
   /** Describes a file that is not a backup, without compression and encryption. */
@@ -63,6 +71,10 @@ final class Views {
   static BackupView withProblem(BackupView backup, String problem) {
     String before = backup.problem().isEmpty() ? "" : backup.problem() + "; it also ";
     return with(backup, backup.revision(), before + problem);
+  }
+
+  static BackupView withProblem(BackupView backup, Optional<String> problem) {
+    return problem.map(text -> withProblem(backup, text)).orElse(backup);
   }
 
   private static BackupView with(BackupView backup, long revision, String problem) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,6 +112,28 @@ class AutoBackupsTest {
     work.run();
     long count = machine.requests() - before;
     assertTrue(count <= most, count + " requests");
+  }
+
+  @Test
+  void nothingIsMergedUntilEveryNodeIsKnownToReadIt() throws Exception {
+    world.keepChanges = Duration.ofDays(7);
+    lead();
+    var traffic = machine.node().traffic();
+    traffic.include(() -> Map.of("n2", traffic.answer(), "n3", ""));
+    write(15);
+    assertEquals(List.of(), machine.node().warnings());
+    pass(60);
+    expectWarning("run an earlier e2d: n3");
+    String barrier = "-0000000000000000000.delta";
+    assertFalse(chunks().toString().contains(barrier));
+    int originals = chunks().size();
+
+    traffic.include(() -> Map.of("n2", traffic.answer(), "n3", traffic.answer()));
+    pass(5);
+    assertTrue(chunks().toString().contains(barrier));
+    assertTrue(chunks().size() < originals);
+    assertEquals(List.of(), machine.node().warnings());
+    expectAllStored(1);
   }
 
   @Test

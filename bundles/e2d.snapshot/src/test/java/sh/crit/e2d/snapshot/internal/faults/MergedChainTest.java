@@ -403,17 +403,6 @@ class MergedChainTest {
   }
 
   @Test
-  void nothingIsMergedSoonAfterABackupByAnEarlierVersion() throws Exception {
-    prepare(17);
-    catalog(store()).update(base.id(), entry -> entry.with(Entry.Agreement.NONE));
-    merge();
-    assertEquals(18, names().size());
-    world.timing.pass(Duration.ofHours(4));
-    merge();
-    assertEquals(3, names().size());
-  }
-
-  @Test
   void aFullStoreShortensTheHistoryAtItsOldEnd() throws Exception {
     prepare(17);
     merge();

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 
@@ -149,7 +150,7 @@ final class BackupWatch {
     // One from the future was made by a wrong clock, and would hide all later gaps.
     best =
         contents.backups().stream()
-            .filter(backup -> !backup.verified().isEmpty() && backup.problem().isEmpty())
+            .filter(backup -> !backup.verified().isEmpty() && isUsable(backup))
             .filter(backup -> time(backup).isBefore(now.plus(promise())))
             .findFirst();
     if (!auto && best.isPresent() && !best.map(BackupView::id).equals(before.map(BackupView::id))) {
@@ -184,6 +185,11 @@ final class BackupWatch {
       Instant checked = Instant.parse(state.currentTime());
       complete = checked.isAfter(complete) && !checked.isAfter(now) ? checked : complete;
     }
+  }
+
+  private static boolean isUsable(BackupView backup) {
+    return backup.problem().isEmpty()
+        || backup.problem().startsWith(BackupProblems.SUSPECT_CHANGES);
   }
 
   private static Instant time(BackupView backup) {

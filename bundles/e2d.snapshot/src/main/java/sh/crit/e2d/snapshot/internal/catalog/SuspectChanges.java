@@ -1,0 +1,49 @@
+package sh.crit.e2d.snapshot.internal.catalog;
+
+import java.util.Comparator;
+import java.util.Optional;
+import sh.crit.e2d.api.service.BackupProblems;
+
+/**
+ * Warns of changes that a member may have recorded while its data differed. They are restored all
+ * the same, because most of them are right, and they may be the only copy of those writes.
+ */
+public final class SuspectChanges {
+  private SuspectChanges() {}
+
+  /** Returns the warning for the changes between a backup and the next good one, if any. */
+  public static Optional<String> after(Listing listing, Entry base) {
+    if (!base.hasSuspectChanges()) {
+      return Optional.empty();
+    }
+    String end =
+        listing.entries().stream()
+            .filter(e -> e.sameTimeline(base) && e.problem().isEmpty())
+            .map(SuspectChanges::revision)
+            .filter(next -> next > revision(base))
+            .min(Comparator.naturalOrder())
+            .map(next -> "to " + next)
+            .orElse("on");
+    return Optional.of(warning(base, end));
+  }
+
+  /** Returns the warning for a restore of a backup with its changes up to a revision, if any. */
+  public static Optional<String> upTo(Listing listing, Entry base, long last) {
+    return listing.entries().stream()
+        .filter(e -> e.hasSuspectChanges() && revision(e) < last)
+        .filter(
+            e -> e.id().equals(base.id()) || (e.sameTimeline(base) && revision(e) > revision(base)))
+        .min(Comparator.comparingLong(SuspectChanges::revision))
+        .map(first -> warning(first, "to " + last));
+  }
+
+  private static long revision(Entry backup) {
+    return backup.origin().revision();
+  }
+
+  private static String warning(Entry backup, String end) {
+    return BackupProblems.SUSPECT_CHANGES
+        + "those from revision %s %s may come from member %s, whose data differed"
+            .formatted(revision(backup) + 1, end, backup.agreement().suspect());
+  }
+}
