@@ -61,6 +61,18 @@ public interface EtcdRestore {
     return Optional.empty();
   }
 
+  /** Returns the storage version of a database, such as 3.7.0; empty if none is known. */
+  default String storageVersion(Path database) throws E2dException {
+    return "";
+  }
+
+  /**
+   * Checks that this node's etcd starts on a database of a {@link #storageVersion}.
+   *
+   * @throws E2dException ETCD_MISSING, naming both versions
+   */
+  default void requireSupported(String storageVersion) throws E2dException {}
+
   /** How soon a temporary etcd ends leases and gives up requests. */
   enum Pace {
     USUAL,

@@ -69,6 +69,14 @@ public interface Backups {
   }
 
   /**
+   * The same, with all leases and old revisions of the changes, as earlier versions of e2d fetch
+   * it.
+   */
+  default Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
+    return fetch(id, to, progress);
+  }
+
+  /**
    * Checks that {@link #fetch} is possible here: the store has the backup, the configured key opens
    * it, and there is enough space. Reads at most its beginning and writes nothing. After that this
    * node keeps the backup for a day, as after {@link #fetch}.

@@ -195,6 +195,11 @@ final class FollowedBackups implements Backups {
   }
 
   @Override
+  public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
+    return of(id).fetchEverything(plain(id), to, progress);
+  }
+
+  @Override
   public void probe(String id, Path to) throws E2dException {
     of(id).probe(plain(id), to);
   }

@@ -16,15 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Description;
@@ -72,12 +73,26 @@ final class PeerBackups {
    * Lets a node that can read a backup read and verify all of it.
    *
    * @param own why this node cannot read it
+   * @return its storage version; empty if unknown
    * @throws E2dException REFUSED_FOR_NOW while a node is reading it, UNREACHABLE while a node that
    *     may have it is silent, otherwise this node's own failure
    */
-  void prove(String backup, E2dException own) throws E2dException {
+  String prove(String backup, E2dException own) throws E2dException {
     Holder holder = find(backup, own);
     LOG.info("backup {} was verified by {}", backup, holder.node().name());
+    return holder.database().storageVersion();
+  }
+
+  /** Whether a founder keeps all leases and revisions of the changes, so that all of them must. */
+  boolean needsEverything(Ballot ballot) {
+    return heard.get().stream()
+        .anyMatch(
+            node -> ballot.includes(node.peerUrl()) && keepsEverything(node, ballot.backup()));
+  }
+
+  /** Every version that leaves out leases or revisions of changes also sends vitals. */
+  private static boolean keepsEverything(NodeInfo node, String backup) {
+    return backup.contains("@") && node.vitals().isEmpty();
   }
 
   /**
@@ -109,20 +124,22 @@ final class PeerBackups {
 
   /**
    * Nodes that do not announce the backup may have it too, because a node whose etcd runs announces
-   * none.
+   * none. Earlier versions are asked last, because they cannot write what the other founders do.
    */
   private Holder find(String backup, E2dException own) throws E2dException {
-    Map<Boolean, List<NodeInfo>> nodes =
-        heard.get().stream()
-            .collect(Collectors.partitioningBy(p -> announced(p, backup).isPresent()));
+    Map<Integer, List<NodeInfo>> rounds = new TreeMap<>();
+    for (NodeInfo node : heard.get()) {
+      int round =
+          (keepsEverything(node, backup) ? 2 : 0) + (announced(node, backup).isEmpty() ? 1 : 0);
+      rounds.computeIfAbsent(round, unused -> new ArrayList<>()).add(node);
+    }
     List<String> refusals = new ArrayList<>();
     List<String> silent = new ArrayList<>();
-    Optional<Holder> holder = ask(backup, nodes.get(true), refusals, silent);
-    if (holder.isEmpty()) {
-      holder = ask(backup, nodes.get(false), refusals, silent);
-    }
-    if (holder.isPresent()) {
-      return holder.get();
+    for (List<NodeInfo> nodes : rounds.values()) {
+      Optional<Holder> holder = ask(backup, nodes, refusals, silent);
+      if (holder.isPresent()) {
+        return holder.get();
+      }
     }
     // If the own store does not have the backup, a silent node may still have it in its own
     // store.

@@ -38,6 +38,9 @@ public final class RestoreReadiness implements AutoCloseable {
   /** Asks whether there is room for a backup that the asking node sends. */
   private static final String RECEIVE = "receivable";
 
+  /** Asks whether a node's etcd starts on a database of a storage version. */
+  private static final String SUPPORT = "storage-version";
+
   /** Reading a store with a long history takes some seconds. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -58,6 +61,7 @@ public final class RestoreReadiness implements AutoCloseable {
   private final Gossip.Subscription answering;
   private final Gossip.Subscription receiving;
   private final Gossip.Subscription telling;
+  private final Gossip.Subscription supporting;
 
   /** Checks whether a backup could be restored here. */
   public interface Probe {
@@ -67,6 +71,11 @@ public final class RestoreReadiness implements AutoCloseable {
      * @throws E2dException why the backup could not be restored
      */
     void at(String backup) throws E2dException;
+  }
+
+  /** Refuses a storage version on which this node's etcd does not start. */
+  interface Support {
+    void require(String storageVersion) throws E2dException;
   }
 
   /** The newest backup that this node sees. */
@@ -87,7 +96,8 @@ public final class RestoreReadiness implements AutoCloseable {
    * @param newest finds the newest backup
    * @param received where a received backup would be written
    */
-  RestoreReadiness(Questions questions, Asker asker, Probe own, Newest newest, Path received) {
+  RestoreReadiness(
+      Questions questions, Asker asker, Probe own, Support etcd, Newest newest, Path received) {
     this.questions = questions;
     this.receiving =
         questions.answer(
@@ -98,6 +108,14 @@ public final class RestoreReadiness implements AutoCloseable {
               return "";
             });
     this.answering = questions.answer(TOPIC, Asker.ANYBODY, backup -> answer(own, backup));
+    this.supporting =
+        questions.answer(
+            SUPPORT,
+            Asker.ANYBODY,
+            version -> {
+              etcd.require(version);
+              return "";
+            });
     this.telling =
         questions.answer(
             NEWEST,
@@ -180,18 +198,36 @@ public final class RestoreReadiness implements AutoCloseable {
       } else if (reply.outcome() == Outcome.REFUSED && canReceive(each.getKey(), size)) {
         LOG.info("{} will receive backup {} from this node: it {}", name, backup, reply.text());
       } else if (reply.outcome() != Outcome.ANSWERED) {
-        throw new E2dException(
-            ErrorCode.PRECONDITION_FAILED,
-            "core.restore",
-            name,
-            "not all nodes can restore backup "
-                + backup
-                + "; nothing was changed: "
-                + name
-                + " "
-                + reply.text());
+        throw unready(name, backup, reply);
       }
     }
+  }
+
+  /** Asks whether their etcds start on the backup. Receiving it from this node would not help. */
+  void requireSupport(List<NodeInfo> others, String backup, String storageVersion)
+      throws E2dException {
+    if (storageVersion.isEmpty()) {
+      return;
+    }
+    for (NodeInfo other : others) {
+      Reply reply = questions.ask(other, SUPPORT, storageVersion, TIMEOUT).join();
+      if (reply.outcome() != Outcome.ANSWERED && reply.outcome() != Outcome.UNKNOWN) {
+        throw unready(other.name(), backup, reply);
+      }
+    }
+  }
+
+  private static E2dException unready(String name, String backup, Reply reply) {
+    return new E2dException(
+        ErrorCode.PRECONDITION_FAILED,
+        "core.restore",
+        name,
+        "not all nodes can restore backup "
+            + backup
+            + "; nothing was changed: "
+            + name
+            + " "
+            + reply.text());
   }
 
   private boolean canReceive(NodeInfo other, Size size) {
@@ -210,5 +246,6 @@ public final class RestoreReadiness implements AutoCloseable {
     answering.close();
     receiving.close();
     telling.close();
+    supporting.close();
   }
 }

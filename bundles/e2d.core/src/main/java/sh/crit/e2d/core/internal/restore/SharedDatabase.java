@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -79,7 +81,7 @@ final class SharedDatabase implements AutoCloseable {
   private volatile Optional<Ready> ready = Optional.empty();
   private volatile Optional<Demand> demand = Optional.empty();
 
-  private record Ready(String backup, Backups.Fetched fetched, String sha256) {}
+  private record Ready(String backup, boolean everything, Backups.Fetched fetched, String sha256) {}
 
   private record Demand(String backup, long atNanos) {}
 
@@ -88,8 +90,14 @@ final class SharedDatabase implements AutoCloseable {
    *
    * @param asOf see {@link Backups.Fetched}, ISO-8601; empty if unknown
    * @param sha256 of the whole file
+   * @param storageVersion etcd's; empty if unknown, and earlier versions do not send it
    */
-  record Description(long bytes, boolean hashed, String asOf, String sha256) {
+  record Description(
+      long bytes, boolean hashed, String asOf, String sha256, String storageVersion) {
+    Description {
+      storageVersion = storageVersion == null ? "" : storageVersion;
+    }
+
     Backups.Fetched fetched() {
       return new Backups.Fetched(
           hashed, bytes, Optional.of(asOf).filter(t -> !t.isEmpty()).map(Instant::parse));
@@ -101,8 +109,13 @@ final class SharedDatabase implements AutoCloseable {
 
   /** Where this node reads backups. */
   interface Source {
-    /** Like {@link Backups#fetch}. */
-    Backups.Fetched fetch(String backup, Path to) throws E2dException;
+    /** Like {@link Backups#fetch}, or {@link Backups#fetchEverything}. */
+    Backups.Fetched fetch(String backup, Path to, boolean everything) throws E2dException;
+
+    /** Whether the founders of this ballot need everything. */
+    boolean needsEverything(Ballot ballot);
+
+    String storageVersion(Path database) throws E2dException;
   }
 
   /** Uses a database. */
@@ -158,16 +171,18 @@ final class SharedDatabase implements AutoCloseable {
   /**
    * Passes a backup's database to the work.
    *
+   * @param ballot the founding that it is for; empty if it is only verified
    * @return why this node cannot read the backup itself, so that nothing was done; empty on success
    * @throws E2dException from the work, and for problems that no other node can solve
    */
-  Optional<E2dException> use(String backup, Work work) throws E2dException {
+  Optional<E2dException> use(String backup, Optional<Ballot> ballot, Work work)
+      throws E2dException {
     turn.lock();
     boolean done = false;
     try {
       Ready database;
       try {
-        database = fetched(backup);
+        database = fetched(backup, ballot);
       } catch (E2dException e) {
         if (e.code() == ErrorCode.CANCELLED || isOfOwnDisk(e)) {
           throw e;
@@ -204,11 +219,15 @@ final class SharedDatabase implements AutoCloseable {
     }
   }
 
-  private Ready fetched(String backup) throws E2dException {
-    if (ready.filter(r -> r.backup().equals(backup)).isEmpty()) {
+  private Ready fetched(String backup, Optional<Ballot> ballot) throws E2dException {
+    boolean everything = ballot.filter(source::needsEverything).isPresent();
+    if (ready
+        .filter(r -> r.backup().equals(backup))
+        .filter(r -> ballot.isEmpty() || r.everything() == everything)
+        .isEmpty()) {
       discard();
-      Backups.Fetched fetched = source.fetch(backup, file);
-      ready = Optional.of(new Ready(backup, fetched, ""));
+      Backups.Fetched fetched = source.fetch(backup, file, everything);
+      ready = Optional.of(new Ready(backup, everything, fetched, ""));
     }
     return ready.orElseThrow();
   }
@@ -246,22 +265,37 @@ final class SharedDatabase implements AutoCloseable {
       return "";
     }
     try {
-      Ready database = fetched(backup);
+      Ready database = fetched(backup, ballotOf(asker, backup));
       if (database.sha256().isEmpty()) {
-        database = new Ready(backup, database.fetched(), Sha256.of(file));
+        database = new Ready(backup, database.everything(), database.fetched(), Sha256.of(file));
         ready = Optional.of(database);
         LOG.info("backup {} is ready for the nodes that cannot read it themselves", backup);
       }
       Backups.Fetched fetched = database.fetched();
       String asOf = fetched.asOf().map(Instant::toString).orElse("");
       return gson.toJson(
-          new Description(Files.size(file), fetched.hashed(), asOf, database.sha256()));
+          new Description(
+              Files.size(file),
+              fetched.hashed(),
+              asOf,
+              database.sha256(),
+              source.storageVersion(file)));
     } catch (IOException e) {
       discard();
       throw refused(backup, "cannot be read again: " + e);
     } finally {
       turn.unlock();
     }
+  }
+
+  /** The latest promise of either node by which the asker restores this backup. */
+  private Optional<Ballot> ballotOf(Optional<NodeInfo> asker, String backup) {
+    Optional<Ballot> own = seen.get().flatMap(s -> s.state().founding().current());
+    return asker.flatMap(
+        node ->
+            Stream.concat(own.stream(), node.founding().current().stream())
+                .filter(b -> names(b, new Ballot.Founder(node.name(), node.peerUrl()), backup))
+                .max(Comparator.comparingLong(Ballot::number)));
   }
 
   private String readText(Optional<NodeInfo> asker, String question) throws E2dException {

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -49,6 +51,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final Supplier<Optional<Observation>> seen;
   private volatile Optional<BackupState.Offer> announced = Optional.empty();
 
+  /** The storage versions of the backups that were verified. */
+  private final Map<String, String> versions = new ConcurrentHashMap<>();
+
   /** Learns which backup this node is about to start with. */
   public interface Listener {
     void restoring(String backup, Path database, Backups.Fetched fetched) throws E2dException;
@@ -90,20 +95,21 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.listener = listener;
     this.running = new RunningRestores(others.nanos());
     this.seen = others.seen();
+    this.peers = new PeerBackups(others.questions(), others.heard());
     this.shared =
         new SharedDatabase(
             files.restoreDatabase(),
-            this::fetch,
+            new OwnStore(),
             others.questions(),
             others.asker(),
             others.seen(),
             others.nanos());
-    this.peers = new PeerBackups(others.questions(), others.heard());
     this.readiness =
         new RestoreReadiness(
             others.questions(),
             others.asker(),
             backup -> backups().probe(backup, files.restore()),
+            restore::requireSupported,
             this::offered,
             files.restoreDatabase());
   }
@@ -125,9 +131,30 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     return backups().newest().map(PeerBackups::offer);
   }
 
-  private Backups.Fetched fetch(String backup, Path to) throws E2dException {
-    return running.follow(
-        backup, Phase.APPLYING, progress -> backups().fetch(backup, to, progress));
+  private final class OwnStore implements SharedDatabase.Source {
+    @Override
+    public Backups.Fetched fetch(String backup, Path to, boolean everything) throws E2dException {
+      if (everything) {
+        LOG.info("a founder has an earlier e2d, so all leases and revisions of {} stay", backup);
+      }
+      return running.follow(
+          backup,
+          Phase.APPLYING,
+          progress ->
+              everything
+                  ? backups().fetchEverything(backup, to, progress)
+                  : backups().fetch(backup, to, progress));
+    }
+
+    @Override
+    public boolean needsEverything(Ballot ballot) {
+      return peers.needsEverything(ballot);
+    }
+
+    @Override
+    public String storageVersion(Path database) throws E2dException {
+      return restore.storageVersion(database);
+    }
   }
 
   @Override
@@ -178,6 +205,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     Optional<E2dException> unreadable =
         shared.use(
             ballot.backup(),
+            Optional.of(ballot),
             (database, fetched) -> {
               try {
                 make(ballot, name, database, fetched, progress);
@@ -205,6 +233,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     if (!fetched.hashed() && !ballot.backup().contains("@")) {
       LOG.warn("backup {} has no etcd hash, so that check is skipped", ballot.backup());
     }
+    restore.requireSupported(restore.storageVersion(database));
     progress.expectDatabase(fetched.bytes());
     progress.begin(Phase.CREATING, 0);
     // Its hash was checked while it was written. Checking again would cost as much as all the
@@ -281,10 +310,15 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   public void prove(String backup) throws E2dException {
     directory.clear();
     LOG.info("verifying backup {} before any data is moved aside", backup);
-    Optional<E2dException> unreadable = shared.use(backup, (database, fetched) -> {});
+    Optional<E2dException> unreadable =
+        shared.use(
+            backup,
+            Optional.empty(),
+            (database, fetched) -> versions.put(backup, restore.storageVersion(database)));
     if (unreadable.isPresent()) {
-      peers.prove(backup, unreadable.get());
+      versions.put(backup, peers.prove(backup, unreadable.get()));
     }
+    restore.requireSupported(versions.get(backup));
   }
 
   @Override
@@ -293,6 +327,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         others,
         backup,
         () -> Standbys.isFollowed(backup) ? backups().bytes(backup) : find(backup).bytes());
+    readiness.requireSupport(others, backup, versions.getOrDefault(backup, ""));
   }
 
   @Override

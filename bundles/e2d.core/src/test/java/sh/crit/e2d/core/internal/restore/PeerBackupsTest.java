@@ -65,6 +65,8 @@ class PeerBackupsTest {
   private Optional<Ballot> promised = Optional.of(BALLOT);
   private Optional<Ballot> promisedByAsker = Optional.of(BALLOT);
   private boolean etcdRuns;
+  private boolean mixed;
+  private final List<Boolean> kept = new ArrayList<>();
   private BackupState offered = holds().orElseThrow();
   private Optional<ClusterReading> cluster = Optional.empty();
   private UnaryOperator<Reply> onTheWay = reply -> reply;
@@ -78,7 +80,7 @@ class PeerBackupsTest {
     Wire wire = new Wire();
     shared =
         new SharedDatabase(
-            dir.resolve("shared.db"), this::fetch, wire, Asker.CLUSTER, this::seen, clock::get);
+            dir.resolve("shared.db"), new Store(), wire, Asker.CLUSTER, this::seen, clock::get);
     peers = new PeerBackups(wire, () -> List.of(node(N1, Optional.empty(), holds())));
   }
 
@@ -98,6 +100,24 @@ class PeerBackupsTest {
       throw new UncheckedIOException(e);
     }
     return new Backups.Fetched(true, database.length, Optional.of(Instant.ofEpochSecond(7, 11)));
+  }
+
+  private class Store implements SharedDatabase.Source {
+    @Override
+    public Backups.Fetched fetch(String backup, Path to, boolean everything) throws E2dException {
+      kept.add(everything);
+      return PeerBackupsTest.this.fetch(backup, to);
+    }
+
+    @Override
+    public boolean needsEverything(Ballot ballot) {
+      return mixed;
+    }
+
+    @Override
+    public String storageVersion(Path file) {
+      return "3.7.0";
+    }
   }
 
   private Optional<Observation> seen() {
@@ -124,7 +144,7 @@ class PeerBackupsTest {
     return Optional.of(BackupState.holds(new BackupState.Offer("b1", 0, 0, 0, 0)));
   }
 
-  private static NodeInfo node(
+  static NodeInfo node(
       Ballot.Founder founder, Optional<Ballot> vote, Optional<BackupState> backup) {
     return new NodeInfo(
         founder.name(),
@@ -202,6 +222,19 @@ class PeerBackupsTest {
   }
 
   @Test
+  void whatWasOnlyVerifiedIsWrittenAgainForFoundersThatNeedEverything() throws Exception {
+    mixed = true;
+    promised = Optional.empty();
+    promisedByAsker = Optional.empty();
+    assertEquals("3.7.0", peers.prove("b1", lacking));
+
+    promised = Optional.of(BALLOT);
+    peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
+
+    assertEquals(List.of(false, true), kept);
+  }
+
+  @Test
   void comesWholeFromANodeThatOnlySendsText() throws Exception {
     bytes.clear();
 
@@ -225,7 +258,8 @@ class PeerBackupsTest {
     peers.fetch("b1", dir.resolve("one.db"), lacking, progress);
     assertEquals(
         Optional.empty(),
-        shared.use("b1", (file, known) -> assertEquals(database.length, known.bytes())));
+        shared.use(
+            "b1", Optional.empty(), (file, known) -> assertEquals(database.length, known.bytes())));
     peers.fetch("b1", dir.resolve("two.db"), lacking, progress);
 
     assertEquals(List.of("b1"), fetched);
@@ -239,6 +273,7 @@ class PeerBackupsTest {
     List<E2dException> meanwhile = new ArrayList<>();
     shared.use(
         "b1",
+        Optional.empty(),
         (file, known) -> {
           CompletableFuture.runAsync(() -> meanwhile.add(refused("b1")), t -> new Thread(t).start())
               .join();
@@ -310,8 +345,12 @@ class PeerBackupsTest {
     SharedDatabase own =
         new SharedDatabase(
             file,
-            (backup, to) -> {
-              throw full;
+            new Store() {
+              @Override
+              public Backups.Fetched fetch(String backup, Path to, boolean everything)
+                  throws E2dException {
+                throw full;
+              }
             },
             new Wire(),
             Asker.CLUSTER,
@@ -319,7 +358,9 @@ class PeerBackupsTest {
             clock::get);
 
     assertEquals(
-        full, assertThrows(E2dException.class, () -> own.use("b1", (database, known) -> {})));
+        full,
+        assertThrows(
+            E2dException.class, () -> own.use("b1", Optional.empty(), (database, known) -> {})));
   }
 
   @Test

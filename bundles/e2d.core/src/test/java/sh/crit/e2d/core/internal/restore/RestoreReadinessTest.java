@@ -58,7 +58,12 @@ class RestoreReadinessTest {
         };
     try (RestoreReadiness readiness =
         new RestoreReadiness(
-            new Wire(), Asker.CLUSTER, lacking, Optional::empty, dir.resolve("restore.db"))) {
+            new Wire(),
+            Asker.CLUSTER,
+            lacking,
+            version -> {},
+            Optional::empty,
+            dir.resolve("restore.db"))) {
       readiness.require(others, "b1", () -> bytes);
     }
   }

@@ -38,6 +38,7 @@ import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /** What a restore leaves beside the data, and what it reports about a bad backup. */
 class StoreRestorerTest {
@@ -51,6 +52,9 @@ class StoreRestorerTest {
   private final Map<String, Reply> replies = new HashMap<>();
   private final Map<String, Questions.Responder> answers = new HashMap<>();
   private final List<EtcdRestore.Order> orders = new ArrayList<>();
+  private final List<NodeInfo> heard = new ArrayList<>();
+  private boolean everything;
+  private boolean supported = true;
   private Optional<Instant> asOf = Optional.empty();
   private Questions.Responder meanwhile = backup -> "";
   private Optional<E2dException> refusal = Optional.empty();
@@ -68,7 +72,7 @@ class StoreRestorerTest {
 
   private StoreRestorer restorer(NodeFiles home, Optional<Backups> backups) {
     StoreRestorer.Peers nobody =
-        new StoreRestorer.Peers(new Table(), Asker.CLUSTER, List::of, Optional::empty, () -> 0);
+        new StoreRestorer.Peers(new Table(), Asker.CLUSTER, () -> heard, Optional::empty, () -> 0);
     return new StoreRestorer(
         home,
         () -> backups,
@@ -159,6 +163,52 @@ class StoreRestorerTest {
     assertEquals(List.of(), rejected);
   }
 
+  /** Only n3 has an earlier version. */
+  @ParameterizedTest
+  @CsvSource({"3,b1@9,true", "2,b1@9,false", "3,b1,false"})
+  void keepsEverythingOfChangesIfAnotherFounderDoes(int other, String backup, boolean expected)
+      throws Exception {
+    OrderBench bench = new OrderBench();
+    bench.heard("n2", 2, Duration.ZERO, false, DataDescriptor.absent());
+    heard.add(bench.sightings.get(0).info());
+    heard.add(PeerBackupsTest.node(founder(3), Optional.empty(), Optional.empty()));
+
+    restorer().prepare(new Ballot(1, "t-1", List.of(founder(1), founder(other)), backup), "n1");
+
+    assertEquals(expected, everything);
+  }
+
+  private static Ballot.Founder founder(int number) {
+    return new Ballot.Founder("n" + number, "http://10.0.0." + number + ":2380");
+  }
+
+  @Test
+  void aBackupOfALaterEtcdIsRefusedButNotRejected() {
+    supported = false;
+
+    assertEquals(
+        "needs 3.7.0", assertThrows(E2dException.class, () -> restorer().prove("b1")).getMessage());
+    assertThrows(E2dException.class, () -> restorer().prepare(BALLOT, "n1"));
+    assertThrows(E2dException.class, () -> answers.get("storage-version").answer("3.7.0"));
+
+    assertEquals(List.of(), orders);
+    assertEquals(List.of(), rejected);
+  }
+
+  @Test
+  void theEtcdOfAnotherNodeMayBeTooOld() throws Exception {
+    heard.add(PeerBackupsTest.node(founder(2), Optional.empty(), Optional.empty()));
+    StoreRestorer restorer = restorer();
+    restorer.prove("b1");
+    replies.put("storage-version", new Reply(Outcome.UNKNOWN, "is of a former version"));
+    restorer.requireReady(heard, "b1");
+    replies.put("storage-version", new Reply(Outcome.REFUSED, "needs 3.7.0"));
+
+    E2dException e = assertThrows(E2dException.class, () -> restorer.requireReady(heard, "b1"));
+
+    assertTrue(e.getMessage().endsWith("nothing was changed: n2 needs 3.7.0"), e.getMessage());
+  }
+
   @Test
   void verificationLeavesNoFiles() throws Exception {
     restorer().prove("b1");
@@ -242,7 +292,8 @@ class StoreRestorerTest {
     public CompletableFuture<Reply> ask(
         NodeInfo peer, String topic, String text, Duration timeout) {
       return CompletableFuture.completedFuture(
-          replies.getOrDefault(peer.name(), new Reply(Outcome.ANSWERED, "")));
+          replies.getOrDefault(
+              topic, replies.getOrDefault(peer.name(), new Reply(Outcome.ANSWERED, ""))));
     }
 
     @Override
@@ -275,6 +326,12 @@ class StoreRestorerTest {
     }
 
     @Override
+    public Fetched fetchEverything(String id, Path to, RestoreMeter progress) {
+      everything = true;
+      return fetch(id, to);
+    }
+
+    @Override
     public void reject(String id, String reason) {
       rejected.add(id + ": " + reason);
     }
@@ -291,6 +348,18 @@ class StoreRestorerTest {
         Files.createDirectories(order.into().resolve("member"));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public String storageVersion(Path database) {
+      return "3.7.0";
+    }
+
+    @Override
+    public void requireSupported(String version) throws E2dException {
+      if (!supported) {
+        throw new E2dException(ErrorCode.ETCD_MISSING, "test", "", "needs " + version);
       }
     }
 

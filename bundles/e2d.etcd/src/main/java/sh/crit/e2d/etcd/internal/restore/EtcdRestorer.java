@@ -106,6 +106,16 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
     return writers.open(database, beside, quota, gentle, progress).map(writer -> writer);
   }
 
+  @Override
+  public String storageVersion(Path database) throws E2dException {
+    return StorageVersion.of(database);
+  }
+
+  @Override
+  public void requireSupported(String storageVersion) throws E2dException {
+    StorageVersion.requireSupported(writers.etcd(), storageVersion);
+  }
+
   /** Ends the running scratch etcds. */
   @Deactivate
   @Override

@@ -6,7 +6,6 @@ import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
-import sh.crit.e2d.etcd.internal.process.EtcdVersion;
 import sh.crit.e2d.etcd.internal.writer.DirectWriter;
 import sh.crit.e2d.files.FreeSpace;
 
@@ -28,15 +27,11 @@ record WriterChoice(BinaryLocator etcd, FreeSpace space) {
     RestoreTool unused = RestoreTool.beside(binary);
     Optional<DirectWriter> writer =
         DirectWriter.open(database, directory, quota, space, gentle, progress);
-    if (writer.isPresent() && refuses(binary.version(), writer.get().storageMinor())) {
+    if (writer.isPresent()
+        && StorageVersion.refuses(binary.version(), 3, writer.get().storageMinor())) {
       writer.get().close();
       return Optional.empty();
     }
     return writer;
-  }
-
-  /** From 3.6 on, etcd refuses a later storage version, although its tool accepts it. */
-  private static boolean refuses(EtcdVersion version, int storageMinor) {
-    return version.atLeast(3, 6) && !version.atLeast(3, storageMinor);
   }
 }

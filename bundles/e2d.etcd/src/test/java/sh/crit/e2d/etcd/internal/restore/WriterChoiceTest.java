@@ -62,6 +62,22 @@ class WriterChoiceTest {
   }
 
   @Test
+  void aLaterStorageVersionIsRefusedWithItsCause() throws Exception {
+    Path etcd = etcd("3.6.17");
+    assertFalse(isWritten(etcd, "3.7.0", 0));
+    try (EtcdRestorer restorer = RestoreBench.restorer(dir, etcd, path -> FreeSpace.UNKNOWN)) {
+      restorer.requireSupported("");
+      restorer.requireSupported("3.6.0");
+      String later = restorer.storageVersion(dir.resolve("db"));
+      E2dException e = assertThrows(E2dException.class, () -> restorer.requireSupported(later));
+      assertEquals(ErrorCode.ETCD_MISSING, e.code());
+      assertEquals(
+          "the backup is of etcd 3.7, and etcd 3.6.17 cannot start on it; install etcd 3.7",
+          e.getMessage());
+    }
+  }
+
+  @Test
   void aMissingToolShowsBeforeAnythingIsWritten() throws Exception {
     Path etcd = etcd("3.6.17");
     Files.delete(etcd.resolve("etcdutl"));

@@ -26,10 +26,12 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
    * Changes to apply.
    *
    * @param directory for chunks that wait for their turn, and for large revisions
+   * @param keepsEverything see {@link EtcdChanges.Replay#keepEverything}
    * @param progress receives the last revision that works: before the first change, and after each
    *     revision
    */
-  public record Job(Store store, Point point, Path directory, LongConsumer progress) {}
+  public record Job(
+      Store store, Point point, Path directory, boolean keepsEverything, LongConsumer progress) {}
 
   /** Returns the unpacked size of the chunks that a state needs. */
   public static long bytes(Point point) {
@@ -52,6 +54,9 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
    *     result
    */
   public long replay(Job job, EtcdChanges.Replay target, long begin) throws E2dException {
+    if (job.keepsEverything()) {
+      target.keepEverything();
+    }
     Run run = new Run(target, begin, job.point(), job.progress());
     job.progress().accept(begin);
     List<Chunk> needed = needed(job.point(), begin);

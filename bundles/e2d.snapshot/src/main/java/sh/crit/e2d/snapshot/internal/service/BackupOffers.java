@@ -297,6 +297,16 @@ public final class BackupOffers implements Backups {
 
   @Override
   public Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
+    return fetchFor(Fetcher.Purpose.CLUSTER, id, to, progress);
+  }
+
+  @Override
+  public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
+    return fetchFor(Fetcher.Purpose.MIXED_CLUSTER, id, to, progress);
+  }
+
+  private Fetched fetchFor(Fetcher.Purpose purpose, String id, Path to, RestoreMeter progress)
+      throws E2dException {
     PointId wanted = PointId.parse(id);
     Optional<Stuck> before = preventing(wanted);
     if (before.isPresent()) {
@@ -304,7 +314,7 @@ public final class BackupOffers implements Backups {
     }
     pruner.reserve(wanted.id());
     try (Catalog catalog = known.open()) {
-      Fetched fetched = fetch(catalog, wanted, to, progress);
+      Fetched fetched = fetch(catalog, wanted, to, purpose, progress);
       stuck = stuck.filter(s -> !s.prevents(wanted));
       return fetched;
     } catch (E2dException e) {
@@ -335,7 +345,8 @@ public final class BackupOffers implements Backups {
     return why;
   }
 
-  private Fetched fetch(Catalog catalog, PointId wanted, Path to, RestoreMeter progress)
+  private Fetched fetch(
+      Catalog catalog, PointId wanted, Path to, Fetcher.Purpose purpose, RestoreMeter progress)
       throws E2dException {
     RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
     Listing listing = catalog.listing();
@@ -352,7 +363,7 @@ public final class BackupOffers implements Backups {
       known.status().happened(warning);
     }
     try {
-      return read(catalog.store(), point, to, progress);
+      return read(catalog.store(), point, to, purpose, progress);
     } catch (E2dException e) {
       // Damage at the beginning can look like another key, or like a file that is not a backup.
       boolean mayBeDamage = Failures.isDamage(e) || e.code() == ErrorCode.WRONG_KEY;
@@ -360,7 +371,8 @@ public final class BackupOffers implements Backups {
         throw e;
       }
       LOG.error("{}; trying its published copy", e.getMessage());
-      return read(catalog.store(), point.withBaseAt(catalog.names().newest()), to, progress);
+      return read(
+          catalog.store(), point.withBaseAt(catalog.names().newest()), to, purpose, progress);
     }
   }
 
@@ -370,7 +382,8 @@ public final class BackupOffers implements Backups {
         && listing.published().filter(o -> o.size() == entry.stored().bytes()).isPresent();
   }
 
-  private Fetched read(Store store, Point point, Path to, RestoreMeter progress)
+  private Fetched read(
+      Store store, Point point, Path to, Fetcher.Purpose purpose, RestoreMeter progress)
       throws E2dException {
     Entry base = point.chain().base();
     // The reader refuses plain bytes in place of a backup that is known to be encrypted.
@@ -378,12 +391,7 @@ public final class BackupOffers implements Backups {
     requireEncrypted(store, base, seen.report());
     DbDigest database =
         fetcher
-            .fetch(
-                store,
-                base.isForeign() ? Point.of(seen) : point,
-                to,
-                Fetcher.Purpose.CLUSTER,
-                progress)
+            .fetch(store, base.isForeign() ? Point.of(seen) : point, to, purpose, progress)
             .database();
 
     Optional<Instant> asOf = point.chain().time(point.revision());

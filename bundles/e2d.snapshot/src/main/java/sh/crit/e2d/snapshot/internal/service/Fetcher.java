@@ -63,6 +63,10 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
   enum Purpose {
     /** Needs room for the data directory, and for a database without the expired leases. */
     CLUSTER(2, OldRevisions.DROP),
+    /**
+     * The same, overruled by {@link DatabaseWriter#keepEverything} for founders of an earlier e2d.
+     */
+    MIXED_CLUSTER(2, OldRevisions.DROP),
     /** A data directory for a single etcd, in which people may look at earlier revisions. */
     DIRECTORY(1, OldRevisions.KEEP_IF_ROOM),
     /** A restore test checks every byte in the store, and spares the disk of the serving etcd. */
@@ -102,6 +106,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
           store,
           point,
           to.toAbsolutePath().getParent(),
+          purpose == Purpose.MIXED_CLUSTER,
           revision -> {
             reached.set(revision);
             share.accept(Math.min(1, (revision - begin) / all));

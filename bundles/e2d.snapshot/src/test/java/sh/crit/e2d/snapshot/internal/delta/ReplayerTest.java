@@ -67,7 +67,7 @@ class ReplayerTest {
               E2dException.class,
               () ->
                   inEtcd.replay(
-                      new Replayer.Job(store, point, dir, progress),
+                      new Replayer.Job(store, point, dir, false, progress),
                       scratch.endpoint(),
                       () -> true))
           .code();

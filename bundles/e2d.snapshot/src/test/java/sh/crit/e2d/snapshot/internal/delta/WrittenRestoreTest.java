@@ -1,6 +1,8 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,6 +31,7 @@ import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.storage.Store;
 
 /** Restores a real backup whose changes are in three chunks. */
@@ -115,6 +118,16 @@ class WrittenRestoreTest {
     assertEquals(
         bench.chunkFiles().size(),
         bench.faults.calls.stream().filter(call -> call.matches("read .*\\.delta")).count());
+  }
+
+  @Test
+  void deletedValuesStayOnlyIfEverythingIsFetched() throws Exception {
+    Backups offers = bench.node(bench.restore).offers();
+    offers.fetch(newest, dir.resolve("live"));
+    offers.fetchEverything(newest, dir.resolve("all"), RestoreMeter.untimed(line -> {}));
+
+    assertFalse(Files.readString(dir.resolve("live"), ISO_8859_1).contains("soon"));
+    assertTrue(Files.readString(dir.resolve("all"), ISO_8859_1).contains("soon"));
   }
 
   @Test
