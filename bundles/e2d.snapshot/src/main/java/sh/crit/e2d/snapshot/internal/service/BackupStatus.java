@@ -116,6 +116,12 @@ final class BackupStatus {
     incidents.put(what, clock.instant());
   }
 
+  /** Reports an incident in place of the earlier ones that name the same cause. */
+  synchronized void happened(String what, String cause) {
+    incidents.keySet().removeIf(earlier -> earlier.contains(cause));
+    happened(what);
+  }
+
   /**
    * Records up to which point changes are stored.
    *

@@ -62,7 +62,10 @@ record DamagedChanges(KnownStore known, Chains chains, FullBackup backup) {
     String remedy;
     try {
       remedy = "backup " + backup.make(progress).id() + " has the current state";
-      known.status().happened(test + " failed: " + failure.getMessage() + "; " + remedy);
+      // The backup has reported the same damaged chunk, in other words than a replay does.
+      String cause =
+          (failure.getCause() instanceof E2dException inner ? inner : failure).getMessage();
+      known.status().happened(test + " failed: " + failure.getMessage() + "; " + remedy, cause);
     } catch (E2dException e) {
       remedy = "no new backup could be made: " + e.getMessage();
     }

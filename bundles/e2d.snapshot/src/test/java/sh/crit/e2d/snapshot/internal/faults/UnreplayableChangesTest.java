@@ -199,6 +199,16 @@ class UnreplayableChangesTest {
   }
 
   @Test
+  void damageThatATestFindsIsOneWarning() {
+    world.store.objects.keySet().removeIf(name -> name.contains("/00000001-"));
+    BackupNode testing = world.node();
+
+    assertThrows(E2dException.class, () -> testing.service().drill("", line -> {}));
+
+    assertEquals(1, testing.warnings().size(), testing.warnings().toString());
+  }
+
+  @Test
   void theLossOfTheFirstChunkIsNotPassedOver() throws Exception {
     world.store.objects.keySet().removeIf(name -> name.contains("/00000001-"));
     BackupNode restoring = world.node();
