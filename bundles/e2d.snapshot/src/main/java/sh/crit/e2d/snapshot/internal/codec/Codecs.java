@@ -74,6 +74,12 @@ public final class Codecs {
     return UnpackedBackup.of(object, from, UnpackedBackup.MOST);
   }
 
+  /** Removes only compression, for content that may look like an archive by chance. */
+  public static InputStream decompress(String object, InputStream from) throws IOException {
+    return UnpackedBackup.of(
+        object, from, UnpackedBackup.MOST, head -> Compression.of(head) != Compression.NONE);
+  }
+
   /**
    * Whether a file with this beginning is a database with nothing around it. A compressed one may
    * have the database's magic number at the same place.

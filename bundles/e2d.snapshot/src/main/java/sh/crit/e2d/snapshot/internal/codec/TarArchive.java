@@ -44,6 +44,8 @@ final class TarArchive extends Archive {
     try {
       return block.length >= BLOCK
           && block[0] != 0
+          // The library reads a missing checksum as 0, which random signed bytes may add up to.
+          && block[TarConstants.CHKSUM_OFFSET] != 0
           && TarUtils.verifyCheckSum(Arrays.copyOf(block, BLOCK));
     } catch (IllegalArgumentException e) {
       // There is no number where the checksum belongs.

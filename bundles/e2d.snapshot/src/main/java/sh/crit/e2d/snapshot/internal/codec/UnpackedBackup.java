@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Predicate;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
@@ -24,10 +25,16 @@ final class UnpackedBackup extends FilterInputStream {
 
   /** See {@link Codecs#unpack}. */
   static InputStream of(String object, InputStream from, int most) throws IOException {
+    return of(object, from, most, UnpackedBackup::isWrapped);
+  }
+
+  /** Opens layers for as long as their beginning passes the test. */
+  static InputStream of(String object, InputStream from, int most, Predicate<byte[]> opens)
+      throws IOException {
     UnpackedBackup unwrapped = new UnpackedBackup(from);
     try {
       byte[] head = unwrapped.peek();
-      for (int left = most; isWrapped(head); left--) {
+      for (int left = most; opens.test(head); left--) {
         if (left == 0) {
           throw new UnusableObjectException(
               ErrorCode.SNAPSHOT_UNSUPPORTED,

@@ -224,6 +224,6 @@ public record ChunkStore(
     if (Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES)) == Compression.NONE) {
       throw UnusableObjectException.damaged(url, "is not a chunk of changes");
     }
-    return Codecs.unpack(url, packed);
+    return Codecs.decompress(url, packed);
   }
 }

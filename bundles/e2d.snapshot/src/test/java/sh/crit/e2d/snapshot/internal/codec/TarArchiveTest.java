@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.codec;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -50,6 +51,17 @@ class TarArchiveTest {
     altered[at] ^= 1;
 
     assertDamaged(altered, "is damaged");
+  }
+
+  @Test
+  void dataWhoseBytesAddUpToZeroIsNoArchive() throws IOException {
+    byte[] data = new byte[TarArchive.BLOCK];
+    // These cancel the eight spaces that stand for the checksum in its own sum.
+    Arrays.fill(data, 0, 2, Byte.MIN_VALUE);
+
+    try (InputStream in = Codecs.unpack("x", new ByteArrayInputStream(data))) {
+      assertArrayEquals(data, in.readAllBytes());
+    }
   }
 
   @Test
