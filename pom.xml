@@ -128,6 +128,7 @@
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.recovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.vitals</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.keyspace</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.probes</artifactId><version>${project.version}</version></dependency>

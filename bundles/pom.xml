@@ -49,6 +49,7 @@
     <module>e2d.db.service</module>
     <module>e2d.web</module>
     <module>e2d.vitals</module>
+    <module>e2d.keyspace</module>
     <module>e2d.launcher</module>
     <module>e2d.testkit</module>
   </modules>

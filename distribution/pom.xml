@@ -54,6 +54,7 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.shell</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.web</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.vitals</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.keyspace</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.snapshot</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.recovery</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.storage.file</artifactId></dependency>

@@ -46,6 +46,7 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.recovery</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.web</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.vitals</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.keyspace</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.contracts</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.commands</artifactId><scope>test</scope></dependency>

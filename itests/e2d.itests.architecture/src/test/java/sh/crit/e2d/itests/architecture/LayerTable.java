@@ -51,6 +51,7 @@ final class LayerTable {
               Map.entry("web", PROVIDER_WITH_CLIENT),
               Map.entry("probes", Set.of("api", "files")),
               Map.entry("vitals", Set.of("api", "spi", "files", "client", "probes")),
+              Map.entry("keyspace", Set.of("api", "spi", "files")),
               Map.entry("db", Set.of("client")),
               Map.entry("db.service", Set.of("api", "db")),
               Map.entry("db.test", Set.of("db")),
