@@ -131,3 +131,9 @@ listen:
 #  format: json
 #  command: 'logger -p daemon.err "$ALERT_SUMMARY"'
 #  after: 1m
+  # Whether the deletion of many keys, such as a namespace of Kubernetes, is an alert.
+#  massDeletions: false
+
+# With false, the status page shows no names of keys, namespaces or resources (live).
+#page:
+#  keyNames: true

@@ -565,6 +565,20 @@ public final class Keys {
           .means(
               "An alert is sent when a problem has lasted for this long, and again when it has been over for this long.");
 
+  public static final Key<Boolean> ALERTS_MASS_DELETIONS =
+      key("alerts.massDeletions", "E2D_ALERTS_MASS_DELETIONS", Syntax.BOOLEAN)
+          .byDefault("false")
+          .property("alertMassDeletions", Pid.WEB)
+          .means("With `true`, each [mass deletion](monitoring.md#mass-deletions) is an alert.");
+
+  public static final Key<Boolean> PAGE_KEY_NAMES =
+      key("page.keyNames", "E2D_PAGE_KEY_NAMES", Syntax.BOOLEAN)
+          .byDefault("true")
+          .property("keyNames", Pid.WEB)
+          .means(
+              "With `false`, nothing that the node serves over HTTP names a key, a prefix, a"
+                  + " namespace or a resource. Commands and alerts still do.");
+
   public static final Key<Optional<Path>> PLUGINS_SIGNERS =
       key("plugins.signers", "E2D_PLUGINS_SIGNERS", Syntax.PEM_FILE)
           .inAlpha()

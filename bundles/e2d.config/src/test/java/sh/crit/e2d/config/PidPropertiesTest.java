@@ -44,6 +44,8 @@ class PidPropertiesTest {
                 "alertWebhook",
                 "alertFormat",
                 "alertCommand",
+                "alertMassDeletions",
+                "keyNames",
                 "alertAfterMillis"),
             "sh.crit.e2d.core",
             Set.of(

@@ -63,4 +63,10 @@ public @interface WebConfig {
 
   @AttributeDefinition(description = "How long a change has to last")
   long alertAfterMillis() default 60_000;
+
+  @AttributeDefinition(description = "Whether each mass deletion is an alert")
+  boolean alertMassDeletions() default false;
+
+  @AttributeDefinition(description = "Whether what is served over HTTP may name keys")
+  boolean keyNames() default true;
 }
