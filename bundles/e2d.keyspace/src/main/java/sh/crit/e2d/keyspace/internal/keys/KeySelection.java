@@ -1,0 +1,184 @@
+package sh.crit.e2d.keyspace.internal.keys;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** The keys that a command is about. Two selections are equal if they are typed alike. */
+public final class KeySelection {
+  private static final byte[] OWN = "/_e2d/".getBytes(StandardCharsets.US_ASCII);
+
+  /** kubectl accepts built-in resources with their group, which is not part of their keys. */
+  private static final Pattern BUILT_IN_GROUP =
+      Pattern.compile(
+          "\\.(apps|batch|policy|autoscaling|(rbac\\.|flowcontrol\\.)?[a-z]+\\.k8s\\.io)$");
+
+  private final Bytes prefix;
+  private final Predicate<byte[]> test;
+  private final String arguments;
+  private final String description;
+
+  private KeySelection(Bytes prefix, Predicate<byte[]> test, String arguments, String description) {
+    this.prefix = prefix;
+    this.test = test;
+    this.arguments = arguments;
+    this.description = description;
+  }
+
+  /** All keys but those of e2d itself. */
+  public static KeySelection all() {
+    return new KeySelection(Bytes.of(""), key -> !isOwn(key), "--all", "the whole database");
+  }
+
+  /** One key. */
+  public static KeySelection key(Bytes key) {
+    byte[] wanted = key.toArray();
+    String text = KeyText.of(key);
+    return new KeySelection(key, any -> Arrays.equals(any, wanted), word(text), "the key " + text);
+  }
+
+  /** The keys with a prefix. Those of e2d itself are among them only if it begins with /_e2d. */
+  public static KeySelection prefix(Bytes prefix) {
+    if (prefix.size() == 0) {
+      return all();
+    }
+    byte[] wanted = prefix.toArray();
+    boolean withOwn = wanted.length >= OWN.length - 1;
+    String text = KeyText.of(prefix);
+    return new KeySelection(
+        prefix,
+        key -> startsWith(key, wanted) && (withOwn || !isOwn(key)),
+        "--prefix " + word(text),
+        "the prefix " + text);
+  }
+
+  /** The objects in a namespace of Kubernetes, and the namespace itself. */
+  public static KeySelection namespace(String namespace) {
+    String name = canonical(namespace);
+    KubernetesKey itself = new KubernetesKey(KubernetesKey.NAMESPACES, "", name);
+    return objects(
+        object -> object.namespace().equals(name) || object.equals(itself),
+        "--namespace " + word(name),
+        "the namespace " + name);
+  }
+
+  /** The objects of a resource of Kubernetes in all namespaces, and its definition. */
+  public static KeySelection resource(String resource) {
+    String name = canonical(resource);
+    KubernetesKey definition = new KubernetesKey(KubernetesKey.DEFINITIONS, "", name);
+    return objects(
+        ofResource(name).or(definition::equals),
+        "--resource " + word(name),
+        "the resource " + name);
+  }
+
+  /** The objects of a resource in one namespace, without the definition and the namespace. */
+  public static KeySelection resourceIn(String resource, String namespace) {
+    String what = canonical(resource);
+    String where = canonical(namespace);
+    return objects(
+        ofResource(what).and(object -> object.namespace().equals(where)),
+        "--namespace " + word(where) + " --resource " + word(what),
+        "the resource " + what + " in the namespace " + where);
+  }
+
+  /**
+   * The selection of a command line. What was not given is empty.
+   *
+   * @throws E2dException BAD_USAGE unless the keys are selected in exactly one way
+   */
+  public static KeySelection parse(
+      String key, String prefix, String namespace, String resource, boolean all)
+      throws E2dException {
+    boolean objects = !namespace.isEmpty() || !resource.isEmpty();
+    int ways =
+        (key.isEmpty() ? 0 : 1) + (prefix.isEmpty() ? 0 : 1) + (objects ? 1 : 0) + (all ? 1 : 0);
+    if (ways != 1) {
+      String problem =
+          ways == 0
+              ? "name a key, --prefix, --namespace or --resource; an empty prefix means all keys, which needs --all"
+              : "select the keys in one way: by a key, by --prefix, by --namespace and --resource, or by --all";
+      throw new E2dException(ErrorCode.BAD_USAGE, "keys.select", "", problem);
+    }
+    if (!objects) {
+      return key.isEmpty() ? prefix(KeyText.parse(prefix)) : key(KeyText.parse(key));
+    }
+    if (resource.isEmpty()) {
+      return namespace(namespace);
+    }
+    return namespace.isEmpty() ? resource(resource) : resourceIn(resource, namespace);
+  }
+
+  /** Whether e2d itself has written a key. */
+  public static boolean isOwn(byte[] key) {
+    return startsWith(key, OWN);
+  }
+
+  /** Whether a key is selected. */
+  public boolean matches(byte[] key) {
+    return test.test(key);
+  }
+
+  /** Whether a key is selected. */
+  public boolean matches(Bytes key) {
+    return matches(key.toArray());
+  }
+
+  /** The prefix that all selected keys have. */
+  public Bytes commonPrefix() {
+    return prefix;
+  }
+
+  /** The selection on a command line, with quotes: {@code --namespace shop}. */
+  public String arguments() {
+    return arguments;
+  }
+
+  /** The selection in a sentence: {@code the namespace shop}. */
+  public String description() {
+    return description;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof KeySelection selection && arguments.equals(selection.arguments);
+  }
+
+  @Override
+  public int hashCode() {
+    return arguments.hashCode();
+  }
+
+  static boolean startsWith(byte[] key, byte[] prefix) {
+    return key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  private static KeySelection objects(
+      Predicate<KubernetesKey> test, String arguments, String description) {
+    return new KeySelection(
+        Bytes.of(KubernetesKey.ROOT),
+        key -> KubernetesKey.of(key).filter(test).isPresent(),
+        arguments,
+        description);
+  }
+
+  private static Predicate<KubernetesKey> ofResource(String name) {
+    String builtIn = BUILT_IN_GROUP.matcher(name.toLowerCase(Locale.ROOT)).replaceFirst("");
+    return object -> object.resource().equals(name) || object.resource().equals(builtIn);
+  }
+
+  private static String canonical(String typed) {
+    return KeyText.of(KeyText.parse(typed));
+  }
+
+  /** A word that begins with a dash would be read as a flag. */
+  private static String word(String text) {
+    return KeyText.quoted(text.startsWith("-") ? "\\x2d" + text.substring(1) : text);
+  }
+}

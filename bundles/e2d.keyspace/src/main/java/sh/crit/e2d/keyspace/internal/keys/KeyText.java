@@ -1,0 +1,57 @@
+package sh.crit.e2d.keyspace.internal.keys;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * Writes any key as one word of printable ASCII, and reads it back. Every other byte becomes {@code
+ * \xNN}, and so do the space, the backslash and the apostrophe. Such a word cannot control a
+ * terminal, and can be typed between apostrophes in any shell and locale.
+ */
+public final class KeyText {
+  private static final Pattern ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
+  private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_./:@+-]+");
+
+  private KeyText() {}
+
+  /** The text of a key or a prefix. */
+  public static String of(Bytes key) {
+    return of(key.toArray());
+  }
+
+  /** The text of a key or a prefix. */
+  public static String of(byte[] key) {
+    StringBuilder text = new StringBuilder(key.length);
+    for (byte b : key) {
+      if (b > ' ' && b < 0x7f && b != '\\' && b != '\'') {
+        text.append((char) b);
+      } else {
+        text.append("\\x").append(HexFormat.of().toHexDigits(b));
+      }
+    }
+    return text.toString();
+  }
+
+  /** The key that an operator has typed. All but {@code \xNN} stands for itself, in UTF-8. */
+  public static Bytes parse(String text) {
+    ByteArrayOutputStream key = new ByteArrayOutputStream();
+    Matcher escape = ESCAPE.matcher(text);
+    int from = 0;
+    while (escape.find()) {
+      key.writeBytes(text.substring(from, escape.start()).getBytes(StandardCharsets.UTF_8));
+      key.write(HexFormat.fromHexDigits(escape.group(1)));
+      from = escape.end();
+    }
+    key.writeBytes(text.substring(from).getBytes(StandardCharsets.UTF_8));
+    return Bytes.of(key.toByteArray());
+  }
+
+  /** A text that {@link #of} has made as a word of a command line, with quotes if it needs them. */
+  public static String quoted(String text) {
+    return PLAIN_WORD.matcher(text).matches() ? text : "'" + text + "'";
+  }
+}

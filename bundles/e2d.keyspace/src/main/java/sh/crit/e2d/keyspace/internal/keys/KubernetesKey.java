@@ -1,0 +1,103 @@
+package sh.crit.e2d.keyspace.internal.keys;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * The object of Kubernetes that a key holds. Its API server stores objects at {@code
+ * /registry/[GROUP/]RESOURCE/[NAMESPACE/]NAME}. All parts are written as {@link KeyText}.
+ *
+ * @param resource as kubectl names it: {@code pods}, or {@code widgets.example.com} for a custom
+ *     one
+ * @param namespace empty for an object of the whole cluster, such as a namespace itself
+ * @param name the name of the object
+ */
+public record KubernetesKey(String resource, String namespace, String name) {
+  /** The prefix of all keys of Kubernetes. */
+  public static final String ROOT = "/registry/";
+
+  /** The resource of the namespaces themselves. */
+  public static final String NAMESPACES = "namespaces";
+
+  /** The resource of the definitions of custom resources, each of which has its resource's name. */
+  public static final String DEFINITIONS = "customresourcedefinitions";
+
+  private static final byte[] ROOT_BYTES = ROOT.getBytes(StandardCharsets.US_ASCII);
+  private static final String DEFINITIONS_PATH = "apiextensions.k8s.io/" + DEFINITIONS;
+  private static final Map<String, String> IRREGULAR =
+      Map.ofEntries(
+          Map.entry("minions", "nodes"),
+          Map.entry("controllers", "replicationcontrollers"),
+          Map.entry("ingress", "ingresses"),
+          Map.entry("services/specs", "services"),
+          Map.entry("services/endpoints", "endpoints"),
+          Map.entry("apiregistration.k8s.io/apiservices", "apiservices"),
+          Map.entry(DEFINITIONS_PATH, DEFINITIONS));
+
+  /** The object of a key, if it has the form of Kubernetes. */
+  public static Optional<KubernetesKey> of(Bytes key) {
+    return of(key.toArray());
+  }
+
+  /** The object of a key, if it has the form of Kubernetes. */
+  public static Optional<KubernetesKey> of(byte[] key) {
+    if (!KeySelection.startsWith(key, ROOT_BYTES)) {
+      return Optional.empty();
+    }
+    List<String> parts = parts(KeyText.of(key));
+    int depth = depth(parts);
+    int rest = parts.size() - depth;
+    if (rest < 1 || rest > 2 || parts.contains("")) {
+      return Optional.empty();
+    }
+    String namespace = rest == 2 ? parts.get(depth) : "";
+    return Optional.of(
+        new KubernetesKey(resourceOf(parts), namespace, parts.get(parts.size() - 1)));
+  }
+
+  /**
+   * Reads a prefix that ends with a slash and holds one resource, or one resource of one namespace.
+   * The name of the result is empty.
+   */
+  public static Optional<KubernetesKey> ofPrefix(Bytes prefix) {
+    String text = KeyText.of(prefix);
+    return text.endsWith("/")
+        ? of(KeyText.parse(text + "-"))
+            .map(any -> new KubernetesKey(any.resource, any.namespace, ""))
+        : Optional.empty();
+  }
+
+  /** The key of the namespace that this object lies in, if it lies in one. */
+  public Optional<Bytes> namespaceKey() {
+    return namespace.isEmpty()
+        ? Optional.empty()
+        : Optional.of(KeyText.parse(ROOT + NAMESPACES + "/" + namespace));
+  }
+
+  /** The key of the definition of this object's resource, if that is a custom one. */
+  public Optional<Bytes> definitionKey() {
+    return resource.contains(".")
+        ? Optional.of(KeyText.parse(ROOT + DEFINITIONS_PATH + "/" + resource))
+        : Optional.empty();
+  }
+
+  private static List<String> parts(String key) {
+    return Arrays.asList(key.substring(ROOT.length()).split("/", -1));
+  }
+
+  /** The number of parts that name the resource. Only the name of a group has a dot. */
+  private static int depth(List<String> parts) {
+    return parts.get(0).contains(".") || parts.get(0).equals("services") ? 2 : 1;
+  }
+
+  private static String resourceOf(List<String> parts) {
+    String first = parts.get(0);
+    return depth(parts) == 1
+        ? IRREGULAR.getOrDefault(first, first)
+        : IRREGULAR.getOrDefault(first + "/" + parts.get(1), parts.get(1) + "." + first);
+  }
+}
