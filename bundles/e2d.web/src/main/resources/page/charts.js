@@ -17,6 +17,9 @@ const CHARTS = [
   { title: "Revisions a second", fields: ["rate"], format: number },
   { title: "Write latency (p99 of syncing the log)", fields: ["fsync"], format: latency },
   { title: "Database file, and the part in use (dashed)", fields: ["size", "inUse"], format: bytes, binary: true },
+  { title: "Reads a second", fields: ["reads"], format: number },
+  { title: "Slow requests a minute", fields: ["slow"], format: number },
+  { title: "Watchers, and those that are behind (dashed)", fields: ["watchers", "behind"], format: number },
 ];
 
 function options({ fields, format, binary }, reading) {
@@ -86,7 +89,7 @@ export function showCharts(points, gaps, [begin, end]) {
   const breaks = gaps.map((gap) => ({ time: gap.from + 1 }));
   const shown = [...points, ...breaks].filter((point) => point.time >= begin).sort((a, b) => a.time - b.time);
   for (const { fields, format, summary, plot } of charts) {
-    const columns = fields.map((field) => shown.map((point) => point[field] ?? null));
+    const columns = fields.map((field) => shown.map((point) => point[field] ?? point.load?.[field] ?? null));
     const values = columns[0].filter((value) => value !== null);
     summary.textContent =
       values.length === 0

@@ -26,6 +26,7 @@ function database({ size, inUse, quota }) {
 
 function figures(node) {
   const { fsync, commit, network } = node.report.latency;
+  const { reads, slow, watchers, behind } = node.report.load;
   return [
     ["etcd", node.etcd.version],
     ["Revision", number(node.etcd.revision)],
@@ -34,6 +35,9 @@ function figures(node) {
     ["Log sync, p99", fsync !== undefined && latency(fsync)],
     ["Commit, p99", commit !== undefined && latency(commit)],
     ["Network, p99", network !== undefined && latency(network)],
+    ["Reads", reads !== undefined && `${number(reads)} a second`],
+    ["Slow requests", slow > 0 && `${number(slow)} a minute`],
+    ["Watchers", watchers !== undefined && `${number(watchers)}${behind > 0 ? `, ${number(behind)} behind` : ""}`],
   ];
 }
 

@@ -8,5 +8,7 @@ package sh.crit.e2d.web.internal.history;
  * @param inUse what defragmentation would leave of it
  * @param rate revisions a second since the point before
  * @param fsync 99th percentile of the time to sync its log since then, in milliseconds
+ * @param load what its clients have asked since it was last measured
  */
-public record TimelinePoint(long time, Long size, Long inUse, Double rate, Double fsync) {}
+public record TimelinePoint(
+    long time, Long size, Long inUse, Double rate, Double fsync, ClientLoad load) {}

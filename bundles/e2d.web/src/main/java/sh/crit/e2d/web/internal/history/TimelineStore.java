@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The last day of the cluster as this node saw it. It is on disk, not in memory. Any thread. */
 public final class TimelineStore {
-  /** Of each of four files; one holds more than two days of points of a busy cluster. */
+  /** Of each of four files; one holds more than a day of points of a busy cluster. */
   private static final long FILE_BYTES = 1 << 20;
 
   private static final int MOST_EVENTS = 2000;

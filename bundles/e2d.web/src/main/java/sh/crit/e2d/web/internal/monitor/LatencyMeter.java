@@ -18,7 +18,7 @@ final class LatencyMeter {
   private static final String NETWORK = "etcd_network_peer_round_trip_time_seconds_bucket";
   static final List<String> METRICS = List.of(FSYNC, COMMIT, NETWORK);
 
-  private static final String NUMBER = "(\\d+(?:\\.\\d+)?(?:e[-+]?\\d+)?)";
+  static final String NUMBER = "(\\d+(?:\\.\\d+)?(?:e[-+]?\\d+)?)";
   private static final Pattern BUCKET =
       Pattern.compile("(\\w+)\\{.*?\\ble=\"(?:" + NUMBER + "|\\+Inf)\".*} " + NUMBER);
   private static final double QUANTILE = 0.99;

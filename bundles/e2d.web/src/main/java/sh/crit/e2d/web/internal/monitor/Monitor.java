@@ -302,6 +302,7 @@ public final class Monitor implements AutoCloseable {
         headline.cause(),
         since.toEpochMilli(),
         sampler.latency(),
+        sampler.load(),
         sample.status().certificates(),
         summary.map(BackupWatch.Summary::failure).orElse(""),
         summary.map(BackupWatch.Summary::late).orElse(""),

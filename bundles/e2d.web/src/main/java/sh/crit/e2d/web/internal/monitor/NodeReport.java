@@ -6,6 +6,7 @@ import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.web.internal.alert.SentAlert;
+import sh.crit.e2d.web.internal.history.ClientLoad;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
@@ -28,6 +29,7 @@ record NodeReport(
     String cause,
     long since,
     Latency latency,
+    ClientLoad load,
     List<CertificateView> certificates,
     String backupFailure,
     String backupLate,
@@ -38,13 +40,14 @@ record NodeReport(
     List<Restoring> restores) {
   /** Of a node that has not answered, or whose version has no page. */
   static final NodeReport NONE =
-      new NodeReport("", 0, null, null, "", "", false, false, null, "", null);
+      new NodeReport("", 0, null, null, null, "", "", false, false, null, "", null);
 
   private static final int LONGEST_LIST = 8;
 
   NodeReport {
     cause = TimelineEvent.cut(cause);
     latency = latency == null ? Latency.UNKNOWN : latency;
+    load = load == null ? ClientLoad.UNKNOWN : load;
     certificates = bounded(certificates).stream().map(NodeReport::whole).toList();
     backupFailure = TimelineEvent.cut(backupFailure);
     backupLate = TimelineEvent.cut(backupLate);
@@ -75,6 +78,7 @@ record NodeReport(
         "",
         0,
         latency,
+        load,
         certificates.stream()
             .map(
                 each ->

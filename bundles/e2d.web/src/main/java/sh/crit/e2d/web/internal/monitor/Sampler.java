@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -16,6 +17,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.web.internal.history.ClientLoad;
 import sh.crit.e2d.web.internal.history.TimelinePoint;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 
@@ -32,18 +34,26 @@ final class Sampler {
   private static final long BUSY = Duration.ofSeconds(15).toNanos();
   private static final long AT_REST = Duration.ofMinutes(1).toNanos();
 
-  /** Without writes, only the latency of the network changes. */
+  /** Metrics cost etcd some time, and hardly change while clients neither write nor read. */
   private static final long METRICS_AT_REST = Duration.ofMinutes(10).toNanos();
+
+  /** More reads a second than the nodes themselves cause. */
+  private static final double READING = 5;
+
+  private static final List<String> METRICS =
+      Stream.concat(LatencyMeter.METRICS.stream(), LoadMeter.METRICS.stream()).toList();
 
   private final Sources sources;
   private final Executor calls;
   private final TimelineStore timeline;
   private final InstantSource clock;
   private final LatencyMeter meter = new LatencyMeter();
+  private final LoadMeter loadMeter = new LoadMeter();
   private final Loop loop =
       new Loop("the sampling for the page and the alerts", PATIENCE, LOG::error);
   private volatile Optional<Sample> last = Optional.empty();
   private volatile Latency latency = Latency.UNKNOWN;
+  private volatile ClientLoad load = ClientLoad.UNKNOWN;
   private volatile boolean running;
   private Object signs = "";
   private long revision;
@@ -78,6 +88,10 @@ final class Sampler {
 
   Latency latency() {
     return latency;
+  }
+
+  ClientLoad load() {
+    return load;
   }
 
   /** What this node's etcd last told anybody; core asks it every few seconds. */
@@ -164,7 +178,8 @@ final class Sampler {
     point = Optional.of(now);
     long time = clock.millis();
     if (now.own().isEmpty()) {
-      timeline.add(new TimelinePoint(time, null, null, null, null));
+      timeline.add(new TimelinePoint(time, null, null, null, null, null));
+      load = ClientLoad.UNKNOWN;
       return;
     }
     MemberStatus own = now.own().get();
@@ -177,25 +192,30 @@ final class Sampler {
                             / (now.nanos() - p.nanos()))
                     / 100.0);
     boolean idle = before.flatMap(Reading::own).filter(p -> p.index() == own.index()).isPresent();
-    Latency measured =
-        idle && now.nanos() - metricsNanos < METRICS_AT_REST
-            ? Latency.UNKNOWN
-            : measure(status.clientUrl());
-    latency = measured.or(latency);
+    boolean read = load.reads() != null && load.reads() > READING;
+    boolean due = !idle || read || now.nanos() - metricsNanos >= METRICS_AT_REST;
+    Double fsync = due ? measure(status).fsync() : null;
     timeline.add(
-        new TimelinePoint(time, own.dbSize(), own.dbInUse(), rate.orElse(null), measured.fsync()));
+        new TimelinePoint(
+            time, own.dbSize(), own.dbInUse(), rate.orElse(null), fsync, due ? load : null));
   }
 
-  private Latency measure(String clientUrl) {
+  /** Renews latency and load, and returns the latencies since the last time. */
+  private Latency measure(StatusView status) {
     metricsNanos = System.nanoTime();
     Optional<EtcdStatistics> statistics = sources.statistics();
     try {
-      return statistics.isEmpty()
-          ? Latency.UNKNOWN
-          : meter.next(statistics.get().metrics(clientUrl, LatencyMeter.METRICS, DEADLINE));
+      if (statistics.isPresent()) {
+        List<String> lines = statistics.get().metrics(status.clientUrl(), METRICS, DEADLINE);
+        load = loadMeter.next(lines, status.etcdPid(), System.nanoTime());
+        Latency measured = meter.next(lines);
+        latency = measured.or(latency);
+        return measured;
+      }
     } catch (E2dException e) {
-      LOG.debug("no latencies: {}", e.getMessage());
-      return Latency.UNKNOWN;
+      LOG.debug("no metrics of etcd: {}", e.getMessage());
     }
+    load = ClientLoad.UNKNOWN;
+    return Latency.UNKNOWN;
   }
 }

@@ -26,7 +26,7 @@ class TimelineStoreTest {
   }
 
   private static TimelinePoint point(long ago) {
-    return new TimelinePoint(NOW.toEpochMilli() - ago, 2L, 1L, 0.5, null);
+    return new TimelinePoint(NOW.toEpochMilli() - ago, 2L, 1L, 0.5, null, null);
   }
 
   private static TimelineEvent event(long ago, String kind, String text, String outcome) {

@@ -29,6 +29,7 @@ class DiagnosisTest {
         "",
         0,
         null,
+        null,
         List.of(new CertificateView("ca", "", "", "", "", certificate, true)),
         failure,
         late,
