@@ -65,9 +65,9 @@ public interface DatabaseRecords {
     boolean take(KeyRecord record, Value value) throws E2dException;
   }
 
-  /** A value that costs nothing unless it is asked for. */
+  /** A value that is not copied unless it is asked for. */
   interface Value {
-    /** Returns the value, which is empty for a deletion. It may fail like {@link #value}. */
+    /** Returns the value, which is empty for a deletion. */
     Bytes read() throws E2dException;
   }
 }

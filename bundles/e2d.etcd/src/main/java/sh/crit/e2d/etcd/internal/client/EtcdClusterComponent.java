@@ -11,6 +11,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.etcd.internal.data.RecordReader;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
@@ -35,6 +37,8 @@ public final class EtcdClusterComponent {
             context.registerService(EtcdContent.class, client.content(), null),
             context.registerService(EtcdChanges.class, client.changes(files.home()), null),
             context.registerService(EtcdRecords.class, client.records(files.database()), null),
+            context.registerService(
+                DatabaseRecords.class, new RecordReader(files.database()), null),
             context.registerService(EtcdStatistics.class, client.statistics(), null),
             context.registerService(EtcdStandby.class, client.standby(Duration.ofSeconds(3)), null),
             context.registerService(EtcdLock.class, client.lock(), null),

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
-import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
 import sh.crit.e2d.files.Sha256;
@@ -18,15 +17,8 @@ import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
 import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
 import sh.crit.e2d.spi.etcd.EtcdRecords.Slice;
 
-/**
- * Digests one slice of a database that etcd is writing to. It takes no lock: it reads in batches of
- * less than a millisecond, and repeats a batch during which etcd has committed. Each batch opens
- * the file anew, because a defragmentation or a snapshot of the leader replaces it.
- */
+/** Digests one slice of a database that etcd is writing to, in the batches of {@link LiveFile}. */
 public final class SliceReader {
-  private static final int BATCH_BYTES = 256 << 10;
-  private static final int ATTEMPTS = 200;
-
   /** The numbers of the fields of etcd's message KeyValue. */
   private static final int KEY = 1;
 
@@ -66,20 +58,13 @@ public final class SliceReader {
   }
 
   private Batch after(Batch former) throws IOException {
-    String problem = path + " changes too fast to be read";
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      try (BoltFile file = BoltFile.open(path)) {
-        Batch batch = former.continued(BATCH_BYTES >> Math.min(attempt, 8));
-        batch.read(file.root());
-        if (file.isUnchanged()) {
+    return LiveFile.read(
+        path,
+        (file, bytes) -> {
+          Batch batch = former.continued(bytes);
+          batch.read(file.root());
           return batch;
-        }
-      } catch (CorruptDataException e) {
-        // The file may have grown or changed under the reader.
-        problem = e.getMessage();
-      }
-    }
-    throw new IOException(problem);
+        });
   }
 
   /** The slice up to the end of one batch. */

@@ -83,6 +83,38 @@ public final class BoltBucket {
     return true;
   }
 
+  /**
+   * Tells where the entries beyond a key are, without reading them.
+   *
+   * @param beyond is left out; an empty one begins at the first or the last entry
+   * @return false if the locator has stopped
+   */
+  public boolean locate(byte[] beyond, boolean ascending, Locator locator)
+      throws IOException, CorruptDataException {
+    return locate(root, beyond, ascending ? 1 : -1, locator, new Budget(), 0);
+  }
+
+  private boolean locate(
+      BoltPage page, byte[] beyond, int step, Locator locator, Budget budget, int depth)
+      throws IOException, CorruptDataException {
+    spend(budget, depth);
+    int floor = beyond.length > 0 ? page.floor(beyond) : step > 0 ? -1 : page.count() - 1;
+    if (page.isLeaf()) {
+      boolean passed =
+          step > 0 || (beyond.length > 0 && floor >= 0 && Arrays.equals(page.key(floor), beyond));
+      return page.locate(passed ? floor + step : floor, step, locator);
+    }
+    long[] children = page.children();
+    int first = Math.max(0, floor);
+    for (int i = first; i >= 0 && i < children.length; i += step) {
+      byte[] bound = i == first ? beyond : NO_KEY;
+      if (!locate(file.page(children[i]), bound, step, locator, budget, depth + 1)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Returns the keys of a bucket that must hold nothing but buckets. */
   public List<String> bucketNames() throws IOException, CorruptDataException {
     List<String> names = new ArrayList<>();
@@ -167,6 +199,13 @@ public final class BoltBucket {
   public interface Reader {
     /** Handles one key and its value, and returns whether it wants the next. */
     boolean take(byte[] key, byte[] value) throws CorruptDataException;
+  }
+
+  /** The locator of {@link #locate}. */
+  public interface Locator {
+    /** Takes the place of a key and the value behind it, and returns whether it wants the next. */
+    boolean take(long offset, int keyLength, int valueLength)
+        throws IOException, CorruptDataException;
   }
 
   /** A walk that reads each page once. */

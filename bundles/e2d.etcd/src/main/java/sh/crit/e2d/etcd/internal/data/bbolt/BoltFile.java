@@ -165,6 +165,15 @@ public final class BoltFile implements AutoCloseable {
     return bytes.put(0, block, (int) (offset - start), length);
   }
 
+  /** Copies a part of a value that {@link BoltBucket#locate} has found. */
+  public void copy(long offset, int length, byte[] target, int at) throws IOException {
+    if (blockOffset >= 0 && offset >= blockOffset && offset + length <= blockOffset + BLOCK) {
+      System.arraycopy(block, (int) (offset - blockOffset), target, at, length);
+    } else {
+      fill(ByteBuffer.wrap(target, at, length), offset - at);
+    }
+  }
+
   /** Passes on a key and the value that follows it, without making a new array for each. */
   void pass(long offset, int keyLength, int valueLength, EntrySink sink)
       throws IOException, CorruptDataException {

@@ -117,6 +117,25 @@ final class BoltPage {
     }
   }
 
+  /** Tells where the entries of a leaf are, from one of them on, and returns false if stopped. */
+  boolean locate(int first, int step, BoltBucket.Locator locator)
+      throws IOException, CorruptDataException {
+    ByteBuffer elements = file.read(elementOffset(0), count * ELEMENT);
+    for (int i = first; i >= 0 && i < count; i += step) {
+      int at = i * ELEMENT;
+      long offset = elementOffset(i) + Integer.toUnsignedLong(elements.getInt(at + 4));
+      int key = elements.getInt(at + 8);
+      int value = elements.getInt(at + 12);
+      if (key < 0 || key > LONGEST_KEY || value < 0 || offset + key + value > end) {
+        throw file.corrupt("the page at offset " + base + " holds an unexpected element");
+      }
+      if (!locator.take(offset, key, value)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   boolean holdsBucket(int index) throws IOException, CorruptDataException {
     return (element(index).getInt(0) & BUCKET_VALUE) != 0;
   }
