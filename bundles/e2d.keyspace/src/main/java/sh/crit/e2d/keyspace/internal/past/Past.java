@@ -1,0 +1,94 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+
+/**
+ * Tells what the keys were, from the member's file or from the store, whichever reaches. It is a
+ * service within this bundle, and is safe for several threads.
+ */
+public interface Past {
+
+  /**
+   * Begins to read the history up to now. The store is only opened when an answer needs it.
+   *
+   * @param progress receives a line before each long step
+   */
+  Reading open(Consumer<String> progress) throws E2dException;
+
+  /** The history as it was when it was opened. One thread uses it, and an interrupt cancels it. */
+  interface Reading extends AutoCloseable {
+
+    /** Returns the last revision. */
+    long latest();
+
+    /** Returns the first revision whose state is known. Gaps may follow it. */
+    long oldest() throws E2dException;
+
+    /**
+     * Returns the revision that an operator means. For a time, that is the last one that is known
+     * to have existed by then, and {@link #notes} tells if a later one may have.
+     *
+     * @param typed an age like {@code 10m}, a time of day, a date and time, or a revision
+     * @throws E2dException BAD_USAGE if it is none of these; NOT_FOUND, with the range that exists
+     */
+    long revision(String typed) throws E2dException;
+
+    /** Returns when a revision was written. */
+    WriteTime time(long revision) throws E2dException;
+
+    /**
+     * Passes on the changes of some keys, in the order in which they were made.
+     *
+     * @param after the last revision that is left out
+     * @param upTo the last revision that is included
+     * @return the stretches of which only some changes, or none, were passed on
+     */
+    List<Gap> changes(Predicate<Bytes> keys, long after, long upTo, Receiver receiver)
+        throws E2dException;
+
+    /**
+     * Returns the keys that existed at exactly this revision. The result outlives this reading.
+     *
+     * @throws E2dException NOT_FOUND, with the nearest states that exist; STORAGE_UNUSABLE if the
+     *     disk has no room to spare
+     */
+    KeyState state(Predicate<Bytes> keys, long revision) throws E2dException;
+
+    /**
+     * Like {@link #state}, but for a revision in a gap it returns the last state before the gap,
+     * such as that of a full backup, and says so in {@link #notes}.
+     */
+    KeyState stateAtOrBefore(Predicate<Bytes> keys, long revision) throws E2dException;
+
+    /** Returns what the operator must know about the answers so far. No line names a key. */
+    List<String> notes();
+
+    @Override
+    void close();
+  }
+
+  /** Receives changes. */
+  interface Receiver {
+    void change(long revision, EtcdChanges.Change change) throws E2dException;
+  }
+
+  /**
+   * Revisions whose changes are not all known.
+   *
+   * @param after the last revision before the gap
+   * @param upTo the last revision in it
+   */
+  record Gap(long after, long upTo, String reason) {}
+
+  /**
+   * The bounds of the time of a revision. They are equal if it was recorded, and empty if unknown.
+   */
+  record WriteTime(Optional<Instant> earliest, Optional<Instant> latest) {}
+}
