@@ -1,0 +1,96 @@
+package sh.crit.e2d.keyspace.internal.follow;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.keyspace.internal.follow.RecordListener.Round;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.DatabaseRecords.Extent;
+import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+
+/** Hands the new records of a database to listeners. One thread at a time may use it. */
+public final class RecordFollower {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordFollower.class);
+
+  private final DatabaseRecords records;
+  private final InstantSource clock;
+  private long revision = Long.MAX_VALUE;
+  private Instant looked;
+
+  /** The listeners that have had every record of the last round. */
+  private List<RecordListener> inStep = List.of();
+
+  public RecordFollower(DatabaseRecords records, InstantSource clock) {
+    this.records = records;
+    this.clock = clock;
+    this.looked = clock.instant();
+  }
+
+  /** Does one round. The first one has no records. */
+  public void look(List<RecordListener> listeners) {
+    List<RecordListener> before = inStep;
+    inStep = List.of();
+    try {
+      Extent extent = records.extent();
+      long last = extent.revision();
+      long known = Math.min(last, Math.max(revision, extent.compacted()));
+      Instant now = clock.instant();
+      List<Delivery> deliveries = new ArrayList<>();
+      for (RecordListener listener : listeners) {
+        boolean continuous = known == revision && before.contains(listener);
+        deliveries.add(new Delivery(listener, new Round(looked, now, known + 1, last, continuous)));
+      }
+      // A record that cannot be read must not stop the follower for ever.
+      revision = last;
+      looked = now;
+      deliveries.forEach(each -> each.listener.begin(each.round));
+      boolean whole = known == last || deliver(known + 1, last, deliveries);
+      deliveries.removeIf(each -> !each.ends());
+      inStep = whole ? deliveries.stream().map(Delivery::listener).toList() : List.of();
+    } catch (E2dException e) {
+      // A spare has no database, and a damaged one is reported by the comparison of members.
+      LOG.debug("the new records cannot be read: {}", e.getMessage());
+    }
+  }
+
+  /** Returns false if a compaction may have removed some of the records meanwhile. */
+  private boolean deliver(long first, long last, List<Delivery> deliveries) throws E2dException {
+    records.oldestFirst(
+        first,
+        last,
+        (record, value) -> {
+          deliveries.removeIf(each -> !each.takes(record, value));
+          return !deliveries.isEmpty();
+        });
+    return records.extent().compacted() < first;
+  }
+
+  /** A round of one listener, whose failure does not concern the others. */
+  private record Delivery(RecordListener listener, Round round) {
+    boolean takes(KeyRecord record, Value value) {
+      try {
+        listener.take(record, value);
+        return true;
+      } catch (E2dException e) {
+        LOG.debug("a listener has not taken a record: {}", KeyNames.hide(e.getMessage()));
+        return false;
+      }
+    }
+
+    boolean ends() {
+      try {
+        listener.end(round);
+        return true;
+      } catch (E2dException e) {
+        LOG.debug("a listener has not ended its round: {}", KeyNames.hide(e.getMessage()));
+        return false;
+      }
+    }
+  }
+}
