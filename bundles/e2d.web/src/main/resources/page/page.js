@@ -1,10 +1,12 @@
 // Keeps the connection to the node, and hands what it sends to the parts of the page.
 
 import { showBackups, showCalendar } from "./backups.js";
+import { showDeletions } from "./deletions.js";
 import { age, bar, byId, command, el, list, refreshAges, render, table, terms } from "./dom.js";
 import { count, dateTime, day, duration, now, sentence, setNodeTime } from "./format.js";
 import { showMembers } from "./members.js";
 import { showHistory } from "./timeline.js";
+import { refreshUsage } from "./usage.js";
 
 const SILENCE_MILLIS = 4000;
 const RETRY_MILLIS = 1000;
@@ -120,6 +122,7 @@ function show(overview) {
   showProgress(details.nodes);
   showMembers(details);
   showPlan(details.plan);
+  showDeletions(overview.deletions);
   showStandby(details.standby);
   showBackups(details, overview.dataDir);
   showCertificates(details.nodes);
@@ -183,6 +186,7 @@ function tick() {
     explainSilence();
   } else {
     refreshAges();
+    refreshUsage();
     loadHistory();
   }
 }

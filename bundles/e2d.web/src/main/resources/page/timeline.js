@@ -83,6 +83,7 @@ function lanes(events, points, range) {
     lane("Healings", number(within("healing")), ticks("healing"), range),
     lane("Decisions", number(within("decision")), ticks("decision"), range),
     lane("Orders", number(within("order")), ticks("order"), range),
+    lane("Deletions", number(within("deletion")), ticks("deletion"), range),
     lane("Backups", number(within("backup")), ticks("backup"), range),
   ];
 }

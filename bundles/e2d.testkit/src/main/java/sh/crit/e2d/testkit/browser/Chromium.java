@@ -107,6 +107,10 @@ public final class Chromium implements AutoCloseable {
     return driver.findElement(By.cssSelector(selector));
   }
 
+  public void scrollTo(String selector) {
+    driver.executeScript("document.querySelector(arguments[0]).scrollIntoView()", selector);
+  }
+
   /** The visible text of an element; empty if there is none. */
   public String text(String selector) {
     return (String)
@@ -147,20 +151,31 @@ public final class Chromium implements AutoCloseable {
 
   /** Saves the page from its top to the end of an element, as PNG. */
   public void screenshot(String last, Path file) throws IOException {
-    Object height =
-        driver.executeScript(
-            "return Math.ceil(document.querySelector(arguments[0]).getBoundingClientRect().bottom + scrollY) + 8",
-            last);
+    screenshot("html", last, file);
+  }
+
+  /** Saves the page from one element to the end of another, as PNG. */
+  public void screenshot(String first, String last, Path file) throws IOException {
+    long top =
+        (Long)
+            driver.executeScript(
+                "return Math.max(0, Math.floor(document.querySelector(arguments[0]).getBoundingClientRect().top + scrollY) - 8)",
+                first);
+    long bottom =
+        (Long)
+            driver.executeScript(
+                "return Math.ceil(document.querySelector(arguments[0]).getBoundingClientRect().bottom + scrollY) + 8",
+                last);
     Map<String, Object> clip =
         Map.of(
             "x",
             0,
             "y",
-            0,
+            top,
             "width",
             driver.executeScript("return innerWidth"),
             "height",
-            height,
+            bottom - top,
             "scale",
             1);
     Object png =

@@ -24,7 +24,7 @@ final class EventStream {
   private EventStream() {}
 
   /** Blocks until the stream ends. */
-  static void serve(HttpExchange exchange, Viewers viewers) throws IOException {
+  static void serve(HttpExchange exchange, Viewers viewers, NameFilter names) throws IOException {
     String type = "text/event-stream; charset=utf-8";
     if (exchange.getRequestMethod().equals("HEAD")) {
       new Answer(Answer.OK, type, "").send(exchange);
@@ -38,7 +38,7 @@ final class EventStream {
         // Otherwise nginx holds events back.
         exchange.getResponseHeaders().set("X-Accel-Buffering", "no");
         exchange.sendResponseHeaders(Answer.OK, 0);
-        write(exchange.getResponseBody(), viewers);
+        write(exchange.getResponseBody(), viewers, names);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } finally {
@@ -48,7 +48,7 @@ final class EventStream {
   }
 
   /** JSON has no line ends within its strings, so no text can end an event or begin one. */
-  private static void write(OutputStream out, Viewers viewers)
+  private static void write(OutputStream out, Viewers viewers, NameFilter names)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + LIFE.toNanos();
     String shown = "";
@@ -57,7 +57,9 @@ final class EventStream {
       Optional<String> next = viewers.next(shown, HEARTBEAT);
       shown = next.orElse(shown);
       String time = "event: time\ndata: " + System.currentTimeMillis() + "\n\n";
-      out.write((time + next.map(json -> "data: " + json + "\n\n").orElse("")).getBytes(UTF_8));
+      out.write(
+          (time + next.map(json -> "data: " + names.apply(json) + "\n\n").orElse(""))
+              .getBytes(UTF_8));
       out.flush();
     }
   }

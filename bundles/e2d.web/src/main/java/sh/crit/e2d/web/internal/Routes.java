@@ -4,6 +4,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,14 +19,21 @@ final class Routes {
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
           + " form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
+  private static final List<String> DATA = List.of("/events", "/history", "/usage");
+
   private final Answers answers;
   private final Monitor monitor;
   private final PageAccess access;
+  private final UsageAnswers usage;
+  private final NameFilter names;
 
-  Routes(Answers answers, Monitor monitor, PageAccess access) {
+  Routes(
+      Answers answers, Monitor monitor, PageAccess access, UsageAnswers usage, NameFilter names) {
     this.answers = answers;
     this.monitor = monitor;
     this.access = access;
+    this.usage = usage;
+    this.names = names;
   }
 
   /**
@@ -50,7 +58,7 @@ final class Routes {
   private void route(HttpExchange exchange, String path, boolean open) throws IOException {
     boolean monitoring = Answers.paths().contains(path);
     Optional<Answer> file = PageFiles.at(path);
-    if (!monitoring && file.isEmpty() && !path.equals("/events") && !path.equals("/history")) {
+    if (!monitoring && file.isEmpty() && !DATA.contains(path)) {
       Answer.text(404, "the available paths are /, " + String.join(", ", Answers.paths()))
           .send(exchange);
       return;
@@ -64,9 +72,13 @@ final class Routes {
     if (refusal.isPresent()) {
       refusal.get().send(exchange);
     } else if (monitoring) {
-      answers.of(path).send(exchange);
+      names.apply(answers.of(path)).send(exchange);
     } else if (path.equals("/events")) {
-      EventStream.serve(exchange, monitor.viewers());
+      EventStream.serve(exchange, monitor.viewers(), names);
+    } else if (path.equals("/usage")) {
+      usage
+          .of(Objects.toString(exchange.getRequestURI().getRawQuery(), ""))
+          .sendCompressed(exchange);
     } else {
       file.orElseGet(this::history).sendCompressed(exchange);
     }
@@ -75,7 +87,7 @@ final class Routes {
   private Answer history() {
     return monitor
         .history()
-        .map(json -> new Answer(Answer.OK, Answer.JSON, json))
+        .map(json -> new Answer(Answer.OK, Answer.JSON, names.apply(json)))
         .orElseGet(
             () -> Answer.text(Answer.UNAVAILABLE, "the disk of the history does not answer"));
   }

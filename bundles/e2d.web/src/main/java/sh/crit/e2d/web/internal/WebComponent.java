@@ -18,6 +18,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.DeliveryView;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.PageView;
 import sh.crit.e2d.api.service.Snapshots;
@@ -51,6 +53,12 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
 
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile EtcdStatistics statistics;
+
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile KeyUsage usage;
+
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile MassDeletions deletions;
 
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile Gossip gossip;
@@ -102,6 +110,16 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   @Override
   public Optional<EtcdStatistics> statistics() {
     return Optional.ofNullable(statistics);
+  }
+
+  @Override
+  public Optional<KeyUsage> usage() {
+    return Optional.ofNullable(usage);
+  }
+
+  @Override
+  public Optional<MassDeletions> deletions() {
+    return Optional.ofNullable(deletions);
   }
 
   @Override

@@ -67,8 +67,15 @@ final class WebService implements Monitoring, AutoCloseable {
                 receivers(config),
                 Duration.ofMillis(config.alertAfterMillis())),
             clock);
+    NameFilter names = new NameFilter(config.keyNames());
     addServers(
-        config, new Routes(new Answers(sources, version, CACHED), monitor, new PageAccess(tokens)));
+        config,
+        new Routes(
+            new Answers(sources, version, CACHED),
+            monitor,
+            new PageAccess(tokens),
+            new UsageAnswers(sources, names),
+            names));
     monitor.start();
     servers().forEach(WebServer::start);
   }

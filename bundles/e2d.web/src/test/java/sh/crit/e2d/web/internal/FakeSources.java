@@ -19,6 +19,10 @@ import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
@@ -42,6 +46,8 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   public final AtomicInteger healthAsked = new AtomicInteger();
   public final AtomicInteger statusAsked = new AtomicInteger();
   public final FakeStore store = new FakeStore();
+  final FakeUsage usage = new FakeUsage();
+  public volatile List<MassDeletionView> deletions = List.of();
   public volatile boolean there = true;
   public volatile List<Ailment> ailments = List.of();
   public volatile Vitals vitals = Vitals.NONE;
@@ -106,6 +112,16 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   }
 
   @Override
+  public Optional<KeyUsage> usage() {
+    return Optional.of(usage);
+  }
+
+  @Override
+  public Optional<MassDeletions> deletions() {
+    return Optional.of(() -> deletions);
+  }
+
+  @Override
   public Optional<Gossip> gossip() {
     return gossip;
   }
@@ -142,7 +158,11 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   @Override
   public List<String> metrics(String endpoint, List<String> prefixes, Duration silence) {
     return prefixes.stream()
-        .flatMap(name -> Stream.of(name + "{le=\"0.002\"} 10", name + "{le=\"+Inf\"} 10"))
+        .flatMap(
+            name ->
+                name.endsWith("_bucket")
+                    ? Stream.of(name + "{le=\"0.002\"} 10", name + "{le=\"+Inf\"} 10")
+                    : Stream.of(name + " 7"))
         .toList();
   }
 
@@ -210,6 +230,22 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   @Override
   public Vitals vitals() {
     return vitals;
+  }
+
+  void deleteNamespace(String name) {
+    deletions =
+        List.of(
+            new MassDeletionView(
+                MassDeletionView.NAMESPACE,
+                name,
+                1204,
+                started,
+                started,
+                5,
+                8,
+                true,
+                "keys of " + KeyNames.quote(name) + " were deleted",
+                "e2d undelete --namespace " + name));
   }
 
   /** Gives n1 a slow disk, all figures, and a healing in its past. */

@@ -111,6 +111,52 @@ class StatusPageTest {
     assertEquals(List.of(), browser.errors());
   }
 
+  private void lookAtTheKeys() {
+    sources.deleteNamespace("<img/src=x>");
+    browser.scrollTo("#usage-section");
+    browser.awaitText("#treemap", "shops");
+    browser.awaitText("#deletions", "1,204 keys of the namespace «<img/src=x>»");
+  }
+
+  @Test
+  void mouseAndKeyboardDescendIntoTheDatabaseWhoseKeysStayText() {
+    assertEquals(List.of(), sources.usage.asked, "nothing is counted before somebody looks");
+    lookAtTheKeys();
+    assertEquals("e2d undelete --namespace <img/src=x>", browser.text("#deletions code"));
+    assertTrue(browser.text("#busiest").contains("12.5"));
+    assertEquals(
+        List.of(50L, 30L, 15L, 5L),
+        browser.driver.executeScript(
+            "const area = e => e.offsetWidth * e.offsetHeight;"
+                + " return [...document.querySelectorAll('.tile')].map(e => Math.round(100 * area(e) / area(e.parentNode)))"));
+
+    browser.element(".tile:nth-child(2)").click();
+    browser.awaitText("#crumbs", FakeUsage.ODD);
+    browser.awaitText("#usage-total", "100 keys");
+    new Actions(browser.driver).sendKeys(Keys.TAB, Keys.ENTER).perform();
+    browser.awaitText("#usage-total", "100 keys");
+    assertTrue(sources.usage.asked.contains(FakeUsage.ODD + "shops/"));
+
+    new Actions(browser.driver).sendKeys(Keys.ESCAPE, Keys.ESCAPE).perform();
+    assertEquals("All keys", browser.text("#crumbs"));
+    assertTrue(browser.text(".tile:focus").startsWith(FakeUsage.ODD));
+    assertEquals(List.of(), browser.errors());
+  }
+
+  @Test
+  void anOpenPageLosesTheNamesWhenTheyAreHidden() throws IOException {
+    lookAtTheKeys();
+    service.close();
+    service =
+        WebConfigs.start(
+            Map.of("port", config.get("port"), "keyNames", false), dir, sources, Optional.empty());
+    browser.element(".tile").click();
+
+    browser.awaitText("#usage-total", "Names are hidden");
+    browser.awaitText("#deletions", "namespace «hidden»");
+    assertFalse(browser.driver.getPageSource().contains("shop"));
+  }
+
   @Test
   void thePolicyForbidsMarkupFromScripts() {
     assertEquals(
@@ -123,7 +169,8 @@ class StatusPageTest {
   void membersShowTheirRoleLagAndFigures() {
     String leader = browser.awaitText("[data-role=leader]", "1.98 ms");
 
-    for (String words : List.of("n1", "serves", "3.5.30", "4 KiB of 1 MiB", "3 KiB")) {
+    for (String words :
+        List.of("n1", "serves", "3.5.30", "4 KiB of 1 MiB", "3 KiB", "7, 7 behind")) {
       assertTrue(leader.contains(words), words + " in " + leader);
     }
     assertTrue(browser.text("#members").contains("2 revisions behind"), browser.text("#members"));
@@ -176,6 +223,7 @@ class StatusPageTest {
 
   @Test
   void theKeyboardReachesEverything() {
+    lookAtTheKeys();
     String controls =
         "[...document.querySelectorAll('a, button, input, select, summary')].filter(each => each.checkVisibility())";
     Set<Object> all =
@@ -208,6 +256,7 @@ class StatusPageTest {
 
   @Test
   void axeFindsNothingInLightOrDarkOrOnAPhone() throws IOException {
+    lookAtTheKeys();
     browser.element("summary").click();
     assertEquals(List.of(), browser.accessibilityViolations());
 

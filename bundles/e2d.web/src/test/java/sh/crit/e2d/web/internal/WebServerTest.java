@@ -58,7 +58,14 @@ class WebServerTest {
             InstantSource.system());
     monitor.start();
     PageAccess access = new PageAccess(new PageTokens(Optional::empty, "", InstantSource.system()));
-    Routes routes = new Routes(new Answers(sources, "1.2.3", cached), monitor, access);
+    NameFilter names = new NameFilter(true);
+    Routes routes =
+        new Routes(
+            new Answers(sources, "1.2.3", cached),
+            monitor,
+            access,
+            new UsageAnswers(sources, names),
+            names);
     server =
         new WebServer(
             "listen.web",

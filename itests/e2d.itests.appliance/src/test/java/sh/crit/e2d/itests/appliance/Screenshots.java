@@ -1,11 +1,16 @@
 package sh.crit.e2d.itests.appliance;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.testkit.browser.Chromium;
@@ -60,6 +65,8 @@ class Screenshots {
       browser.awaitText("#backups", "passed");
       browser.awaitText("#sentence", "Fine");
       browser.screenshot("#timeline-section", images.resolve("healthy.png"));
+      browser.scrollTo("#usage-section");
+      browser.awaitText("#usage-total", "counted");
       // The picture shows the data directory of the packages instead of this temporary one.
       browser.driver.executeScript(
           "const code = document.getElementById('copy-unpack').previousSibling;"
@@ -79,6 +86,34 @@ class Screenshots {
       browser.emulate("screen", "dark");
       browser.awaitText("#headline", "recover");
       browser.screenshot("#plan-section", images.resolve("recovering.png"));
+    }
+  }
+
+  @Test
+  void whatFillsTheDatabase() throws IOException, GeneralSecurityException {
+    try (Node node =
+            new Node(dir.resolve("node"), "127.0.0.1", Ports.free(List.of("127.0.0.1")), "");
+        GrpcClient client = new GrpcClient(node, Optional.empty());
+        Chromium browser = new Chromium(dir.resolve("browser"))) {
+      node.run();
+      node.awaitServing(1);
+      KubernetesLoad load = new KubernetesLoad(client);
+      load.create();
+      await()
+          .pollInterval(Duration.ofMillis(500))
+          .during(Duration.ofSeconds(75))
+          .atMost(Node.PATIENCE)
+          .untilAsserted(load::round);
+      load.deleteNamespace("shop");
+      browser.emulate("screen", "light");
+      browser.driver.get(StatusPageIT.address(node, "url"));
+      browser.awaitText("#deletions .degraded", "shop");
+      browser.scrollTo("#usage-section");
+      browser.awaitText("#treemap", "pods");
+      browser.screenshot(
+          "#usage-section",
+          "#deletions-section",
+          Distribution.sources().resolve("docs/images/inside.png"));
     }
   }
 

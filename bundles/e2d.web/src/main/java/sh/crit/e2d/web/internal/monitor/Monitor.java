@@ -187,6 +187,7 @@ public final class Monitor implements AutoCloseable {
                   headline,
                   since.toEpochMilli(),
                   changes(),
+                  sources.deletions().map(Overview.Deletion::latest).orElse(List.of()),
                   details.orElse(null))));
     }
     Duration unwatched = isUnsettled() || alerter.isPending() ? UNSETTLED : AT_REST;

@@ -6,6 +6,9 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
@@ -26,7 +29,29 @@ record Overview(
     Headline headline,
     long since,
     String history,
+    List<Deletion> deletions,
     Details details) {
+  /** A {@link MassDeletionView} whose name and command are quoted, so that they can be hidden. */
+  record Deletion(
+      String scope, String name, long keys, String from, String to, boolean ended, String command) {
+    private static final int SHOWN = 10;
+
+    static List<Deletion> latest(MassDeletions all) {
+      return all.recent().stream().limit(SHOWN).map(Deletion::of).toList();
+    }
+
+    private static Deletion of(MassDeletionView view) {
+      return new Deletion(
+          view.scope(),
+          KeyNames.quote(view.name()),
+          view.keys(),
+          view.from(),
+          view.to(),
+          view.ended(),
+          view.command().isEmpty() ? "" : KeyNames.quote(view.command()));
+    }
+  }
+
   /**
    * @param etcdProgram the version that this node would start
    * @param upgrade the one that is due; empty for none

@@ -2,6 +2,8 @@ package sh.crit.e2d.web.internal.monitor;
 
 import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
@@ -18,6 +20,10 @@ public interface Sources {
   Optional<EtcdCluster> cluster();
 
   Optional<EtcdStatistics> statistics();
+
+  Optional<KeyUsage> usage();
+
+  Optional<MassDeletions> deletions();
 
   Optional<Gossip> gossip();
 

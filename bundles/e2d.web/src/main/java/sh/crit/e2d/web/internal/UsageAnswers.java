@@ -1,0 +1,171 @@
+package sh.crit.e2d.web.internal;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.UsageView;
+import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.web.internal.history.TimelineEvent;
+import sh.crit.e2d.web.internal.monitor.Sources;
+
+/**
+ * Tells the page what fills the database. Any thread.
+ *
+ * <p>The page asks for a prefix by a random ID from an earlier answer. So a visitor can neither
+ * make up prefixes to be counted, nor try out hidden names. {@link KeyUsage#recent} limits the
+ * counting.
+ */
+final class UsageAnswers {
+  private static final int MOST_IDS = 2048;
+  private static final int LONGEST_PREFIX = 500;
+
+  private final Sources sources;
+  private final NameFilter names;
+
+  /** Requests that wait for a count must not use up the threads of health and metrics. */
+  private final Semaphore askers = new Semaphore(2);
+
+  /** The IDs of prefixes, the least recently used first. */
+  private final Map<String, String> ids = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final Map<String, String> prefixes = new HashMap<>();
+
+  /**
+   * A {@link Share} for the page.
+   *
+   * @param id empty if it cannot be opened
+   * @param prefix empty if names are hidden, like resource and namespace
+   * @param growth bytes a second
+   * @param writes in a second
+   */
+  record Part(
+      String id,
+      String prefix,
+      String resource,
+      String namespace,
+      long keys,
+      long live,
+      long old,
+      double growth,
+      double writes) {}
+
+  /** One level of the picture; see {@link UsageView}. */
+  record Level(
+      boolean named,
+      String time,
+      long watchedSeconds,
+      Part total,
+      List<Part> parts,
+      Part rest,
+      List<Part> busiest,
+      List<Part> namespaces) {}
+
+  UsageAnswers(Sources sources, NameFilter names) {
+    this.sources = sources;
+    this.names = names;
+  }
+
+  /**
+   * Returns a level, or a notice of why there is none yet.
+   *
+   * @param id that of a part; empty for all keys
+   */
+  Answer of(String id) {
+    Optional<String> prefix = prefixOf(id);
+    Optional<KeyUsage> usage = sources.usage();
+    if (prefix.isEmpty()) {
+      return Answer.text(404, "no part of the database has this ID");
+    }
+    if (usage.isEmpty()) {
+      return notice("The bundle e2d.keyspace, which counts the keys, is not active.");
+    }
+    if (isSick()) {
+      return notice(
+          "This member is sick, so the page does not count its keys. Use the page of another node, or e2d usage.");
+    }
+    if (!askers.tryAcquire()) {
+      return notice("Counting the keys…");
+    }
+    try {
+      return Answer.json(true, level(usage.get().recent(prefix.get())));
+    } catch (E2dException e) {
+      return notice(
+          e.code() == ErrorCode.REFUSED_FOR_NOW
+              ? "Waiting to count the keys. The node rests between counts, to spare its etcd."
+              : "The keys cannot be counted: "
+                  + (names.shown() ? e.getMessage() : "e2d usage tells why")
+                  + ".");
+    } finally {
+      askers.release();
+    }
+  }
+
+  private boolean isSick() {
+    return sources
+        .appliance()
+        .map(Appliance::localStatus)
+        .flatMap(StatusView::ownAilment)
+        .filter(own -> own.cause().impairs())
+        .isPresent();
+  }
+
+  private static Answer notice(String sentence) {
+    return Answer.json(true, Map.of("notice", sentence));
+  }
+
+  private Level level(UsageView view) {
+    return new Level(
+        names.shown(),
+        view.time(),
+        view.watchedSeconds(),
+        part(view.total()),
+        parts(view.parts()),
+        part(view.rest()),
+        parts(view.busiestParts()),
+        names.shown() ? parts(view.namespaces()) : List.of());
+  }
+
+  private List<Part> parts(List<Share> shares) {
+    return shares.stream().map(this::part).toList();
+  }
+
+  private Part part(Share share) {
+    String prefix = share.prefix();
+    return new Part(
+        prefix.endsWith("/") && prefix.length() <= LONGEST_PREFIX ? idOf(prefix) : "",
+        name(prefix),
+        name(share.resource()),
+        name(share.namespace()),
+        share.keys(),
+        share.liveBytes(),
+        share.oldBytes(),
+        share.growthBytesPerSecond(),
+        share.writesPerSecond());
+  }
+
+  private String name(String name) {
+    return names.shown() ? TimelineEvent.cut(name) : "";
+  }
+
+  private synchronized String idOf(String prefix) {
+    String id = ids.computeIfAbsent(prefix, any -> UUID.randomUUID().toString());
+    prefixes.put(id, prefix);
+    if (ids.size() > MOST_IDS) {
+      prefixes.remove(ids.remove(ids.keySet().iterator().next()));
+    }
+    return id;
+  }
+
+  private synchronized Optional<String> prefixOf(String id) {
+    return id.isEmpty() ? Optional.of("") : Optional.ofNullable(prefixes.get(id));
+  }
+}
