@@ -102,7 +102,7 @@ public final class Chains {
     return Optional.of(walk(walk, listed.subList(begun, listed.size())));
   }
 
-  private static boolean belongsTo(Entry base, Chunk chunk) {
+  static boolean belongsTo(Entry base, Chunk chunk) {
     return (chunk.sealed() || base.seal().isEmpty())
         && chunk.head().clusterId() == base.origin().clusterId();
   }

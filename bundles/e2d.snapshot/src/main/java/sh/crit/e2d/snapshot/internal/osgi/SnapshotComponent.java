@@ -38,6 +38,7 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.vitals.DataComparison;
 
@@ -153,6 +154,7 @@ public final class SnapshotComponent {
         List.of(
             context.registerService(Snapshots.class, node.service(), null),
             context.registerService(Replication.class, node.replication(), null),
+            context.registerService(StoredHistory.class, node.history(), null),
             context.registerService(Backups.class, node.offers(), null),
             context.registerService(WarningSource.class, node::warnings, null));
   }

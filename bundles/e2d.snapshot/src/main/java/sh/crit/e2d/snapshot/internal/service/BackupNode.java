@@ -38,6 +38,7 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
 import sh.crit.e2d.spi.vitals.DataComparison;
 
 /** Creates and connects the parts that make backups on this node, and runs their schedules. */
@@ -64,6 +65,7 @@ public final class BackupNode {
   private final SnapshotService service;
   private final BackupOffers offers;
   private final Replication replication;
+  private final StoredHistory history;
   private final MajorityCheck majority;
   private final BackupRepair repair;
   private final AtomicReference<DataComparison> comparison = new AtomicReference<>();
@@ -128,6 +130,7 @@ public final class BackupNode {
     leader = new LeaderBackups(settings, service, member, recorder);
     repair = repair();
     replication = new StandbyStores(settings, stores, chunks, offers, recorder, timing);
+    history = new HistoryReader(known, chunks, chains, replication);
   }
 
   private SnapshotService.Tools tools(
@@ -259,6 +262,10 @@ public final class BackupNode {
 
   public BackupOffers offers() {
     return offers;
+  }
+
+  public StoredHistory history() {
+    return history;
   }
 
   public Replication replication() {

@@ -1,0 +1,151 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.service.ChangesView;
+import sh.crit.e2d.api.service.ChangesView.Kind;
+import sh.crit.e2d.api.service.ChangesView.Moment;
+import sh.crit.e2d.keyspace.internal.keys.KeySelection;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** Counts all changes of an answer, and keeps as many as the heap can spare. */
+final class ChangeList {
+  private static final int MOST_ROWS = 5000;
+  private static final long MOST_BYTES = 1 << 20;
+  private static final Pattern UNPRINTABLE =
+      Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}\\x{fffd}&&[^\\n\\r\\t]]");
+
+  private final int limit;
+  private final Deque<Row> rows = new ArrayDeque<>();
+  private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
+  private long bytes;
+  private long omitted;
+
+  /**
+   * A change whose time has not been looked up yet.
+   *
+   * @param revision 0 if unknown
+   */
+  record Row(
+      Kind kind,
+      Bytes key,
+      long revision,
+      int size,
+      long lease,
+      Optional<Bytes> value,
+      Optional<Bytes> previous) {
+    long bytes() {
+      return (long) key.size()
+          + value.map(Bytes::size).orElse(0)
+          + previous.map(Bytes::size).orElse(0);
+    }
+  }
+
+  ChangeList(int limit) {
+    this.limit = limit;
+  }
+
+  /** Adds a row, in place of the first ones if the list is full. */
+  void addKeepingLast(Row row) {
+    add(row);
+    while (overflows()) {
+      omit(rows.removeFirst());
+    }
+  }
+
+  /** Adds a row, unless the list has been full. */
+  void addKeepingFirst(Row row) {
+    add(row);
+    if (isFull() || overflows()) {
+      omit(rows.removeLast());
+    }
+  }
+
+  boolean isFull() {
+    return omitted > 0;
+  }
+
+  private void add(Row row) {
+    counts.merge(row.kind(), 1L, Long::sum);
+    rows.add(row);
+    bytes += row.bytes();
+  }
+
+  private boolean overflows() {
+    return rows.size() > Math.min(limit, MOST_ROWS) || (bytes > MOST_BYTES && rows.size() > 1);
+  }
+
+  private void omit(Row row) {
+    bytes -= row.bytes();
+    omitted++;
+  }
+
+  ChangesView view(PastReading past, KeySelection keys, long from, long to, List<Past.Gap> gaps)
+      throws E2dException {
+    RevisionTimes times = past.times();
+    // In the order of revisions, each chunk is read once.
+    Map<Long, Moment> moments = new HashMap<>();
+    for (long revision :
+        LongStream.concat(LongStream.of(from, to), rows.stream().mapToLong(Row::revision))
+            .filter(known -> known > 0)
+            .sorted()
+            .distinct()
+            .toArray()) {
+      moments.put(revision, times.moment(revision));
+    }
+    List<ChangesView.Gap> timedGaps = new ArrayList<>();
+    for (Past.Gap gap : gaps) {
+      timedGaps.add(
+          new ChangesView.Gap(times.moment(gap.after()), times.moment(gap.upTo()), gap.reason()));
+    }
+    if (isFull() && rows.size() < limit) {
+      past.sources()
+          .note(
+              "an answer holds at most %s changes, and %s MiB of keys and values"
+                  .formatted(MOST_ROWS, MOST_BYTES >> 20));
+    }
+    return new ChangesView(
+        keys.description(),
+        moments.get(from),
+        moments.get(to),
+        counts.getOrDefault(Kind.CREATED, 0L),
+        counts.getOrDefault(Kind.CHANGED, 0L),
+        counts.getOrDefault(Kind.DELETED, 0L),
+        rows.stream().map(row -> change(row, moments)).toList(),
+        omitted,
+        timedGaps,
+        past.notes());
+  }
+
+  private static ChangesView.KeyChange change(Row row, Map<Long, Moment> moments) {
+    return new ChangesView.KeyChange(
+        row.kind(),
+        KeyText.of(row.key()),
+        Optional.ofNullable(moments.get(row.revision())),
+        row.size(),
+        row.lease() == 0 ? "" : HexId.format(row.lease()),
+        row.value().map(ChangeList::value),
+        row.previous().map(ChangeList::value));
+  }
+
+  private static ChangesView.Value value(Bytes value) {
+    byte[] content = value.toArray();
+    String text = new String(content, StandardCharsets.UTF_8);
+    return UNPRINTABLE.matcher(text).find()
+        ? new ChangesView.Value(true, Base64.getEncoder().encodeToString(content))
+        : new ChangesView.Value(false, text);
+  }
+}

@@ -1,0 +1,127 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.past.Past.Gap;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
+import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
+
+/**
+ * Passes on the changes between two revisions, once. Each stretch comes from the cheapest source
+ * that has it: the member's file, the recorded changes, or etcd's history within the next backup.
+ */
+final class ChangeWalk {
+  /** Beyond the newest backup that is needed, older ones are only unpacked within this total. */
+  private static final long MOST_UNPACKED = 2L << 30;
+
+  private static final String COMPACTED =
+      "etcd has compacted them, and they could not be read from a store";
+
+  private final PastSources sources;
+  private final Predicate<Bytes> keys;
+  private final Past.Receiver receiver;
+  private final Deque<Gap> gaps = new ArrayDeque<>();
+  private long at;
+
+  ChangeWalk(PastSources sources, Predicate<Bytes> keys, Past.Receiver receiver) {
+    this.sources = sources;
+    this.keys = keys;
+    this.receiver = receiver;
+  }
+
+  List<Gap> between(long after, long upTo) throws E2dException {
+    at = after;
+    while (at < upTo) {
+      long end = Math.min(upTo, sources.compacted());
+      if (at >= end) {
+        read(sources.node().member(), upTo, "etcd compacted them while they were read; ask again");
+      } else {
+        at = sources.replay(keys, at, end, receiver);
+        if (at < end) {
+          unrecorded(end);
+        }
+      }
+    }
+    return List.copyOf(gaps);
+  }
+
+  /** Goes on to the next backup or recorded change. */
+  private void unrecorded(long end) throws E2dException {
+    List<FullBackup> backups = sources.backups();
+    int next = (int) backups.stream().filter(backup -> backup.revision() <= at).count();
+    long recorded =
+        sources.recorded().stream()
+            .mapToLong(Stretch::after)
+            .filter(after -> after > at)
+            .reduce(end, Math::min);
+    if (next == backups.size()) {
+      remains(recorded, COMPACTED);
+      return;
+    }
+    FullBackup backup = backups.get(next);
+    long stop = Math.min(recorded, backup.revision());
+    if (next > 0 && backups.get(next - 1).timeline() != backup.timeline()) {
+      remains(stop, "the cluster was restored or recovered, which may have undone earlier changes");
+    } else if (!isAffordable(backups.subList(next, backups.size()), end)) {
+      remains(
+          stop, "too many full backups would have to be read; ask for an earlier end with --to");
+    } else {
+      Optional<DatabaseRecords> file = sources.unpack(backup);
+      if (file.isPresent()) {
+        read(file.get(), stop, COMPACTED);
+      } else {
+        remains(stop, COMPACTED);
+      }
+    }
+  }
+
+  /** Whether the first of these backups may be unpacked, as the later ones matter more. */
+  private boolean isAffordable(List<FullBackup> backups, long end) throws E2dException {
+    long later = 0;
+    for (int i = 1; i < backups.size(); i++) {
+      if (sources.reach(backups.get(i - 1).revision()) < Math.min(end, backups.get(i).revision())) {
+        later += backups.get(i).bytes();
+      }
+    }
+    return later == 0 || later + backups.get(0).bytes() <= MOST_UNPACKED;
+  }
+
+  /** A compaction leaves the last change of each key that still exists. */
+  private void remains(long upTo, String reason) throws E2dException {
+    if (sources.follows()) {
+      skip(upTo, reason);
+    } else {
+      read(sources.node().member(), upTo, reason);
+    }
+  }
+
+  /** Passes on what a file has. What it has compacted becomes a gap with that reason. */
+  private void read(DatabaseRecords file, long upTo, String reason) throws E2dException {
+    file.oldestFirst(
+        at + 1,
+        upTo,
+        (record, value) -> {
+          if (keys.test(record.key())) {
+            receiver.change(record.revision(), PastSources.change(record, value));
+          }
+          return true;
+        });
+    skip(Math.min(upTo, file.extent().compacted()), reason);
+    at = upTo;
+  }
+
+  private void skip(long upTo, String reason) {
+    if (upTo > at) {
+      boolean joins =
+          !gaps.isEmpty() && gaps.getLast().upTo() == at && gaps.getLast().reason().equals(reason);
+      gaps.add(new Gap(joins ? gaps.removeLast().after() : at, upTo, reason));
+      at = upTo;
+    }
+  }
+}

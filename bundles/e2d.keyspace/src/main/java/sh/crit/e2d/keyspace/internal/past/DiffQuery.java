@@ -1,0 +1,181 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.ChangesView;
+import sh.crit.e2d.api.service.ChangesView.Kind;
+import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.keyspace.internal.keys.KeySelection;
+import sh.crit.e2d.keyspace.internal.past.KeyState.Key;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
+
+/**
+ * Lists the keys whose value or lease differs between two states, once. If all changes between them
+ * are at hand, only the keys that they touch are compared. Otherwise both states are read.
+ */
+final class DiffQuery {
+  private static final int FILTER_BITS = 1 << 23;
+
+  private final PastReading past;
+  private final KeyHistory.Question question;
+  private final KeySelection keys;
+  private final ChangeList list;
+
+  private interface Values {
+    Bytes of(Key key) throws E2dException;
+  }
+
+  DiffQuery(PastReading past, KeyHistory.Question question) throws E2dException {
+    this.past = past;
+    this.question = question;
+    boolean all =
+        question.all()
+            || (question.key() + question.prefix() + question.namespace() + question.resource())
+                .isEmpty();
+    keys =
+        KeySelection.parse(
+            question.key(), question.prefix(), question.namespace(), question.resource(), all);
+    list = new ChangeList(question.limit());
+  }
+
+  ChangesView answer() throws E2dException {
+    long from = past.revision(question.from());
+    long to = question.to().isEmpty() ? past.latest() : past.revision(question.to());
+    HistoryQuery.requireOrder(from, to);
+    if (hasAllChanges(from, to) && compareTouched(from, to)) {
+      return view(from, to);
+    }
+    // The later state comes first, because etcd may compact it while a backup is read.
+    try (KeyState after = state(question.to(), to);
+        KeyState before = state(question.from(), from)) {
+      join(before, after.keys(), after::value, true);
+      past.sources()
+          .note(
+              "not all changes in between are recorded, so two states were compared, and deletions have no times");
+      return view(before.revision(), after.revision());
+    }
+  }
+
+  private boolean hasAllChanges(long from, long to) throws E2dException {
+    PastSources sources = past.sources();
+    long compacted = sources.compacted();
+    if (from >= compacted) {
+      return true;
+    }
+    long base =
+        sources.backups().stream()
+            .mapToLong(StoredHistory.FullBackup::revision)
+            .filter(revision -> revision <= from)
+            .max()
+            .orElse(0);
+    return sources.reach(base) >= Math.min(to, compacted);
+  }
+
+  /** An operator who names a revision gets exactly that one. */
+  private KeyState state(String typed, long revision) throws E2dException {
+    return RevisionTimes.isRevision(typed)
+        ? past.state(keys::matches, revision)
+        : past.stateAtOrBefore(keys::matches, revision);
+  }
+
+  /** Returns false, and lists nothing, if the changes turn out to have a gap. */
+  private boolean compareTouched(long from, long to) throws E2dException {
+    BitSet touched = new BitSet(FILTER_BITS);
+    try (LastChanges after = new LastChanges(past.sources().node().scratch())) {
+      Past.Receiver collector =
+          (revision, change) -> {
+            touched.set(bit(change.key()));
+            after.append(revision, change);
+          };
+      if (!past.changes(keys::matches, from, to, collector).isEmpty()) {
+        return false;
+      }
+      after.sort();
+      if (!touched.isEmpty()) {
+        try (KeyState before =
+            past.state(key -> touched.get(bit(key)) && keys.matches(key), from)) {
+          join(before, after.keys(key -> true), after::value, false);
+        }
+      }
+      return true;
+    }
+  }
+
+  private static int bit(Bytes key) {
+    return Math.floorMod(key.hashCode(), FILTER_BITS);
+  }
+
+  /**
+   * Walks through both sides in the order of their keys.
+   *
+   * @param whole whether a key that the later side lacks is deleted, rather than untouched
+   */
+  private void join(KeyState before, KeyState.Cursor later, Values values, boolean whole)
+      throws E2dException {
+    KeyState.Cursor earlier = before.keys();
+    Optional<Key> old = earlier.next();
+    Optional<Key> next = later.next();
+    while (old.isPresent() || next.isPresent()) {
+      int order = order(old, next);
+      if (order >= 0 && !LastChanges.isDeleted(next.orElseThrow())) {
+        present(order == 0 ? old : Optional.empty(), before, next.orElseThrow(), values);
+      } else if (order == 0 || (order < 0 && whole)) {
+        long revision = order == 0 ? next.orElseThrow().modified() : 0;
+        list.addKeepingFirst(
+            new ChangeList.Row(
+                Kind.DELETED,
+                old.orElseThrow().name(),
+                revision,
+                0,
+                0,
+                Optional.empty(),
+                shown(old, before::value)));
+      }
+      old = order <= 0 ? earlier.next() : old;
+      next = order >= 0 ? later.next() : next;
+    }
+  }
+
+  private static int order(Optional<Key> one, Optional<Key> other) {
+    return one.isPresent() && other.isPresent()
+        ? Arrays.compareUnsigned(one.get().name().toArray(), other.get().name().toArray())
+        : Boolean.compare(one.isEmpty(), other.isEmpty());
+  }
+
+  private void present(Optional<Key> old, KeyState before, Key key, Values values)
+      throws E2dException {
+    boolean same =
+        old.isPresent()
+            && old.get().lease() == key.lease()
+            && old.get().size() == key.size()
+            && before.value(old.get()).equals(values.of(key));
+    if (!same) {
+      list.addKeepingFirst(
+          new ChangeList.Row(
+              old.isPresent() ? Kind.CHANGED : Kind.CREATED,
+              key.name(),
+              key.modified(),
+              key.size(),
+              key.lease(),
+              shown(Optional.of(key), values),
+              shown(old, before::value)));
+    }
+  }
+
+  private Optional<Bytes> shown(Optional<Key> key, Values values) throws E2dException {
+    return key.isPresent() && question.values() && !list.isFull()
+        ? Optional.of(values.of(key.get()))
+        : Optional.empty();
+  }
+
+  private ChangesView view(long from, long to) throws E2dException {
+    if (list.isFull()) {
+      past.sources().note("only the first keys are listed; see others with --limit or --prefix");
+    }
+    return list.view(past, keys, from, to, List.of());
+  }
+}

@@ -1,0 +1,235 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.past.KeyState.Key;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+
+/**
+ * Keeps the last change of each key, in the order of the keys. It is an external merge sort, so its
+ * memory does not depend on their number. Values stay where they were first written.
+ */
+final class LastChanges implements AutoCloseable {
+  private static final int BUFFER_BYTES = 3 << 20;
+  private static final int ENTRY_BYTES = 200;
+  private static final int FAN_IN = 16;
+  private static final int DELETED = -1;
+
+  private final ScratchFile.Directory directory;
+  private final ScratchFile file;
+  private final DataOutputStream out;
+  private final Map<byte[], Placed> buffer = new TreeMap<>(Arrays::compareUnsigned);
+  private final Queue<Run> runs = new ArrayDeque<>();
+  private long buffered;
+  private long appended;
+
+  private record Placed(Position position, Change change) {
+    long bytes() {
+      return ENTRY_BYTES
+          + 2L * change.key().size()
+          + (change instanceof Put put ? put.value().size() : 0);
+    }
+  }
+
+  /** Sorted keys in the file. */
+  private record Run(long start, long keys) {}
+
+  LastChanges(ScratchFile.Directory directory) throws E2dException {
+    this.directory = directory;
+    try {
+      file = directory.unnamed();
+    } catch (IOException e) {
+      throw directory.failure(e);
+    }
+    out = new DataOutputStream(new BufferedOutputStream(file, 64 << 10));
+  }
+
+  static boolean isDeleted(Key key) {
+    return key.size() == DELETED;
+  }
+
+  /** Adds a change that comes after all others of its revision so far. */
+  void append(long revision, Change change) throws E2dException {
+    add(new Position(revision, appended++), change);
+  }
+
+  /** Adds a change, in any order. */
+  void add(Position position, Change change) throws E2dException {
+    byte[] name = change.key().toArray();
+    Placed known = buffer.get(name);
+    if (known != null && position.isBefore(known.position())) {
+      return;
+    }
+    Placed placed = new Placed(position, change);
+    buffer.put(name, placed);
+    buffered += placed.bytes() - (known == null ? 0 : known.bytes());
+    if (buffered >= BUFFER_BYTES) {
+      try {
+        spill();
+      } catch (IOException e) {
+        throw directory.failure(e);
+      }
+    }
+  }
+
+  private void spill() throws IOException {
+    long offset = end();
+    for (Placed placed : buffer.values()) {
+      if (placed.change() instanceof Put put) {
+        put.value().writeTo(out);
+      }
+    }
+    runs.add(new Run(end(), buffer.size()));
+    for (Placed placed : buffer.values()) {
+      Position at = placed.position();
+      if (placed.change() instanceof Put put) {
+        write(
+            new Key(
+                put.key(), put.created(), at.revision(), put.lease(), offset, put.value().size()),
+            at.change());
+        offset += put.value().size();
+      } else {
+        write(new Key(placed.change().key(), 0, at.revision(), 0, 0, DELETED), at.change());
+      }
+    }
+    buffer.clear();
+    buffered = 0;
+  }
+
+  private long end() throws IOException {
+    out.flush();
+    return file.size();
+  }
+
+  private void write(Key key, long change) throws IOException {
+    out.writeInt(key.name().size());
+    key.name().writeTo(out);
+    out.writeLong(key.created());
+    out.writeLong(key.modified());
+    out.writeLong(key.lease());
+    out.writeLong(key.offset());
+    out.writeInt(key.size());
+    out.writeLong(change);
+  }
+
+  /** Ends the adding, so that the keys can be read. */
+  void sort() throws E2dException {
+    try {
+      spill();
+      while (runs.size() > 1) {
+        merge();
+      }
+      out.flush();
+    } catch (IOException e) {
+      throw directory.failure(e);
+    }
+  }
+
+  private void merge() throws IOException {
+    long start = end();
+    Queue<RunReader> heads =
+        new PriorityQueue<>(
+            Comparator.comparing((RunReader run) -> run.name, Arrays::compareUnsigned)
+                .thenComparingLong(run -> -run.key.modified())
+                .thenComparingLong(run -> -run.change));
+    while (heads.size() < FAN_IN && !runs.isEmpty()) {
+      RunReader run = new RunReader(runs.remove());
+      if (run.advance()) {
+        heads.add(run);
+      }
+    }
+    long keys = 0;
+    byte[] last = null;
+    while (!heads.isEmpty()) {
+      RunReader first = heads.remove();
+      if (!Arrays.equals(first.name, last)) {
+        write(first.key, first.change);
+        last = first.name;
+        keys++;
+      }
+      if (first.advance()) {
+        heads.add(first);
+      }
+    }
+    runs.add(new Run(start, keys));
+  }
+
+  /** Reads the keys that pass a test. Deleted ones are tested too. */
+  KeyState.Cursor keys(Predicate<Key> wanted) {
+    RunReader run = new RunReader(runs.element());
+    return () -> {
+      try {
+        while (run.advance()) {
+          if (wanted.test(run.key)) {
+            return Optional.of(run.key);
+          }
+        }
+        return Optional.empty();
+      } catch (IOException e) {
+        throw directory.failure(e);
+      }
+    };
+  }
+
+  Bytes value(Key key) throws E2dException {
+    try {
+      byte[] value = new byte[key.size()];
+      new DataInputStream(file.from(key.offset())).readFully(value);
+      return Bytes.of(value);
+    } catch (IOException e) {
+      throw directory.failure(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    file.close();
+  }
+
+  private final class RunReader {
+    private final DataInputStream in;
+    private long left;
+    private byte[] name;
+    private Key key;
+    private long change;
+
+    RunReader(Run run) {
+      in = new DataInputStream(new BufferedInputStream(file.from(run.start()), 32 << 10));
+      left = run.keys();
+    }
+
+    boolean advance() throws IOException {
+      if (left == 0) {
+        return false;
+      }
+      left--;
+      name = in.readNBytes(in.readInt());
+      key =
+          new Key(
+              Bytes.of(name),
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readInt());
+      change = in.readLong();
+      return true;
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.time.Clock;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** Connects the parts of one reading. */
+record PastReading(PastSources sources, RevisionTimes times) implements Past.Reading {
+
+  static PastReading open(
+      PastSources.Node node, RevisionSamples samples, Clock clock, Consumer<String> progress)
+      throws E2dException {
+    List<RevisionSamples.Sample> own = samples.of(node.clusterId());
+    PastSources sources = new PastSources(node, progress);
+    return new PastReading(sources, new RevisionTimes(sources, own, ZonedDateTime.now(clock)));
+  }
+
+  @Override
+  public long latest() {
+    return sources.latest();
+  }
+
+  @Override
+  public long oldest() throws E2dException {
+    return times.oldest();
+  }
+
+  @Override
+  public long revision(String typed) throws E2dException {
+    return times.revision(typed);
+  }
+
+  @Override
+  public Past.WriteTime time(long revision) throws E2dException {
+    return times.time(revision);
+  }
+
+  @Override
+  public List<Past.Gap> changes(
+      Predicate<Bytes> keys, long after, long upTo, Past.Receiver receiver) throws E2dException {
+    return new ChangeWalk(sources, keys, receiver).between(after, upTo);
+  }
+
+  @Override
+  public KeyState state(Predicate<Bytes> keys, long revision) throws E2dException {
+    return new StateSearch(sources, times, keys).exactly(revision);
+  }
+
+  @Override
+  public KeyState stateAtOrBefore(Predicate<Bytes> keys, long revision) throws E2dException {
+    return new StateSearch(sources, times, keys).atOrBefore(revision);
+  }
+
+  @Override
+  public List<String> notes() {
+    return sources.notes();
+  }
+
+  @Override
+  public void close() {
+    sources.close();
+  }
+}

@@ -1,0 +1,248 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
+import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
+import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
+
+/**
+ * What one reading has open: the member's file, the store once it is needed, and at most one
+ * unpacked backup. A standby's file has other revisions than its primary's store, so the two are
+ * never used together.
+ */
+final class PastSources implements AutoCloseable {
+  private final Node node;
+  private final Consumer<String> progress;
+  private final List<String> notes = new ArrayList<>();
+  private final boolean follows;
+  private final long latest;
+  private Optional<StoredHistory.Reading> store = Optional.empty();
+  private boolean opened;
+  private Optional<Unpacked> unpacked = Optional.empty();
+
+  /**
+   * What the node has at the moment.
+   *
+   * @param clusterId hexadecimal; empty if it is not known
+   * @param followed the primary's store; empty unless this is a standby
+   */
+  record Node(
+      DatabaseRecords member,
+      Optional<StoredHistory> history,
+      String clusterId,
+      String followed,
+      ScratchFile.Directory scratch) {}
+
+  private record Unpacked(FullBackup backup, ScratchFile file) {}
+
+  PastSources(Node node, Consumer<String> progress) throws E2dException {
+    this.node = node;
+    this.progress = progress;
+    follows = !node.followed().isEmpty() && !backups().isEmpty();
+    if (!node.followed().isEmpty() && !follows) {
+      dropStore(
+          "without its primary's store, this standby answers with its own revisions and times");
+    }
+    latest =
+        follows
+            ? LongStream.concat(
+                    backups().stream().mapToLong(FullBackup::revision),
+                    recorded().stream().mapToLong(Stretch::upTo))
+                .max()
+                .orElseThrow()
+            : node.member().extent().revision();
+    if (follows) {
+      note(
+          "this standby has read its primary's store, which lacks the primary's latest changes until they are stored");
+    }
+  }
+
+  Node node() {
+    return node;
+  }
+
+  /** Whether the revisions are those of a primary. */
+  boolean follows() {
+    return follows;
+  }
+
+  long latest() {
+    return latest;
+  }
+
+  /** Returns the first revision whose state the member's file has right now. */
+  long compacted() throws E2dException {
+    return follows ? Long.MAX_VALUE : node.member().extent().compacted();
+  }
+
+  /** Returns the store; empty without backups, or with a note if it cannot be used. */
+  Optional<StoredHistory.Reading> store() throws E2dException {
+    if (!opened && node.history().isPresent()) {
+      opened = true;
+      try {
+        open(node.history().get());
+      } catch (E2dException e) {
+        if (e.code() == ErrorCode.CANCELLED) {
+          throw e;
+        }
+        dropStore("the store cannot be read: " + e.getMessage());
+      }
+    }
+    return store;
+  }
+
+  private void open(StoredHistory history) throws E2dException {
+    if (!node.followed().isEmpty()) {
+      store = Optional.of(history.followed(node.followed()));
+    } else if (node.clusterId().isEmpty()) {
+      note("the store was not read, because this node does not know its cluster yet");
+    } else {
+      store = Optional.of(history.own(HexId.parse(node.clusterId()), compacted()));
+      if (contradictsMember(store.get())) {
+        dropStore(
+            "the store was not read, because its changes differ from this member's; after a recovery, that ends with the next backup");
+      }
+    }
+  }
+
+  /** A cluster that has gone back to older data gets its new timeline only with a backup. */
+  private boolean contradictsMember(StoredHistory.Reading stored) throws E2dException {
+    long shared =
+        Math.min(latest, stored.recorded().stream().mapToLong(Stretch::upTo).max().orElse(0));
+    List<Change> firsts = new ArrayList<>();
+    node.member()
+        .oldestFirst(
+            shared,
+            shared,
+            (record, value) -> {
+              firsts.add(change(record, value));
+              return false;
+            });
+    return shared > compacted()
+        && stored.changes(
+                shared - 1, shared, revision -> firsts.add(revision.changes().iterator().next()))
+            == shared
+        && firsts.stream().distinct().count() > 1;
+  }
+
+  private void dropStore(String why) {
+    store.ifPresent(StoredHistory.Reading::close);
+    store = Optional.empty();
+    note(why);
+  }
+
+  List<FullBackup> backups() throws E2dException {
+    return store().map(StoredHistory.Reading::backups).orElse(List.of());
+  }
+
+  List<Stretch> recorded() throws E2dException {
+    return store().map(StoredHistory.Reading::recorded).orElse(List.of());
+  }
+
+  /** Returns how far the recorded changes lead from a revision. */
+  long reach(long revision) throws E2dException {
+    return recorded().stream()
+        .filter(stretch -> stretch.after() <= revision)
+        .mapToLong(Stretch::upTo)
+        .reduce(revision, Math::max);
+  }
+
+  /** Passes on recorded changes until one is missing, and returns the revision that is reached. */
+  long replay(Predicate<Bytes> keys, long after, long upTo, Past.Receiver receiver)
+      throws E2dException {
+    if (store().isEmpty()) {
+      return after;
+    }
+    return store
+        .orElseThrow()
+        .changes(
+            after,
+            upTo,
+            revision -> {
+              for (Change change : revision.changes()) {
+                if (keys.test(change.key())) {
+                  receiver.change(revision.number(), change);
+                }
+              }
+            });
+  }
+
+  /**
+   * Returns a backup's records, which last until the next call; empty, with a note, if it is bad.
+   */
+  Optional<DatabaseRecords> unpack(FullBackup backup) throws E2dException {
+    if (unpacked.filter(last -> last.backup().equals(backup)).isEmpty()) {
+      discard();
+      progress.accept("reading backup " + backup.id());
+      try {
+        unpacked = Optional.of(new Unpacked(backup, node.scratch().named(backup.bytes())));
+        store().orElseThrow().unpack(backup, unpacked.get().file(), progress);
+      } catch (IOException e) {
+        throw node.scratch().failure(e);
+      } catch (E2dException e) {
+        discard();
+        if (!Set.of(ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.NOT_FOUND, ErrorCode.WRONG_KEY)
+            .contains(e.code())) {
+          throw e;
+        }
+        note(e.getMessage());
+      }
+    }
+    return unpacked.map(last -> node.member().of(last.file().path()));
+  }
+
+  private void discard() {
+    unpacked.ifPresent(last -> last.file().close());
+    unpacked = Optional.empty();
+  }
+
+  static Change change(KeyRecord record, DatabaseRecords.Value value) throws E2dException {
+    return record.deletion()
+        ? new EtcdChanges.Delete(record.key())
+        : new EtcdChanges.Put(
+            record.key(), value.read(), record.lease(), record.created(), record.version());
+  }
+
+  void note(String line) {
+    notes.add(line);
+  }
+
+  List<String> notes() {
+    return Stream.concat(
+            notes.stream(), store.stream().flatMap(stored -> stored.problems().stream()))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the failure of a question that the history cannot answer. The notes may tell why. */
+  E2dException missing(String what) {
+    return new E2dException(
+        ErrorCode.NOT_FOUND,
+        "past.find",
+        "",
+        Stream.concat(Stream.of(what), notes().stream()).collect(Collectors.joining("; ")));
+  }
+
+  @Override
+  public void close() {
+    discard();
+    store.ifPresent(StoredHistory.Reading::close);
+  }
+}

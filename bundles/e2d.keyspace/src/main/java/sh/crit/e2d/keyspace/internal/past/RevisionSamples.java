@@ -1,0 +1,120 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.FileErrors;
+
+/**
+ * Remembers when this node saw its member at which revision, because etcd keeps no times. Older
+ * samples are thinned out. Safe for several threads.
+ */
+final class RevisionSamples {
+  private static final Logger LOG = LoggerFactory.getLogger(RevisionSamples.class);
+  private static final int MOST = 4096;
+  private static final long SAVE_MILLIS = 300_000;
+  private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{13}) (\\d{13})");
+
+  private final Path file;
+  private final Deque<Sample> samples = new ArrayDeque<>();
+  private String cluster = "";
+  private boolean grown;
+  private long saved;
+
+  /**
+   * A time during which the cluster was at one revision, in milliseconds.
+   *
+   * @param reached when it had that revision at the latest
+   * @param held when it still had no later one
+   */
+  record Sample(long revision, long reached, long held) {}
+
+  /** Loads the samples. Without the file, times are only less exact. */
+  RevisionSamples(Path file) {
+    this.file = file;
+    try {
+      List<String> lines = Files.readAllLines(file);
+      cluster = lines.isEmpty() ? "" : lines.get(0);
+      lines.stream()
+          .map(LINE::matcher)
+          .filter(Matcher::matches)
+          .map(
+              line ->
+                  new Sample(
+                      Long.parseLong(line.group(1)),
+                      Long.parseLong(line.group(2)),
+                      Long.parseLong(line.group(3))))
+          .forEach(samples::add);
+    } catch (IOException e) {
+      LOG.debug("the times of earlier revisions are not known: {}", FileErrors.fileAndReason(e));
+    }
+  }
+
+  /** Notes the member's revision. All is forgotten if revisions have got another meaning. */
+  synchronized void add(String clusterId, long revision, Instant time) {
+    long now = time.toEpochMilli();
+    if (!clusterId.equals(cluster)
+        || (!samples.isEmpty() && samples.getLast().revision() > revision)) {
+      samples.clear();
+      cluster = clusterId;
+    }
+    // The clock may have been set back.
+    while (!samples.isEmpty() && samples.getLast().reached() > now) {
+      samples.removeLast();
+    }
+    boolean same = !samples.isEmpty() && samples.getLast().revision() == revision;
+    samples.add(new Sample(revision, same ? samples.removeLast().reached() : now, now));
+    grown |= !same;
+    if (samples.size() > MOST) {
+      thin(now);
+    }
+    if (grown && Math.abs(now - saved) >= SAVE_MILLIS) {
+      saved = now;
+      save();
+    }
+  }
+
+  /** Drops a sample if its neighbours are less than a hundredth of its age apart. */
+  private void thin(long now) {
+    List<Sample> all = List.copyOf(samples);
+    samples.clear();
+    for (int i = 0; i < all.size(); i++) {
+      if (i == 0
+          || i == all.size() - 1
+          || all.get(i + 1).reached() - samples.getLast().held()
+              > (now - all.get(i).held()) / 100) {
+        samples.add(all.get(i));
+      }
+    }
+  }
+
+  synchronized List<Sample> of(String clusterId) {
+    return clusterId.equals(cluster) ? List.copyOf(samples) : List.of();
+  }
+
+  synchronized void save() {
+    grown = false;
+    if (samples.isEmpty()) {
+      return;
+    }
+    try {
+      DurableFile.replaceUnsynced(
+          file,
+          samples.stream()
+              .map(each -> each.revision() + " " + each.reached() + " " + each.held() + "\n")
+              .collect(Collectors.joining("", cluster + "\n", "")));
+    } catch (IOException e) {
+      LOG.debug("the times of revisions cannot be saved: {}", FileErrors.fileAndReason(e));
+    }
+  }
+}

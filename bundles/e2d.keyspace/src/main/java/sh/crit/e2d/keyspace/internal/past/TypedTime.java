@@ -1,0 +1,85 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+/** Reads the times that operators type. */
+final class TypedTime {
+  private static final Pattern AGE_PART = Pattern.compile("(\\d{1,8})([smhd])");
+  private static final Pattern AGE = Pattern.compile("(?:" + AGE_PART + "){1,4}(?: ago)?");
+  private static final Map<String, ChronoUnit> UNITS =
+      Map.of(
+          "s",
+          ChronoUnit.SECONDS,
+          "m",
+          ChronoUnit.MINUTES,
+          "h",
+          ChronoUnit.HOURS,
+          "d",
+          ChronoUnit.DAYS);
+
+  private TypedTime() {}
+
+  /**
+   * Returns the time. A time of day is the last such one.
+   *
+   * @param now its zone applies to a time without one
+   */
+  static Instant parse(String typed, ZonedDateTime now) throws E2dException {
+    if (AGE.matcher(typed).matches()) {
+      return now.toInstant()
+          .minus(
+              AGE_PART
+                  .matcher(typed)
+                  .results()
+                  .map(part -> Duration.of(Long.parseLong(part.group(1)), UNITS.get(part.group(2))))
+                  .reduce(Duration.ZERO, Duration::plus));
+    }
+    try {
+      return typed.matches("\\d{1,2}:.*") ? ofDay(typed, now) : dated(typed, now.getZone());
+    } catch (DateTimeException e) {
+      throw new E2dException(
+          ErrorCode.BAD_USAGE,
+          "past.time",
+          typed,
+          "\""
+              + typed
+              + "\" is not a time; give an age like 10m or 1h30m, a time like 14:05 or"
+              + " 2026-01-02T03:04:05Z, or a revision",
+          e);
+    }
+  }
+
+  private static Instant ofDay(String typed, ZonedDateTime now) {
+    TemporalAccessor time =
+        DateTimeFormatter.ISO_TIME.parse(typed.charAt(1) == ':' ? "0" + typed : typed);
+    ZonedDateTime today =
+        now.withZoneSameInstant(zone(time, now.getZone())).with(LocalTime.from(time));
+    return (today.isAfter(now) ? today.minusDays(1) : today).toInstant();
+  }
+
+  private static Instant dated(String typed, ZoneId local) {
+    TemporalAccessor time =
+        DateTimeFormatter.ISO_DATE_TIME.parse(
+            typed.contains(":") ? typed.replace(' ', 'T') : typed + "T00:00");
+    return LocalDateTime.from(time).atZone(zone(time, local)).toInstant();
+  }
+
+  private static ZoneId zone(TemporalAccessor time, ZoneId local) {
+    return Optional.ofNullable(time.query(TemporalQueries.zone())).orElse(local);
+  }
+}
