@@ -6,20 +6,31 @@ import java.util.Optional;
 /** The flags of all commands. The command line passes them to the node in this order. */
 public enum Flag {
   OUTPUT("-o", "--output", "text|json", "output format; json has stable field names"),
-  LIMIT("-n", "--limit", "N", "maximum number of decisions"),
+  LIMIT("-n", "--limit", "N", "maximum number of decisions or rows"),
   /** Required in the shell of a node, where a slip must not stop a member. */
   YES("", "--yes", "", "confirms the command"),
   NEW("", "--new", "", "founds a new, empty cluster without the old data"),
   FROM("", "--from", "NODE", "the node whose data the cluster continues with"),
-  ALL("", "--all", "", "applies to every member of the cluster"),
+  ALL("", "--all", "", "applies to every member of the cluster, or to all keys"),
+  PREFIX("", "--prefix", "PREFIX", "the keys that begin with this"),
+  NAMESPACE("", "--namespace", "NAME", "the objects in this namespace of Kubernetes"),
+  RESOURCE("", "--resource", "NAME", "the objects of this resource of Kubernetes, such as secrets"),
   FORCE("", "--force", "", "does not wait for the other cluster or its store"),
   WITHOUT_BACKUP("", "--without-backup", "", "skips the backup that is made first"),
   CONFIRM("", "--confirm", "PLAN", "carries out the plan with this ID; without it, shows the plan"),
   REPLACE_NEWER("", "--replace-newer", "", "may replace a newer backup, or one of another cluster"),
   DRY_RUN("", "--dry-run", "", "only shows what would be done"),
   URL("", "--url", "URL", "URL of the other store, like snapshot.file"),
-  AT("", "--at", "TIME", "restores the state at this time, for example 2026-01-02T03:04:05Z"),
+  AT(
+      "",
+      "--at",
+      "TIME",
+      "restores the state at this time, for example 2026-01-02T03:04:05Z; for undelete also 10m or a revision"),
   TO("", "--to", "DIR", "the data directory to create"),
+  FROM_TIME(
+      "", "--from", "TIME", "the beginning: an age like 10m, a time like 14:05, or a revision"),
+  TO_TIME("", "--to", "TIME", "the end, in the same forms (now)"),
+  VALUES("", "--values", "", "also shows the values, which may be secrets"),
   BUNDLE(
       "", "--bundle", "FILE", "sets an empty machine up from this recovery bundle; -c is created"),
   PASSPHRASE_FILE("", "--passphrase-file", "FILE", "the file with the passphrase of the bundle"),
@@ -110,6 +121,8 @@ public enum Flag {
       case WAIT -> text.matches("[0-9]{1,4}");
       case LIMIT -> text.matches("[1-9][0-9]{0,5}");
       case TIMEOUT, DAYS, CA_DAYS -> text.matches("[1-9][0-9]{0,4}");
+      // The node explains that an empty prefix needs --all.
+      case PREFIX -> !text.startsWith("-");
       // "-" is standard input.
       case CONFIG -> !text.isEmpty();
       // What looks like a flag is one; the value before it was forgotten.
