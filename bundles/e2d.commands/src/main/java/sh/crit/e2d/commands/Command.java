@@ -56,6 +56,32 @@ public enum Command {
       ""),
   TEST_ALERT(Group.QUESTION, "test-alert", "sends a test alert to the configured receivers", ""),
   PLUGINS(Group.QUESTION, "plugins", "lists the files in plugins/ and their state", ""),
+  HISTORY(
+      Group.BACKUP,
+      "history",
+      "lists when keys were created, changed and deleted",
+      "[KEY]",
+      Flag.PREFIX,
+      Flag.NAMESPACE,
+      Flag.RESOURCE,
+      Flag.ALL,
+      Flag.FROM_TIME,
+      Flag.TO_TIME,
+      Flag.VALUES,
+      Flag.LIMIT),
+  DIFF(
+      Group.BACKUP,
+      "diff",
+      "lists the keys that differ between two times; needs --from",
+      "[KEY]",
+      Flag.PREFIX,
+      Flag.NAMESPACE,
+      Flag.RESOURCE,
+      Flag.ALL,
+      Flag.FROM_TIME,
+      Flag.TO_TIME,
+      Flag.VALUES,
+      Flag.LIMIT),
   SNAPSHOT(
       Group.BACKUP,
       "snapshot",
@@ -325,6 +351,7 @@ public enum Command {
   /** Whether it may take hours. The node reports its progress meanwhile. */
   public boolean lasting() {
     return switch (this) {
+      case HISTORY, DIFF -> true;
       case SNAPSHOT, SNAPSHOT_VERIFY, SNAPSHOT_DRILL, SNAPSHOT_COPY, BUNDLE -> true;
       case RESTORE, RESTART, UPGRADE, DEFRAG, TAKEOVER, FOLLOW -> true;
       default -> false;

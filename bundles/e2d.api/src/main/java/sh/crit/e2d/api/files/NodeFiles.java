@@ -148,6 +148,16 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("history");
   }
 
+  /** When this node saw its member at which revision; may be lost. */
+  public Path revisionTimes() {
+    return home().resolve("revision-times");
+  }
+
+  /** Backups that are unpacked while earlier keys are read from them; may be lost at any time. */
+  public Path past() {
+    return home().resolve("past");
+  }
+
   /** The OSGi framework's storage; may be lost at any time. */
   public Path cache() {
     return home().resolve("cache");

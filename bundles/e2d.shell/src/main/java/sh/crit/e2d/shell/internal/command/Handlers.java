@@ -49,6 +49,8 @@ public final class Handlers {
     all.add(HealthHandler.of());
     all.addAll(monitoring());
     all.addAll(backups());
+    all.add(HistoryHandler.of(Command.HISTORY));
+    all.add(HistoryHandler.of(Command.DIFF));
     all.add(RestoreHandler.of());
     all.add(BundleHandler.of());
     Command.ofNode().stream()

@@ -3,6 +3,7 @@ package sh.crit.e2d.shell.internal.command;
 import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Doctor;
+import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
@@ -25,6 +26,9 @@ public interface Services {
 
   /** Plugins, while e2d.plugins is active. */
   Optional<Plugins> plugins();
+
+  /** The history of keys, while e2d.keyspace is active. */
+  Optional<KeyHistory> keyHistory();
 
   /** The other nodes, while core and gossip are active. */
   Optional<Nodes> nodes();

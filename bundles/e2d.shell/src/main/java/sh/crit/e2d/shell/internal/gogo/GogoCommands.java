@@ -38,6 +38,9 @@ public final class GogoCommands {
   /** The scope of the commands. */
   public static final String SCOPE = "e2d";
 
+  /** The variable that only a session with a terminal has. */
+  private static final String LINE_READER = ".reader";
+
   private final List<ServiceRegistration<Function>> registrations;
 
   /** Registers the commands. */
@@ -59,6 +62,14 @@ public final class GogoCommands {
           (session, arguments) ->
               run(services, session, name, arguments.stream().map(String::valueOf).toList()));
     }
+    // Gogo has a command of this name too, which lists what was typed and takes no key.
+    Function ofKeys = functions.get(Command.HISTORY.fullName());
+    functions.put(
+        Command.HISTORY.fullName(),
+        (session, arguments) ->
+            arguments.isEmpty() && session.get(LINE_READER) != null
+                ? session.execute("gogo:history")
+                : ofKeys.execute(session, arguments));
     functions.put("help", (session, arguments) -> help());
     return functions;
   }

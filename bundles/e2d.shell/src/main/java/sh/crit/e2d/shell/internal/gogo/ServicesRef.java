@@ -14,6 +14,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Doctor;
+import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
@@ -37,6 +38,7 @@ public final class ServicesRef implements Services {
   private final AtomicReference<Snapshots> snapshots = new AtomicReference<>();
   private final AtomicReference<RecoveryBundles> bundles = new AtomicReference<>();
   private final AtomicReference<Plugins> plugins = new AtomicReference<>();
+  private final AtomicReference<KeyHistory> keyHistory = new AtomicReference<>();
   private final AtomicReference<Monitoring> monitoring = new AtomicReference<>();
   private final AtomicReference<Nodes> nodes = new AtomicReference<>();
   private final AtomicReference<Doctor> doctor = new AtomicReference<>();
@@ -79,6 +81,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<Plugins> plugins() {
     return Optional.ofNullable(plugins.get());
+  }
+
+  @Override
+  public Optional<KeyHistory> keyHistory() {
+    return Optional.ofNullable(keyHistory.get());
   }
 
   @Override
@@ -148,6 +155,19 @@ public final class ServicesRef implements Services {
   /** Removes the plugins, unless others have replaced them already. */
   public void unbindPlugins(Plugins service) {
     plugins.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY)
+  public void bindKeyHistory(KeyHistory service) {
+    keyHistory.set(service);
+  }
+
+  /** Removes the service, unless another one has replaced it already. */
+  public void unbindKeyHistory(KeyHistory service) {
+    keyHistory.compareAndSet(service, null);
   }
 
   @Reference(

@@ -103,7 +103,7 @@ class CallTest {
         assertThrows(CommandFailure.class, () -> Call.command(List.of("mebmers")));
     assertEquals(
         "no command \"mebmers\"; the commands are status, members, plan, explain, health, doctor, discover,"
-            + " page, test-alert, plugins, snapshot, bundle, restore, pause, resume, move-leader, restart,"
+            + " page, test-alert, plugins, history, diff, snapshot, bundle, restore, pause, resume, move-leader, restart,"
             + " upgrade, defrag, leave, remove, bootstrap, recover, takeover, follow, shutdown",
         failure.getMessage());
     assertEquals(2, failure.exitCode());

@@ -1,0 +1,136 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.ZoneId;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ChangesView;
+import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.keyspace.internal.follow.RecordListener;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
+
+/** Offers the past of keys to commands and to this bundle, and samples the times of revisions. */
+@Component(
+    configurationPid = "sh.crit.e2d.keyspace",
+    configurationPolicy = ConfigurationPolicy.REQUIRE,
+    immediate = true)
+public final class PastComponent implements Past, KeyHistory, RecordListener {
+  /** Each question takes some megabytes of the heap, and may unpack a backup. */
+  private static final int MOST_QUESTIONS = 2;
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile Appliance appliance;
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile StoredHistory stored;
+
+  private final DatabaseRecords member;
+  private final ScratchFile.Directory scratch;
+  private final RevisionSamples samples;
+  private final Semaphore questions = new Semaphore(MOST_QUESTIONS);
+
+  /** Only the follower's thread uses it. */
+  private String sampledCluster = "";
+
+  private interface Query {
+    ChangesView answer(PastReading past) throws E2dException;
+  }
+
+  @Activate
+  public PastComponent(@Reference DatabaseRecords member, KeyspaceConfig config) {
+    NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
+    this.member = member;
+    samples = new RevisionSamples(files.revisionTimes());
+    scratch = new ScratchFile.Directory(files.past(), FreeSpace::ofSystem);
+    scratch.clear();
+  }
+
+  @Deactivate
+  void deactivate() {
+    samples.save();
+  }
+
+  @Override
+  public void take(KeyRecord record, DatabaseRecords.Value value) {}
+
+  @Override
+  public void end(Round round) {
+    if (sampledCluster.isEmpty() || !round.continuous() || round.first() <= round.last()) {
+      sampledCluster = status().map(StatusView::clusterId).orElse("");
+    }
+    if (!sampledCluster.isEmpty()) {
+      samples.add(sampledCluster, round.last(), round.to());
+    }
+  }
+
+  private Optional<StatusView> status() {
+    return Optional.ofNullable(appliance).map(Appliance::status);
+  }
+
+  @Override
+  public Reading open(Consumer<String> progress) throws E2dException {
+    return reading(progress);
+  }
+
+  private PastReading reading(Consumer<String> progress) throws E2dException {
+    StatusView status =
+        status().orElseThrow(() -> refused("the appliance is starting or stopping"));
+    String followed =
+        status
+            .standby()
+            .filter(part -> part.role() == StandbyView.Role.STANDBY)
+            .map(StandbyView::store)
+            .orElse("");
+    PastSources.Node node =
+        new PastSources.Node(
+            member, Optional.ofNullable(stored), status.clusterId(), followed, scratch);
+    return PastReading.open(node, samples, Clock.system(ZoneId.systemDefault()), progress);
+  }
+
+  @Override
+  public ChangesView history(Question question, Consumer<String> progress) throws E2dException {
+    return answer(past -> new HistoryQuery(past, question).answer(), progress);
+  }
+
+  @Override
+  public ChangesView diff(Question question, Consumer<String> progress) throws E2dException {
+    return answer(past -> new DiffQuery(past, question).answer(), progress);
+  }
+
+  private ChangesView answer(Query query, Consumer<String> progress) throws E2dException {
+    if (!questions.tryAcquire()) {
+      throw refused("this node is already reading the history for " + MOST_QUESTIONS + " commands");
+    }
+    try (PastReading past = reading(progress)) {
+      return query.answer(past);
+    } finally {
+      questions.release();
+    }
+  }
+
+  private static E2dException refused(String why) {
+    return new E2dException(ErrorCode.REFUSED_FOR_NOW, "past.open", "", why + "; try again soon");
+  }
+}

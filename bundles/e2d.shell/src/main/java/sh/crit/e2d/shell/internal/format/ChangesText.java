@@ -1,0 +1,111 @@
+package sh.crit.e2d.shell.internal.format;
+
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import sh.crit.e2d.api.service.ChangesView;
+import sh.crit.e2d.api.service.ChangesView.KeyChange;
+
+/** Formats the answers of {@code history} and {@code diff}. */
+public final class ChangesText {
+  /** More lines would not be read, and each of them takes memory. */
+  private static final int MOST_VALUE_LINES = 20_000;
+
+  private final TextBuilder page;
+  private int valueLines;
+
+  private ChangesText(TextLayout screen) {
+    page = new TextBuilder(screen);
+  }
+
+  /** The summary comes last, where a long list leaves it on the screen. */
+  public static String of(ChangesView view, TextLayout screen) {
+    ChangesText text = new ChangesText(screen);
+    text.rows(view.changes());
+    String counts =
+        String.format(
+            Locale.ROOT,
+            "%,d created, %,d changed, %,d deleted",
+            view.created(),
+            view.changed(),
+            view.deleted());
+    String omitted =
+        view.omitted() == 0 ? "" : String.format(Locale.ROOT, "; %,d not listed", view.omitted());
+    return text.page
+        .gap()
+        .field("keys", view.keys())
+        .field("after", view.from().text())
+        .field("up to", view.to().text())
+        .field("changes", (view.gaps().isEmpty() ? "" : "at least ") + counts + omitted)
+        .gap()
+        .list(
+            "changes may be missing (" + screen.caller() + "diff compares the states around a gap)",
+            TextStyle.WARN,
+            view.gaps().stream()
+                .map(
+                    gap ->
+                        "after "
+                            + gap.from().text()
+                            + " up to "
+                            + gap.to().text()
+                            + ": "
+                            + gap.reason())
+                .toList())
+        .gap()
+        .list("notes", TextStyle.PLAIN, view.notes())
+        .text();
+  }
+
+  /** A row stays one line on a narrow screen, because hundreds of blocks could not be surveyed. */
+  private void rows(List<KeyChange> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    TextTable table =
+        new TextTable(
+            new TextTable.Column("TIME", false),
+            new TextTable.Column("REVISION", true),
+            new TextTable.Column("CHANGE", false),
+            new TextTable.Column("SIZE", true));
+    for (KeyChange change : changes) {
+      table.row(
+          TextStyle.PLAIN,
+          change.at().map(ChangesView.Moment::time).orElse(""),
+          change.at().map(at -> Long.toString(at.revision())).orElse(""),
+          EnumNames.of(change.kind()),
+          change.kind() == ChangesView.Kind.DELETED ? "" : Sizes.human(change.bytes()));
+    }
+    List<String> lines = table.lines(TextLayout.PLAIN);
+    page.copyable(TextStyle.STRONG, lines.get(0) + "  KEY");
+    for (int i = 0; i < changes.size(); i++) {
+      KeyChange change = changes.get(i);
+      page.copyable(TextStyle.PLAIN, lines.get(i + 1) + "  " + change.key());
+      change.previous().ifPresent(value -> value("  - ", TextStyle.WARN, value));
+      change.value().ifPresent(value -> value("  + ", TextStyle.GOOD, value));
+    }
+  }
+
+  private void value(String sign, TextStyle tone, ChangesView.Value value) {
+    String text =
+        value.base64() ? escaped(Base64.getDecoder().decode(value.content())) : value.content();
+    for (String line : text.split("\n", Math.max(1, MOST_VALUE_LINES - valueLines))) {
+      page.copyable(
+          tone, sign + line.replace("\n", "\\x0a").replace("\r", "\\x0d").replace("\t", "\\x09"));
+      valueLines++;
+    }
+  }
+
+  /** Keeps the words in a binary value readable, such as those in an object of Kubernetes. */
+  private static String escaped(byte[] value) {
+    StringBuilder text = new StringBuilder();
+    for (byte b : value) {
+      if (b >= ' ' && b < 0x7f && b != '\\') {
+        text.append((char) b);
+      } else {
+        text.append("\\x").append(HexFormat.of().toHexDigits(b));
+      }
+    }
+    return text.toString();
+  }
+}
