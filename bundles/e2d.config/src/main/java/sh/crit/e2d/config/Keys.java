@@ -71,6 +71,7 @@ public final class Keys {
               Pid.SNAPSHOT,
               Pid.RECOVERY,
               Pid.VITALS,
+              Pid.KEYSPACE,
               Pid.WEB)
           .means(
               "This directory holds etcd's data and all other files of the node. The"

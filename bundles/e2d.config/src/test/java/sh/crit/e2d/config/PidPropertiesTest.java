@@ -25,6 +25,7 @@ class PidPropertiesTest {
             "heartbeatMillis",
             "electionMillis"),
         pids.remove("sh.crit.e2d.vitals").keySet());
+    assertEquals(Set.of("dataDir"), pids.remove("sh.crit.e2d.keyspace").keySet());
     Map<String, Set<String>> keys =
         Map.of(
             "sh.crit.e2d.web",

@@ -14,6 +14,7 @@ public enum Pid {
   RECOVERY("sh.crit.e2d.recovery"),
   WEB("sh.crit.e2d.web"),
   VITALS("sh.crit.e2d.vitals"),
+  KEYSPACE("sh.crit.e2d.keyspace"),
   CORE("sh.crit.e2d.core");
 
   private final String id;

@@ -22,6 +22,7 @@ import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.etcd.KeyRecord;
