@@ -44,6 +44,11 @@ public enum Command {
       "",
       Flag.PEERS,
       Flag.WAIT),
+  REPORT(
+      Group.QUESTION,
+      "report",
+      "writes state and logs of all nodes into a zip file, without secrets, keys and values",
+      "[FILE]"),
   DISCOVER(
       Group.QUESTION,
       "discover",
@@ -352,7 +357,7 @@ public enum Command {
   public boolean lasting() {
     return switch (this) {
       case HISTORY, DIFF -> true;
-      case SNAPSHOT, SNAPSHOT_VERIFY, SNAPSHOT_DRILL, SNAPSHOT_COPY, BUNDLE -> true;
+      case SNAPSHOT, SNAPSHOT_VERIFY, SNAPSHOT_DRILL, SNAPSHOT_COPY, BUNDLE, REPORT -> true;
       case RESTORE, RESTART, UPGRADE, DEFRAG, TAKEOVER, FOLLOW -> true;
       default -> false;
     };

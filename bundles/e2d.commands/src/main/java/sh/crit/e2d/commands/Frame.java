@@ -26,6 +26,9 @@ public final class Frame {
   /** The new size of the client's terminal: columns and rows, four bytes each. */
   public static final int WINDOW = 4;
 
+  /** A part of a file that the client writes. Only the answer to {@code report} has these. */
+  public static final int FILE = 5;
+
   private final int kind;
   private final byte[] content;
 

@@ -22,4 +22,9 @@ public interface Monitoring {
    * @throws E2dException PRECONDITION_FAILED if no receiver is configured
    */
   List<DeliveryView> testAlert() throws E2dException;
+
+  /** The metrics of this node in Prometheus' text format, whether or not they are served. */
+  default String metrics() {
+    return "";
+  }
 }

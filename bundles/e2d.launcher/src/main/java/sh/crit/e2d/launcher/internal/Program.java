@@ -81,6 +81,7 @@ public final class Program {
       case SHELL -> remote.shell(call);
       case RESTORE -> call.has(Flag.BUNDLE) ? setup.restoreBundle(call) : remote.ask(call);
       case DOCTOR -> new DoctorCommand(checker, context, remote).run(call);
+      case REPORT -> remote.report(call);
       case TRAIN -> lifecycle.train();
       default -> remote.ask(call);
     };

@@ -1,6 +1,9 @@
 package sh.crit.e2d.launcher.internal;
 
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -8,6 +11,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Command.Group;
 import sh.crit.e2d.commands.Flag;
+import sh.crit.e2d.commands.ReportFile;
 import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
@@ -64,6 +68,25 @@ final class RemoteCommands {
       around.out().println(call.json() ? waiting.get().json() : waiting.get().text());
       return ProgramContext.DEGRADED;
     }
+  }
+
+  /** This process writes the file, because the node has other rights and another directory. */
+  int report(Invocation call) throws E2dException {
+    ControlClient client = client(call, checker.files(context.choice(call)));
+    ReportFile file =
+        ReportFile.at(
+            around.resolve(call.arguments().isEmpty() ? "." : call.arguments().get(0)),
+            Instant.now());
+    List<String> words = List.of(call.command().fullName(), file.path().toString());
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    int exitCode = client.call(words, call.json(), answer, around.err(), archive);
+    if (archive.size() > 0) {
+      file.write(archive.toByteArray());
+    }
+    around.out().writeBytes(answer.toByteArray());
+    around.out().flush();
+    return exitCode;
   }
 
   private ControlClient client(Invocation call, NodeFiles files) {

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.recovery;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -29,4 +30,30 @@ public interface EffectiveConfiguration {
 
   /** The configuration that was last applied; empty if none was valid so far. */
   Optional<Export> export();
+
+  /**
+   * A configuration, divided into what strangers may see and the rest.
+   *
+   * @param withheld the values that are not shown in full, by their keys
+   */
+  record Disclosure(List<Shown> settings, Map<String, String> withheld) {
+    public Disclosure {
+      settings = List.copyOf(settings);
+      withheld = Map.copyOf(withheld);
+    }
+
+    /** A key, what may be seen of its value, and where it was set. */
+    public record Shown(String key, String value, String origin) {}
+
+    /** Omits what is withheld. */
+    @Override
+    public String toString() {
+      return settings.toString();
+    }
+  }
+
+  /** The configuration in force; empty if there is none, or if the provider does not tell. */
+  default Optional<Disclosure> disclose() {
+    return Optional.empty();
+  }
 }

@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
@@ -148,7 +149,7 @@ final class ChangeApplier {
 
   private void stop(State state, ClusterRole role, ClusterRole.Divergence why) throws E2dException {
     if (role.divergence() == null && parts.set(state, role.with(why))) {
-      LOG.warn("no more changes of {} are applied: {}", role.source(), why.what());
+      LOG.warn("no more changes of {} are applied: {}", role.source(), KeyNames.hide(why.what()));
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.files.DurableFile;
 import sh.crit.e2d.files.Permissions;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -111,8 +112,7 @@ record OnlyHereList(StandbyParts parts) {
   static String quoted(Bytes key) {
     byte[] bytes = key.toArray();
     String text = new String(bytes, 0, Math.min(bytes.length, LONGEST_KEY), UTF_8);
-    return "'"
-        + text.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?")
-        + (bytes.length > LONGEST_KEY ? "…'" : "'");
+    return KeyNames.quote(
+        text.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?") + (bytes.length > LONGEST_KEY ? "…" : ""));
   }
 }

@@ -10,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.snapshot.Backups;
@@ -217,7 +218,7 @@ final class StandbyDuties {
           stopped
               ? "the last changes of " + role.source() + " were not applied in time"
               : "the primary of " + role.source() + " did not hand over";
-      LOG.warn("the takeover is withdrawn: {}", unfit.or(lag::blocked).orElse(late));
+      LOG.warn("the takeover is withdrawn: {}", KeyNames.hide(unfit.or(lag::blocked).orElse(late)));
     }
   }
 

@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.order.PreparedOrder;
@@ -184,7 +185,7 @@ final class TakeoverRun implements PreparedOrder.Action {
     if (!plan.force()) {
       throw StandbyParts.refused(what + "; " + TakeoverOrder.FORCE + " goes on without them");
     }
-    LOG.warn("{}", what);
+    LOG.warn("{}", KeyNames.hide(what));
   }
 
   /** Waits until this node's etcd takes writes. */

@@ -146,4 +146,9 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   public List<DeliveryView> testAlert() throws E2dException {
     return service.testAlert();
   }
+
+  @Override
+  public String metrics() {
+    return service.metrics();
+  }
 }

@@ -42,6 +42,7 @@ final class WebService implements Monitoring, AutoCloseable {
   private final InstantSource clock = InstantSource.system();
   private final String advertisedHost;
   private final Monitor monitor;
+  private final Answers answers;
   private final PageTokens tokens;
   private final List<WebServer> plain = new ArrayList<>();
   private final List<WebServer> secure = new ArrayList<>();
@@ -68,14 +69,11 @@ final class WebService implements Monitoring, AutoCloseable {
                 Duration.ofMillis(config.alertAfterMillis())),
             clock);
     NameFilter names = new NameFilter(config.keyNames());
+    answers = new Answers(sources, version, CACHED);
     addServers(
         config,
         new Routes(
-            new Answers(sources, version, CACHED),
-            monitor,
-            new PageAccess(tokens),
-            new UsageAnswers(sources, names),
-            names));
+            answers, monitor, new PageAccess(tokens), new UsageAnswers(sources, names), names));
     monitor.start();
     servers().forEach(WebServer::start);
   }
@@ -189,6 +187,11 @@ final class WebService implements Monitoring, AutoCloseable {
       }
     }
     return host.matches("\\w[\\w.:-]*") ? host : "THIS-MACHINE";
+  }
+
+  @Override
+  public String metrics() {
+    return answers.of("/metrics").body();
   }
 
   @Override

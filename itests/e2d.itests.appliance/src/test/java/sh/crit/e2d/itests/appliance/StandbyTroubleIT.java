@@ -200,7 +200,7 @@ class StandbyTroubleIT {
 
     Orders.awaitFollowing(standby);
     writeAtPrivatePort(standby);
-    Orders.awaitProblem(standby, "standby", "was written to, at key 'smuggled'");
+    Orders.awaitProblem(standby, "standby", "was written to, at key «smuggled»");
     Orders.awaitRefusal(standby, "was written to", "takeover");
     Orders.carryOut(standby, "moves its data aside", "follow");
     primary.put("key", "4");

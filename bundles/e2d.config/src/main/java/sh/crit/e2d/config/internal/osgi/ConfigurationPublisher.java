@@ -31,6 +31,7 @@ import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.StorageOffers;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+import sh.crit.e2d.config.internal.model.Discloser;
 import sh.crit.e2d.config.internal.model.Exporter;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
 import sh.crit.e2d.spi.notice.WarningSource;
@@ -154,6 +155,11 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
   @Override
   public synchronized Optional<Export> export() {
     return Optional.ofNullable(applied).map(loaded -> Exporter.export(loaded, inForce));
+  }
+
+  @Override
+  public synchronized Optional<Disclosure> disclose() {
+    return Optional.ofNullable(applied).map(loaded -> Discloser.disclose(loaded, inForce));
   }
 
   private synchronized void reload() {

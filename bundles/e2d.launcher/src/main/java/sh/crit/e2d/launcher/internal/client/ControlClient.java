@@ -64,7 +64,14 @@ public final class ControlClient {
    */
   public int call(List<String> words, boolean json, OutputStream out, OutputStream err)
       throws E2dException {
-    return exchange(request(Mode.COMMAND, json, words), timeout, out, err);
+    return call(words, json, out, err, OutputStream.nullOutputStream());
+  }
+
+  /** The same for a command that also sends a file. */
+  public int call(
+      List<String> words, boolean json, OutputStream out, OutputStream err, OutputStream file)
+      throws E2dException {
+    return exchange(request(Mode.COMMAND, json, words), timeout, out, err, file);
   }
 
   /**
@@ -75,7 +82,12 @@ public final class ControlClient {
    */
   public int line(String line, boolean json, OutputStream out, OutputStream err)
       throws E2dException {
-    return exchange(request(Mode.LINES, json, List.of(line)), timeout.untilAnswered(), out, err);
+    return exchange(
+        request(Mode.LINES, json, List.of(line)),
+        timeout.untilAnswered(),
+        out,
+        err,
+        OutputStream.nullOutputStream());
   }
 
   /**
@@ -86,19 +98,21 @@ public final class ControlClient {
   public void shutdown() throws E2dException {
     List<String> words = List.of(Command.SHUTDOWN.fullName(), Flag.YES.longName());
     OutputStream nowhere = OutputStream.nullOutputStream();
-    exchange(request(Mode.COMMAND, false, words), timeout.untilAnswered(), nowhere, nowhere);
+    exchange(
+        request(Mode.COMMAND, false, words), timeout.untilAnswered(), nowhere, nowhere, nowhere);
   }
 
   private Request request(Mode mode, boolean json, List<String> words) {
     return new Request(mode, new TerminalInfo(terminal, 0, 0), json, words);
   }
 
-  private int exchange(Request request, ClientTimeouts time, OutputStream out, OutputStream err)
+  private int exchange(
+      Request request, ClientTimeouts time, OutputStream out, OutputStream err, OutputStream file)
       throws E2dException {
     try (ControlConnection connection = open(time.taken())) {
       try {
         connection.send(request);
-        return answer(connection, time.answered(), out, err);
+        return answer(connection, time.answered(), out, err, file);
       } catch (UTFDataFormatException e) {
         throw new E2dException(
             ErrorCode.BAD_USAGE,
@@ -122,7 +136,11 @@ public final class ControlClient {
   }
 
   private static int answer(
-      ControlConnection connection, Duration time, OutputStream out, OutputStream err)
+      ControlConnection connection,
+      Duration time,
+      OutputStream out,
+      OutputStream err,
+      OutputStream file)
       throws IOException {
     while (true) {
       Frame frame = connection.receive();
@@ -130,6 +148,7 @@ public final class ControlClient {
       switch (frame.kind()) {
         case Frame.OUTPUT -> copy(frame, out);
         case Frame.ERROR -> copy(frame, err);
+        case Frame.FILE -> copy(frame, file);
         case Frame.EXIT -> {
           return frame.numbers(1).getInt();
         }

@@ -24,7 +24,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.notice.WarningSource;
 
 /**
  * One OSGi framework in this process. Installs an assembly and starts it in order.
@@ -237,9 +236,9 @@ public final class FrameworkHost {
     }
   }
 
-  /** Adds warnings of the launcher to the status. The framework must have been started. */
-  public void report(WarningSource source) {
-    framework.getBundleContext().registerService(WarningSource.class, source, null);
+  /** Offers a service of the launcher to the bundles. The framework must have been started. */
+  public <T> void register(Class<T> type, T service) {
+    framework.getBundleContext().registerService(type, service, null);
   }
 
   /** Starts to stop and returns at once. */

@@ -16,6 +16,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.spi.notice.RecentLog;
 
 /**
  * Decides where logs go. Logs from before the configuration is known are dropped; until then the
@@ -32,6 +33,7 @@ public final class LaunchLogging {
   /** What only the appliance needs, so that commands do not load it. */
   private static final class OfAppliance {
     static final LogQueues QUEUES = new LogQueues(BLOCKED, LaunchLogging::logGap);
+    static final LogMemory MEMORY = new LogMemory();
     static final EndedThreads THREADS = new EndedThreads();
 
     static {
@@ -59,6 +61,10 @@ public final class LaunchLogging {
     return Stream.concat(
             OfAppliance.QUEUES.warnings().stream(), OfAppliance.THREADS.warnings().stream())
         .toList();
+  }
+
+  static RecentLog recent() {
+    return OfAppliance.MEMORY;
   }
 
   /** Ends the process without its shutdown hooks, but with the last lines of the log. */
@@ -106,6 +112,7 @@ public final class LaunchLogging {
     } else {
       setup.apply(directory);
     }
+    setup.copyTo(OfAppliance.MEMORY);
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
     Thread.setDefaultUncaughtExceptionHandler(OfAppliance.THREADS);

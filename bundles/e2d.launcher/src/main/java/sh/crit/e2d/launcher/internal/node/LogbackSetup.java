@@ -48,10 +48,7 @@ final class LogbackSetup {
    * @param directory of the files; null for standard output
    */
   void apply(Path directory) {
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-    encoder.setContext(context);
-    encoder.setPattern(PATTERN);
-    encoder.start();
+    PatternLayoutEncoder encoder = encoder();
     var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.INFO);
     root.addAppender(started(directory == null ? console(encoder) : files(encoder, directory)));
@@ -65,6 +62,21 @@ final class LogbackSetup {
     propagator.setResetJUL(true);
     propagator.start();
     context.addListener(propagator);
+  }
+
+  /** Also sends the log to the memory, always in the usual format. */
+  void copyTo(LogMemory memory) {
+    context
+        .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
+        .addAppender(started(memory.appender(encoder().getLayout()::doLayout)));
+  }
+
+  private PatternLayoutEncoder encoder() {
+    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setContext(context);
+    encoder.setPattern(PATTERN);
+    encoder.start();
+    return encoder;
   }
 
   private static Level ownLevel() {

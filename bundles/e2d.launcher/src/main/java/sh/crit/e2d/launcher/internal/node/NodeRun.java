@@ -17,6 +17,8 @@ import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 import sh.crit.e2d.launcher.internal.framework.PluginLoader;
+import sh.crit.e2d.spi.notice.RecentLog;
+import sh.crit.e2d.spi.notice.WarningSource;
 
 /** Runs the appliance in this process, from taking its lock to its end. */
 public final class NodeRun {
@@ -118,7 +120,8 @@ public final class NodeRun {
       throws E2dException {
     try {
       host.start(assembly);
-      host.report(LaunchLogging::warnings);
+      host.register(WarningSource.class, LaunchLogging::warnings);
+      host.register(RecentLog.class, LaunchLogging.recent());
       etcd.await(stop::ending);
       if (!stop.ending()) {
         host.startLater(assembly);

@@ -41,7 +41,7 @@ final class BundleHandler {
   }
 
   /** Requires an absolute path, because the node's working directory is not the operator's. */
-  private static Optional<Path> path(Call call, String typed) throws CommandFailure {
+  static Optional<Path> path(Call call, String typed) throws CommandFailure {
     if (typed.isEmpty()) {
       return Optional.empty();
     }

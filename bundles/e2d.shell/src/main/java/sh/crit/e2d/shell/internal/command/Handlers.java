@@ -53,6 +53,7 @@ public final class Handlers {
     all.add(HistoryHandler.of(Command.DIFF));
     all.add(RestoreHandler.of());
     all.add(BundleHandler.of());
+    all.add(ReportHandler.of());
     Command.ofNode().stream()
         .filter(command -> command.group() == Command.Group.ORDER)
         .forEach(command -> all.add(OrderHandler.of(command)));

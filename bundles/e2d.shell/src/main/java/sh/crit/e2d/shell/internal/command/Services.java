@@ -8,6 +8,7 @@ import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.api.service.RecoveryBundles;
+import sh.crit.e2d.api.service.Reports;
 import sh.crit.e2d.api.service.Snapshots;
 
 /**
@@ -23,6 +24,9 @@ public interface Services {
 
   /** Recovery bundles, while backups are configured. */
   Optional<RecoveryBundles> bundles();
+
+  /** Reports, while e2d.keyspace is active. */
+  Optional<Reports> reports();
 
   /** Plugins, while e2d.plugins is active. */
   Optional<Plugins> plugins();

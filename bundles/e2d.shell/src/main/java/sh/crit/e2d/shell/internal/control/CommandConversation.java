@@ -5,12 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.shell.internal.command.Call;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandResult;
+import sh.crit.e2d.shell.internal.command.ReportHandler;
 import sh.crit.e2d.shell.internal.command.Services;
 import sh.crit.e2d.shell.internal.format.TextLayout;
 
@@ -53,7 +55,10 @@ public final class CommandConversation implements Conversation {
       write(Frame.OUTPUT, call.help("e2d "));
       return 0;
     }
-    CommandResult<?> answer = call.ask(services, this::progress);
+    CommandResult<?> answer =
+        call.command() == Command.REPORT
+            ? ReportHandler.send(services, call, frames.stream(Frame.FILE))
+            : call.ask(services, this::progress);
     boolean json = call.json();
     TextLayout screen =
         TextLayout.of(request.terminal().type(), request.terminal().columns())

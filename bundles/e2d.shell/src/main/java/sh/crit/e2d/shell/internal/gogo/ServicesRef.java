@@ -19,6 +19,7 @@ import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.api.service.RecoveryBundles;
+import sh.crit.e2d.api.service.Reports;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.shell.internal.command.Services;
 
@@ -37,6 +38,7 @@ public final class ServicesRef implements Services {
   private final AtomicReference<Long> goneNanos = new AtomicReference<>();
   private final AtomicReference<Snapshots> snapshots = new AtomicReference<>();
   private final AtomicReference<RecoveryBundles> bundles = new AtomicReference<>();
+  private final AtomicReference<Reports> reports = new AtomicReference<>();
   private final AtomicReference<Plugins> plugins = new AtomicReference<>();
   private final AtomicReference<KeyHistory> keyHistory = new AtomicReference<>();
   private final AtomicReference<Monitoring> monitoring = new AtomicReference<>();
@@ -76,6 +78,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<RecoveryBundles> bundles() {
     return Optional.ofNullable(bundles.get());
+  }
+
+  @Override
+  public Optional<Reports> reports() {
+    return Optional.ofNullable(reports.get());
   }
 
   @Override
@@ -142,6 +149,19 @@ public final class ServicesRef implements Services {
   /** Removes the service, unless another one has replaced it already. */
   public void unbindBundles(RecoveryBundles service) {
     bundles.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY)
+  public void bindReports(Reports service) {
+    reports.set(service);
+  }
+
+  /** Removes the service, unless another one has replaced it already. */
+  public void unbindReports(Reports service) {
+    reports.compareAndSet(service, null);
   }
 
   @Reference(

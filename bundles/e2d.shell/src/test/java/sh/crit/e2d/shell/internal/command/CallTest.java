@@ -102,7 +102,7 @@ class CallTest {
     CommandFailure failure =
         assertThrows(CommandFailure.class, () -> Call.command(List.of("mebmers")));
     assertEquals(
-        "no command \"mebmers\"; the commands are status, members, plan, explain, health, doctor, discover,"
+        "no command \"mebmers\"; the commands are status, members, plan, explain, health, doctor, report, discover,"
             + " page, test-alert, plugins, history, diff, snapshot, bundle, restore, pause, resume, move-leader, restart,"
             + " upgrade, defrag, leave, remove, bootstrap, recover, takeover, follow, shutdown",
         failure.getMessage());

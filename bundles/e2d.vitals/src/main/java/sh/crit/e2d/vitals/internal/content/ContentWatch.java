@@ -19,6 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.gossip.Gossip;
@@ -283,7 +284,7 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
   private void hold(Finding found, long pid) {
     Held next = new Held(found, pid, now());
     if (found.differs() && !found.versions().equals(held.finding().versions())) {
-      LOG.warn("{}", found.describe());
+      LOG.warn("{}", KeyNames.hide(found.describe()));
     } else if (!found.differs() && held.finding().differs()) {
       LOG.info("the members that answer no longer differ");
       told.keySet().forEach(Listener::reported);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
 import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
@@ -89,11 +90,11 @@ record Finding(
 
   static String quoted(Bytes name) {
     byte[] bytes = name.toArray();
-    StringBuilder text = new StringBuilder("'");
+    StringBuilder text = new StringBuilder();
     for (byte next : Arrays.copyOf(bytes, Math.min(bytes.length, MOST_NAMED_BYTES))) {
-      boolean plain = next >= ' ' && next <= '~' && next != '\'' && next != '\\';
+      boolean plain = next >= ' ' && next <= '~' && next != '\\';
       text.append(plain ? Character.toString(next) : "\\x" + HexFormat.of().toHexDigits(next));
     }
-    return text + (bytes.length > MOST_NAMED_BYTES ? "'..." : "'");
+    return KeyNames.quote(text + (bytes.length > MOST_NAMED_BYTES ? "..." : ""));
   }
 }

@@ -271,7 +271,7 @@ class ContentWatchTest {
     assertEquals(Set.of(ids(a), ids(b), ids(c)), versions(a));
     assertFalse(a.watch.isContradicted());
     String warning = a.watch.warnings().get(0);
-    assertTrue(warning.contains("'early'") && warning.contains("'/the\\x0aname'"), warning);
+    assertTrue(warning.contains("«early»") && warning.contains("«/the\\x0aname»"), warning);
     assertFalse(warning.contains("-valu"), warning);
     assertTrue(Finding.quoted(Bytes.of(new byte[9999])).length() < 500);
   }

@@ -1,0 +1,107 @@
+package sh.crit.e2d.config.internal.model;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.Setting;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
+
+/** Decides what strangers may see of a configuration. Text is withheld unless it is listed here. */
+public final class Discloser {
+  private static final List<Class<?>> OPEN_TYPES =
+      List.of(
+          Boolean.class,
+          Number.class,
+          Duration.class,
+          Enum.class,
+          Path.class,
+          HostPort.class,
+          Configuration.Listener.class,
+          Configuration.WebAddresses.class,
+          Configuration.BackupInterval.class);
+  private static final Set<Key<?>> OPEN_TEXTS =
+      Set.of(
+          Keys.NAME,
+          Keys.HOST,
+          Keys.HEALING,
+          Keys.SERVER_NAMES,
+          Keys.DISCOVERY_TYPE,
+          Keys.INITIAL_PEERS,
+          Keys.S3_REGION);
+
+  /** The flags of etcd that are switches, amounts or choices, as {@code name=value}. */
+  private static final Pattern OPEN_FLAG =
+      Pattern.compile(
+          "[^=]*=(true|false)|(auto-compaction-mode|log-level|metrics|tls-m..-version)=[\\w.]+"
+              + "|[^=]*-(bytes|megabytes|count|interval|timeout|time|duration|retention|limit|ops"
+              + "|streams|entries|snapshots|wals|learners|ttl|cost)=-?\\d[\\d.hmsun]*");
+
+  private static final Pattern URL = Pattern.compile("([\\w+.-]+://[\\w.:\\[\\]-]*)(/[^@]*)?");
+
+  private final List<Disclosure.Shown> shown = new ArrayList<>();
+  private final Map<String, String> withheld = new HashMap<>();
+
+  private Discloser() {}
+
+  /** Divides the values in force, which differ from the loaded ones until a restart. */
+  public static Disclosure disclose(LoadResult.Loaded loaded, Configuration inForce) {
+    Iterator<Setting> settings =
+        Setting.of(
+                new LoadResult.Loaded(
+                    inForce,
+                    loaded.version(),
+                    loaded.origins(),
+                    loaded.given(),
+                    loaded.label(),
+                    List.of()))
+            .iterator();
+    Discloser all = new Discloser();
+    for (Key<?> key : Keys.all()) {
+      Object value = inForce.get(key);
+      all.add(
+          key, value instanceof Optional<?> maybe ? maybe.orElse(null) : value, settings.next());
+    }
+    return new Disclosure(all.shown, all.withheld);
+  }
+
+  private void add(Key<?> key, Object value, Setting setting) {
+    String name = key.fullName();
+    if (value instanceof Map<?, ?> pairs) {
+      pairs.forEach(
+          (part, text) -> addPair(key, part.toString(), text.toString(), setting.origin()));
+    } else if (setting.value().equals(key.fallback())
+        || value == null
+        || OPEN_TEXTS.contains(key)
+        || OPEN_TYPES.stream().anyMatch(type -> type.isInstance(value))) {
+      shown.add(new Disclosure.Shown(name, setting.value(), setting.origin()));
+    } else {
+      Matcher url = URL.matcher(value.toString());
+      String host = !key.hidden() && url.matches() ? url.group(1) + "/" : "";
+      shown.add(new Disclosure.Shown(name, host + KeyNames.HIDDEN, setting.origin()));
+      withheld.put(name, value.toString());
+    }
+  }
+
+  private void addPair(Key<?> key, String part, String value, String origin) {
+    String name = key.fullName() + "." + part;
+    boolean open = key.equals(Keys.ETCD_FLAGS) && OPEN_FLAG.matcher(part + "=" + value).matches();
+    shown.add(new Disclosure.Shown(name, open ? value : KeyNames.HIDDEN, origin));
+    if (!open) {
+      withheld.put(name, value);
+    }
+  }
+}
