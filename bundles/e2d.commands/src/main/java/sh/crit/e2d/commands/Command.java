@@ -213,6 +213,18 @@ public enum Command {
       "[URL]",
       Flag.CONFIRM,
       Flag.WITHOUT_BACKUP),
+  UNDELETE(
+      Group.ORDER,
+      "undelete",
+      "brings deleted keys back while the cluster serves",
+      "[KEY]",
+      Flag.PREFIX,
+      Flag.NAMESPACE,
+      Flag.RESOURCE,
+      Flag.ALL,
+      Flag.AT,
+      Flag.OVERWRITE,
+      Flag.CONFIRM),
   /** The command that {@link #STOP} sends. */
   SHUTDOWN(
       Group.SHELL,
@@ -358,7 +370,7 @@ public enum Command {
     return switch (this) {
       case HISTORY, DIFF -> true;
       case SNAPSHOT, SNAPSHOT_VERIFY, SNAPSHOT_DRILL, SNAPSHOT_COPY, BUNDLE, REPORT -> true;
-      case RESTORE, RESTART, UPGRADE, DEFRAG, TAKEOVER, FOLLOW -> true;
+      case RESTORE, RESTART, UPGRADE, DEFRAG, TAKEOVER, FOLLOW, UNDELETE -> true;
       default -> false;
     };
   }

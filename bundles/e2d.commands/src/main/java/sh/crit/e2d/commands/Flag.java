@@ -16,6 +16,7 @@ public enum Flag {
   NAMESPACE("", "--namespace", "NAME", "the objects in this namespace of Kubernetes"),
   RESOURCE("", "--resource", "NAME", "the objects of this resource of Kubernetes, such as secrets"),
   FORCE("", "--force", "", "does not wait for the other cluster or its store"),
+  OVERWRITE("", "--overwrite", "", "also takes changed keys back, and keeps what it replaces"),
   WITHOUT_BACKUP("", "--without-backup", "", "skips the backup that is made first"),
   CONFIRM("", "--confirm", "PLAN", "carries out the plan with this ID; without it, shows the plan"),
   REPLACE_NEWER("", "--replace-newer", "", "may replace a newer backup, or one of another cluster"),

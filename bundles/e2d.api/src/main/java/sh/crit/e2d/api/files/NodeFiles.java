@@ -163,6 +163,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("cache");
   }
 
+  /** The values that {@code undelete} has overwritten, and the revisions of unfinished runs. */
+  public Path undelete() {
+    return home().resolve("undelete");
+  }
+
   /** Member data that was moved aside. */
   public Path aside() {
     return home().resolve("aside");

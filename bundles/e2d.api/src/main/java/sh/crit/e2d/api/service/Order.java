@@ -1,7 +1,11 @@
 package sh.crit.e2d.api.service;
 
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
@@ -49,6 +53,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
       case RESTORE -> new Restore(subject);
       case TAKEOVER -> new Takeover(subject.equals(FORCE));
       case FOLLOW -> new Follow(named);
+      case UNDELETE -> Undelete.of(subject);
     };
   }
 
@@ -118,7 +123,12 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
      * The whole cluster moves its data aside and becomes a standby of the store whose URL is the
      * subject; without one, of its successor or primary.
      */
-    FOLLOW(true, true);
+    FOLLOW(true, true),
+    /**
+     * Deleted keys come back while the cluster serves. The subject has the flags of the command,
+     * with percent escapes in their values.
+     */
+    UNDELETE(true, false);
 
     private final boolean confirmed;
     private final boolean backedUp;
@@ -251,6 +261,66 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
     @Override
     public Order order() {
       return new Order(Kind.FOLLOW, url.orElse(""), "");
+    }
+  }
+
+  /**
+   * Brings deleted keys back. The texts are as the operator has typed them, and empty if they were
+   * not given.
+   */
+  public record Undelete(
+      String key,
+      String prefix,
+      String namespace,
+      String resource,
+      boolean all,
+      String at,
+      boolean overwrite)
+      implements Intent {
+    private static final Pattern WORD =
+        Pattern.compile(
+            "--(all|overwrite)|--(key|prefix|namespace|resource|at)=(.*)", Pattern.DOTALL);
+
+    @Override
+    public Order order() {
+      String subject =
+          word("key", key)
+              + word("prefix", prefix)
+              + word("namespace", namespace)
+              + word("resource", resource)
+              + (all ? " --all" : "")
+              + word("at", at)
+              + (overwrite ? " --overwrite" : "");
+      return new Order(Kind.UNDELETE, subject.stripLeading(), "");
+    }
+
+    private static String word(String flag, String value) {
+      return value.isEmpty()
+          ? ""
+          : " --" + flag + "=" + value.replace("%", "%25").replace(" ", "%20");
+    }
+
+    private static Undelete of(String subject) throws E2dException {
+      Map<String, String> flags = new HashMap<>();
+      for (String word : subject.isEmpty() ? new String[0] : subject.split(" ", -1)) {
+        Matcher flag = WORD.matcher(word);
+        if (!flag.matches()) {
+          throw refused("undelete does not accept " + KeyNames.quote(word));
+        }
+        if (flag.group(1) != null) {
+          flags.put(flag.group(1), "");
+        } else {
+          flags.put(flag.group(2), flag.group(3).replace("%20", " ").replace("%25", "%"));
+        }
+      }
+      return new Undelete(
+          flags.getOrDefault("key", ""),
+          flags.getOrDefault("prefix", ""),
+          flags.getOrDefault("namespace", ""),
+          flags.getOrDefault("resource", ""),
+          flags.containsKey(ALL),
+          flags.getOrDefault("at", ""),
+          flags.containsKey("overwrite"));
     }
   }
 }

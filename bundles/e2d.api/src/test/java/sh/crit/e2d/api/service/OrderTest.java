@@ -30,6 +30,10 @@ class OrderTest {
     assertMeans(Kind.RESTORE, "4@12", new Order.Restore("4@12"));
     assertMeans(Kind.TAKEOVER, "", new Order.Takeover(false));
     assertMeans(Kind.TAKEOVER, "force", new Order.Takeover(true));
+    assertMeans(
+        Kind.UNDELETE,
+        "--prefix=/a%20--all%2520\n --at=10m --overwrite",
+        new Order.Undelete("", "/a --all%20\n", "", "", false, "10m", true));
     assertMeans(Kind.FOLLOW, "file:///b", new Order.Follow(Optional.of("file:///b")));
   }
 
@@ -49,7 +53,7 @@ class OrderTest {
 
   @Test
   void refusesASubjectThatTheKindCannotHave() {
-    for (Kind kind : List.of(Kind.DEFRAG, Kind.UPGRADE)) {
+    for (Kind kind : List.of(Kind.DEFRAG, Kind.UPGRADE, Kind.UNDELETE)) {
       E2dException e = assertThrows(E2dException.class, new Order(kind, "n2", "")::intent);
       assertEquals(ErrorCode.PRECONDITION_FAILED, e.code());
     }

@@ -92,6 +92,8 @@ class OrdersTest {
     "restore 0x4 --confirm 1e9,RESTORE,0x4,1e9",
     "takeover,TAKEOVER,'',''",
     "takeover --force --confirm 7e1,TAKEOVER,force,7e1",
+    "undelete --namespace shop --overwrite --confirm 7e1,UNDELETE,--namespace=shop --overwrite,7e1",
+    "undelete /a --at 10m,UNDELETE,--key=/a --at=10m,''",
     "follow file:///b -o text,FOLLOW,file:///b,''",
     "restore 4@12,RESTORE,4@12,''",
     "restore --at 2026-01-02T03:04:05Z,RESTORE,4@77,''",

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
@@ -41,7 +42,7 @@ final class OrderLog {
       outcome = e.getMessage();
       LOG.atInfo()
           .addKeyValue("operation", e.operation())
-          .log("the order {} failed: {}", order, outcome);
+          .log("the order {} failed: {}", KeyNames.hide(order), KeyNames.hide(outcome));
       throw e;
     } finally {
       entry.set(new PastOrderView(time, order, outcome));

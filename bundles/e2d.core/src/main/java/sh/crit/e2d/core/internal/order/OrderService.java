@@ -6,17 +6,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.order.Undeletions;
 import sh.crit.e2d.spi.standby.StandbyOrders;
 
 /**
@@ -38,18 +41,27 @@ public final class OrderService {
   private final DefragOrder defrag;
   private final SpaceMaintenance space;
   private final Optional<StandbyOrders> standby;
+  private final UndeleteOrder undelete;
 
-  public OrderService(EngineParts parts, Engine engine, StandbyOrders standby) {
-    this(parts, engine, OrderWait.REAL, Optional.of(standby));
+  public OrderService(
+      EngineParts parts,
+      Engine engine,
+      StandbyOrders standby,
+      Supplier<Optional<Undeletions>> undeletions) {
+    this(parts, engine, OrderWait.REAL, Optional.of(standby), undeletions);
   }
 
   /** With another way to wait and without standbys, for simulators. */
   public OrderService(EngineParts parts, Engine engine, OrderWait wait) {
-    this(parts, engine, wait, Optional.empty());
+    this(parts, engine, wait, Optional.empty(), Optional::empty);
   }
 
   private OrderService(
-      EngineParts parts, Engine engine, OrderWait wait, Optional<StandbyOrders> standby) {
+      EngineParts parts,
+      Engine engine,
+      OrderWait wait,
+      Optional<StandbyOrders> standby,
+      Supplier<Optional<Undeletions>> undeletions) {
     this.standby = standby;
     NodeControl control = new NodeControl(parts, engine, wait);
     this.log = new OrderLog(parts.scheduler()::wallClock);
@@ -65,6 +77,7 @@ public final class OrderService {
     this.space = new SpaceMaintenance(parts, control, defragmentation);
     this.recovery = new RecoverOrder(control);
     this.restore = new RestoreOrder(parts, control);
+    this.undelete = new UndeleteOrder(control, this::isStandby, undeletions);
   }
 
   /** What defragments without an order. It takes turns with the orders. */
@@ -89,8 +102,12 @@ public final class OrderService {
     return standby.orElseThrow(() -> NodeControl.refused("this node knows no standbys"));
   }
 
+  private boolean isStandby() {
+    return standby.filter(StandbyOrders::isStandby).isPresent();
+  }
+
   private PreparedOrder restore(Order.Restore order) throws E2dException {
-    if (standby.filter(StandbyOrders::isStandby).isPresent()) {
+    if (isStandby()) {
       throw NodeControl.refused(
           "this cluster is a standby, and has what its primary has; e2d follow starts it over");
     }
@@ -119,7 +136,7 @@ public final class OrderService {
               + "': the situation has changed since, or it was another command. Nothing was done;"
               + " check the plan again");
     }
-    LOG.info("ordered: {}", commandLine);
+    LOG.info("ordered: {}", KeyNames.hide(commandLine));
     List<String> effects = log.record(commandLine, () -> carriedOut(order, prepared, progress));
     return new OrderView(commandLine, true, "", effects);
   }
@@ -182,11 +199,16 @@ public final class OrderService {
       case RESTART -> etcd.restart((Order.Restart) intent);
       case UPGRADE -> etcd.upgrade((Order.Upgrade) intent);
       case DEFRAG -> defrag.prepare((Order.Defrag) intent, progress);
+      case UNDELETE ->
+          undelete.prepare((Order.Undelete) intent, !order.confirmation().isEmpty(), progress);
     };
   }
 
   private static String commandLine(Order order) {
     String verb = order.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    if (order.kind() == Order.Kind.UNDELETE) {
+      return verb + " " + KeyNames.quote(order.subject());
+    }
     return order.subject().isEmpty() ? verb : verb + " " + order.subject();
   }
 

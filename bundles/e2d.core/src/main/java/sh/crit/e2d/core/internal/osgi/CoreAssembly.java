@@ -67,7 +67,7 @@ final class CoreAssembly implements AutoCloseable {
     selectDiscovery();
     EngineParts parts = engineParts(store);
     engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
-    orders = new OrderService(parts, engine, standby);
+    orders = new OrderService(parts, engine, standby, services.undeletions());
     appliance =
         new ApplianceService(
             parts,

@@ -43,6 +43,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.order.Undeletions;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.standby.Standbys;
 import sh.crit.e2d.spi.vitals.VitalsSource;
@@ -80,6 +81,11 @@ public final class CoreComponent implements Appliance {
       policyOption = ReferencePolicyOption.GREEDY)
   private volatile VitalsSource vitals;
 
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  private volatile Undeletions undeletions;
+
   /** Starts the engine. */
   @Activate
   public CoreComponent(
@@ -107,6 +113,7 @@ public final class CoreComponent implements Appliance {
             () -> Optional.ofNullable(backups.get()),
             () -> Optional.ofNullable(snapshots),
             () -> Optional.ofNullable(certificates),
+            () -> Optional.ofNullable(undeletions),
             () -> warnings,
             () -> Optional.ofNullable(vitals).map(VitalsSource::vitals).orElse(Vitals.NONE));
     core = new CoreAssembly(services, config);

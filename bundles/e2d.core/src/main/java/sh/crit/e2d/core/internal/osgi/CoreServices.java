@@ -15,6 +15,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.order.Undeletions;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.standby.Standbys;
 import sh.crit.e2d.spi.vitals.VitalsSource;
@@ -38,6 +39,7 @@ record CoreServices(
     Supplier<Optional<Backups>> backups,
     Supplier<Optional<Snapshots>> snapshots,
     Supplier<Optional<NodeCertificates>> certificates,
+    Supplier<Optional<Undeletions>> undeletions,
     Supplier<List<WarningSource>> warnings,
     VitalsSource vitals) {
 

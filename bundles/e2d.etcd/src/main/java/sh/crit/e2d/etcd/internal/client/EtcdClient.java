@@ -20,6 +20,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
 import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
@@ -97,6 +98,11 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
   /** Returns the reader of records for the member with this file; as {@link #content}. */
   public EtcdRecords records(Path database) {
     return new RecordsClient(channels, database);
+  }
+
+  /** Returns the client for single keys of an etcd with these flags; as {@link #content}. */
+  public EtcdKeys keys(String... flags) {
+    return new KeysClient(channels, any, flags);
   }
 
   /** Returns the client for the lock on changes of the cluster; as {@link #content}. */

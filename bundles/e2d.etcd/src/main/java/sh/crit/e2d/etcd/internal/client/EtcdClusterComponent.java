@@ -16,6 +16,7 @@ import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
 import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
@@ -41,6 +42,7 @@ public final class EtcdClusterComponent {
                 DatabaseRecords.class, new RecordReader(files.database()), null),
             context.registerService(EtcdStatistics.class, client.statistics(), null),
             context.registerService(EtcdStandby.class, client.standby(Duration.ofSeconds(3)), null),
+            context.registerService(EtcdKeys.class, client.keys(config.flags()), null),
             context.registerService(EtcdLock.class, client.lock(), null),
             context.registerService(EtcdCluster.class, client, null));
   }

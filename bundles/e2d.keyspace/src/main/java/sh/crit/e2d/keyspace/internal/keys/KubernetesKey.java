@@ -71,6 +71,17 @@ public record KubernetesKey(String resource, String namespace, String name) {
         : Optional.empty();
   }
 
+  /** The key at which this object is stored. */
+  public Bytes key() {
+    String path =
+        IRREGULAR.entrySet().stream()
+            .filter(each -> each.getValue().equals(resource))
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .orElseGet(() -> resource.replaceFirst("([^.]*)\\.(.*)", "$2/$1"));
+    return KeyText.parse(ROOT + path + (namespace.isEmpty() ? "/" : "/" + namespace + "/") + name);
+  }
+
   /** The key of the namespace that this object lies in, if it lies in one. */
   public Optional<Bytes> namespaceKey() {
     return namespace.isEmpty()

@@ -46,7 +46,7 @@ final class OrderHandler {
 
   private static OrderView ask(Kind kind, Services services, Call call, Consumer<String> progress)
       throws E2dException, CommandFailure {
-    String subject = subject(call);
+    String subject = kind == Kind.UNDELETE ? undeletion(call).order().subject() : subject(call);
     String typed = typed(call);
     if (kind == Kind.RESTART && !subject.isEmpty()) {
       // A node checks by itself whether its restart is safe.
@@ -81,6 +81,17 @@ final class OrderHandler {
       }
     }
     return call.name();
+  }
+
+  private static Order.Undelete undeletion(Call call) {
+    return new Order.Undelete(
+        call.name(),
+        call.value(Flag.PREFIX),
+        call.value(Flag.NAMESPACE),
+        call.value(Flag.RESOURCE),
+        call.has(Flag.ALL),
+        call.value(Flag.AT),
+        call.has(Flag.OVERWRITE));
   }
 
   private static List<Flag> repeated(Call call) {

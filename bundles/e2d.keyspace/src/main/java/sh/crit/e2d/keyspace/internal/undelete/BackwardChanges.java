@@ -1,0 +1,127 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+
+/**
+ * Reads the changes of some keys from the newest to the oldest, a stretch of revisions at a time.
+ */
+final class BackwardChanges {
+  private static final long FIRST_STRETCH = 512;
+  private static final long MOST_BYTES = 4 << 20;
+  private static final Set<String> DELETED_IN_STEPS =
+      Set.of(
+          KubernetesKey.NAMESPACES,
+          KubernetesKey.DEFINITIONS,
+          "pods",
+          "persistentvolumeclaims",
+          "persistentvolumes");
+
+  enum Kind {
+    CREATED,
+    CHANGED,
+    /** Kubernetes has written the object with a deletionTimestamp. */
+    MARKED,
+    /** An encrypted object has changed, of a resource that is marked before it is deleted. */
+    PERHAPS_MARKED,
+    DELETED
+  }
+
+  record Step(long revision, Bytes key, Kind kind) {}
+
+  private final Past.Reading past;
+  private final Predicate<Bytes> keys;
+  private final Deque<Step> steps = new ArrayDeque<>();
+  private long unread;
+  private long stretch = FIRST_STRETCH;
+  private long bytes;
+  private boolean overflowed;
+  private Optional<Past.Gap> newestGap = Optional.empty();
+
+  BackwardChanges(Past.Reading past, Predicate<Bytes> keys, long upTo) {
+    this.past = past;
+    this.keys = keys;
+    this.unread = upTo;
+  }
+
+  /** Whether a revision is still of interest. */
+  interface Horizon {
+    boolean reaches(long revision) throws E2dException;
+  }
+
+  /**
+   * Returns the next older change. Keys that are known to have a lease are left out, and so are
+   * some changes of a very large revision.
+   */
+  Optional<Step> next(Horizon horizon) throws E2dException {
+    while (steps.isEmpty() && unread > 0 && horizon.reaches(unread)) {
+      read();
+    }
+    return !steps.isEmpty() && horizon.reaches(steps.getLast().revision())
+        ? Optional.of(steps.removeLast())
+        : Optional.empty();
+  }
+
+  Optional<Past.Gap> newestGap() {
+    return newestGap;
+  }
+
+  private void read() throws E2dException {
+    long after = Math.max(0, unread - stretch);
+    KeySample leased = new KeySample();
+    bytes = 0;
+    overflowed = false;
+    List<Past.Gap> gaps =
+        past.changes(keys, after, unread, (revision, change) -> take(revision, change, leased));
+    newestGap = newestGap.or(() -> gaps.stream().reduce((older, newer) -> newer));
+    if (overflowed) {
+      long first = steps.getFirst().revision();
+      stretch = unread - first + 1;
+      unread = first - 1;
+    } else {
+      stretch *= 2;
+      unread = !gaps.isEmpty() && after <= past.oldest() ? 0 : after;
+    }
+  }
+
+  private void take(long revision, EtcdChanges.Change change, KeySample leased) {
+    boolean hadLease = leased.remove(change.key());
+    if (change instanceof EtcdChanges.Put put) {
+      if (put.lease() != 0) {
+        leased.add(put.key());
+      } else {
+        add(new Step(revision, put.key(), kind(put)));
+      }
+    } else if (!hadLease) {
+      add(new Step(revision, change.key(), Kind.DELETED));
+    }
+  }
+
+  private void add(Step step) {
+    steps.addLast(step);
+    bytes += KeySample.weight(step.key());
+    while (bytes > MOST_BYTES && steps.size() > 1) {
+      bytes -= KeySample.weight(steps.removeFirst().key());
+      overflowed = true;
+    }
+  }
+
+  private static Kind kind(EtcdChanges.Put put) {
+    if (put.version() == 1) {
+      return Kind.CREATED;
+    }
+    String resource = KeyRole.resource(put.key());
+    return ObjectMeta.of(put.value())
+        .map(meta -> meta.terminating() ? Kind.MARKED : Kind.CHANGED)
+        .orElse(DELETED_IN_STEPS.contains(resource) ? Kind.PERHAPS_MARKED : Kind.CHANGED);
+  }
+}

@@ -1,0 +1,158 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
+
+/**
+ * Groups objects with all that they own, owners first. Kubernetes collects a dependent whose owner
+ * is missing, and an owner's controller replaces missing dependents, both within milliseconds. So
+ * an owner and its children should return in one transaction.
+ *
+ * <p>Further generations follow in waves. If the garbage collector sees a pod before its replica
+ * set, it judges that by its memory of deleted deployments, and collects it.
+ */
+final class Families {
+  /** The time for controllers to see what has been written. */
+  private static final Duration SETTLING = Duration.ofSeconds(1);
+
+  /** The numbers of the last two waves. */
+  private static final int SECRETS = 8;
+
+  private static final int NAMESPACES = SECRETS + 1;
+
+  /** Parts of families that are written after a pause. */
+  record Wave(Duration pause, Collection<List<Write>> families) {}
+
+  private final List<Write> writes;
+
+  /** The objects by their UIDs, and by their names where no UID can be read or is referred to. */
+  private final Map<String, List<Integer>> known = new HashMap<>();
+
+  private final List<List<String>> references = new ArrayList<>();
+  private final BitSet encryptedSecrets = new BitSet();
+  private final BitSet owning = new BitSet();
+  private final int[] depth;
+  private final int[] relative;
+
+  private Families(List<Write> writes) {
+    this.writes = writes;
+    this.depth = new int[writes.size()];
+    this.relative = IntStream.range(0, writes.size()).toArray();
+  }
+
+  /** Returns the waves, each with the families in the order of their first members. */
+  static List<Wave> of(List<Write> writes, KeyState state) throws E2dException {
+    Families families = new Families(writes);
+    for (int i = 0; i < writes.size(); i++) {
+      families.read(i, ObjectMeta.of(state.value(writes.get(i).key())));
+    }
+    return families.grouped();
+  }
+
+  private void read(int index, Optional<ObjectMeta> meta) {
+    KubernetesKey object = writes.get(index).object();
+    String name = object.namespace() + "/" + object.name();
+    List<String> owners = new ArrayList<>();
+    register(meta.map(ObjectMeta::uid).orElse(name), index);
+    for (ObjectMeta.Owner owner : meta.map(ObjectMeta::owners).orElse(List.of())) {
+      owners.add(owner.uid());
+      owners.add((object.namespace() + "/" + owner.name()).intern());
+    }
+    // Endpoints belong to the service of their name without saying so.
+    if (object.resource().equals("services")) {
+      register("service " + name, index);
+    } else if (object.resource().equals("endpoints")) {
+      owners.add("service " + name);
+    }
+    references.add(List.copyOf(owners));
+    encryptedSecrets.set(index, meta.isEmpty() && object.resource().equals("secrets"));
+  }
+
+  private void register(String name, int index) {
+    if (!name.isEmpty() && !name.equals("/")) {
+      known.computeIfAbsent(name, any -> new ArrayList<>(1)).add(index);
+    }
+  }
+
+  private List<Integer> owners(int index) {
+    return references.get(index).stream()
+        .flatMap(name -> known.getOrDefault(name, List.of()).stream())
+        .toList();
+  }
+
+  private List<Wave> grouped() {
+    BitSet seen = new BitSet();
+    List<Integer> sorted = new ArrayList<>();
+    for (int i = 0; i < writes.size(); i++) {
+      addAfterOwners(i, seen, sorted);
+      for (int owner : owners(i)) {
+        int head = head(owner);
+        relative[head(i)] = head;
+        owning.set(owner);
+      }
+    }
+    Map<Integer, Map<Integer, List<Write>>> waves = new TreeMap<>();
+    for (int i : sorted) {
+      depth[i] = owners(i).stream().mapToInt(owner -> depth[owner] + 1).max().orElse(0);
+      waves
+          .computeIfAbsent(wave(i), any -> new LinkedHashMap<>())
+          .computeIfAbsent(head(i), any -> new ArrayList<>(1))
+          .add(writes.get(i));
+    }
+    return waves.entrySet().stream()
+        .map(wave -> new Wave(pause(wave.getKey()), wave.getValue().values()))
+        .toList();
+  }
+
+  /** An encrypted secret may have been adopted by a younger owner, so it follows the others. */
+  private int wave(int index) {
+    if (!owning.get(index) && writes.get(index).phase() == WriteOrder.Phase.LAST) {
+      return NAMESPACES;
+    }
+    if (!owning.get(index) && encryptedSecrets.get(index)) {
+      return SECRETS;
+    }
+    return Math.min(Math.max(0, depth[index] - 1), SECRETS - 1);
+  }
+
+  private static Duration pause(int wave) {
+    return SETTLING.multipliedBy(wave == NAMESPACES ? 2 : Math.min(wave, 1));
+  }
+
+  /** The member that stands for a family. */
+  private int head(int index) {
+    int at = index;
+    while (relative[at] != at) {
+      relative[at] = relative[relative[at]];
+      at = relative[at];
+    }
+    return at;
+  }
+
+  /** Searches in depth without recursion, because a chain of owners may be long, or a circle. */
+  private void addAfterOwners(int index, BitSet seen, List<Integer> sorted) {
+    Deque<Integer> path = new ArrayDeque<>(seen.get(index) ? List.of() : List.of(index));
+    while (!path.isEmpty()) {
+      seen.set(path.peek());
+      owners(path.peek()).stream()
+          .filter(owner -> !seen.get(owner))
+          .findFirst()
+          .ifPresentOrElse(path::push, () -> sorted.add(path.pop()));
+    }
+  }
+}

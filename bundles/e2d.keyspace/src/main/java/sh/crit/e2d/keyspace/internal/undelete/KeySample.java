@@ -1,0 +1,43 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** A set of keys that takes no more of them once it fills two megabytes. */
+final class KeySample {
+  private static final long MOST_BYTES = 2 << 20;
+
+  private final Set<Bytes> keys = new LinkedHashSet<>();
+  private long bytes;
+
+  /** About how much of the heap a key takes in a collection. */
+  static long weight(Bytes key) {
+    return key.size() + 100L;
+  }
+
+  void add(Bytes key) {
+    if (bytes < MOST_BYTES && keys.add(key)) {
+      bytes += weight(key);
+    }
+  }
+
+  boolean remove(Bytes key) {
+    boolean removed = keys.remove(key);
+    bytes -= removed ? weight(key) : 0;
+    return removed;
+  }
+
+  boolean contains(Bytes key) {
+    return keys.contains(key);
+  }
+
+  boolean isEmpty() {
+    return keys.isEmpty();
+  }
+
+  List<Bytes> toList() {
+    return List.copyOf(keys);
+  }
+}

@@ -1,0 +1,49 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** Counts keys, and remembers the first few as examples. */
+final class KeyTally {
+  private static final int EXAMPLES = 3;
+  private static final int LONGEST = 200;
+
+  private final List<String> examples = new ArrayList<>();
+  private long count;
+
+  static String keys(long count) {
+    return String.format(Locale.ROOT, count == 1 ? "%,d key" : "%,d keys", count);
+  }
+
+  static String name(Bytes key) {
+    String text = KeyText.of(key);
+    return KeyNames.quote(text.length() > LONGEST ? text.substring(0, LONGEST) + "..." : text);
+  }
+
+  void add(Bytes key) {
+    if (count++ < EXAMPLES) {
+      examples.add(name(key));
+    }
+  }
+
+  long count() {
+    return count;
+  }
+
+  /** Adds a line with the number between two texts, and the examples, unless there is no key. */
+  void tell(List<String> lines, String before, String after) {
+    if (count > 0) {
+      lines.add(
+          before
+              + keys(count)
+              + after
+              + ": "
+              + String.join(", ", examples)
+              + (count > EXAMPLES ? " and others" : ""));
+    }
+  }
+}

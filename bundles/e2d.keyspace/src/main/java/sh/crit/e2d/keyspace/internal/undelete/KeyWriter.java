@@ -1,0 +1,210 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+
+/** Carries out one plan, in transactions that keep families together where etcd's limits allow. */
+final class KeyWriter {
+  private static final int MOST_CONFLICTS = 20;
+  private static final int CONFLICTS_BEFORE_SPLIT = 3;
+  private static final int MOST_FAILURES = 10;
+  private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
+  private static final Duration BETWEEN_LINES = Duration.ofSeconds(2);
+
+  /** A larger state is not looked up a second time. */
+  private static final int MOST_CHECKED = 100_000;
+
+  private final Survey survey;
+  private final LiveKeys live;
+  private final ReplacedValues replaced;
+  private final Consumer<String> progress;
+  private final List<Write> batch = new ArrayList<>();
+  private final KeyTally taken = new KeyTally();
+  private final KeyTally expired = new KeyTally();
+  private final KeyTally refused = new KeyTally();
+  private long batchBytes;
+  private long back;
+  private long lastLine = System.nanoTime() - BETWEEN_LINES.toNanos();
+
+  KeyWriter(Survey survey, LiveKeys live, ReplacedValues replaced, Consumer<String> progress) {
+    this.survey = survey;
+    this.live = live;
+    this.replaced = replaced;
+    this.progress = progress;
+  }
+
+  /** Writes the keys, and tells what has happened. */
+  List<String> run() throws E2dException {
+    WriteOrder order = new WriteOrder(survey, WriteOrder.PORTION_BYTES);
+    for (List<Write> portion = order.next(); !portion.isEmpty(); portion = order.next()) {
+      for (Families.Wave wave : Families.of(portion, survey.state())) {
+        LiveKeys.pause(back == 0 ? Duration.ZERO : wave.pause());
+        for (List<Write> family : wave.families()) {
+          add(family);
+        }
+        flush();
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    refused.tell(
+        lines,
+        "etcd did not take ",
+        ", too large for its max-request-bytes or changed at each attempt");
+    if (!lines.isEmpty()) {
+      throw new E2dException(ErrorCode.FAILED, Undeletion.OPERATION, "", lines.get(0));
+    }
+    lines.add(
+        "brought back " + KeyTally.keys(back) + " as of revision " + survey.state().revision());
+    taken.tell(lines, "left ", " that others have created since the plan");
+    expired.tell(lines, "left out ", " whose lease has ended since the plan");
+    missing()
+        .tell(
+            lines,
+            "others have deleted ",
+            " meanwhile, which a new plan with --at " + survey.state().revision() + " includes");
+    return lines;
+  }
+
+  /** How far it has got. */
+  String share() {
+    return String.format(
+        Locale.ROOT, "brought back %,d of %s", back, KeyTally.keys(survey.writes()));
+  }
+
+  private KeyTally missing() throws E2dException {
+    KeyTally missing = new KeyTally();
+    if (survey.keys() <= MOST_CHECKED) {
+      Survey.lookUp(
+          survey.state(),
+          live,
+          (place, key, modified) -> {
+            if (modified == 0 && key.lease() == 0) {
+              missing.add(key.name());
+            }
+          });
+    }
+    return missing;
+  }
+
+  /** Rests between families. Within one it rests only if no haste would outrun a controller. */
+  private void add(List<Write> family) throws E2dException {
+    long bytes = family.stream().mapToLong(write -> LiveKeys.bytes(write.key())).sum();
+    if (!batch.isEmpty()
+        && (!live.fits(batch.size() + family.size(), batchBytes + bytes)
+            || batch.get(0).phase() != family.get(0).phase())) {
+      LiveKeys.rest(flush());
+    }
+    boolean hurries = live.fits(family.size() / 8, bytes / 8);
+    for (Write write : family) {
+      if (!batch.isEmpty()
+          && !live.fits(batch.size() + 1, batchBytes + LiveKeys.bytes(write.key()))) {
+        long begin = flush();
+        if (!hurries) {
+          LiveKeys.rest(begin);
+        }
+      }
+      batch.add(write);
+      batchBytes += LiveKeys.bytes(write.key());
+    }
+  }
+
+  /** Writes the batch, and returns when that began. */
+  private long flush() throws E2dException {
+    long begin = System.nanoTime();
+    write(batch);
+    batch.clear();
+    batchBytes = 0;
+    if (begin - lastLine >= BETWEEN_LINES.toNanos() && back < survey.writes()) {
+      lastLine = begin;
+      progress.accept(share());
+    }
+    return begin;
+  }
+
+  private void write(List<Write> writes) throws E2dException {
+    List<Write> open = new ArrayList<>(writes);
+    EtcdKeys.Outcome outcome = EtcdKeys.Outcome.CONFLICT;
+    for (int i = 0;
+        outcome == EtcdKeys.Outcome.CONFLICT
+            && i < (open.size() > 1 ? CONFLICTS_BEFORE_SPLIT : MOST_CONFLICTS);
+        i++) {
+      outcome = patientAttempt(open);
+    }
+    if (outcome == EtcdKeys.Outcome.WRITTEN) {
+      back += open.size();
+    } else if (open.size() == 1) {
+      refused.add(open.get(0).key().name());
+    } else {
+      write(open.subList(0, open.size() / 2));
+      write(open.subList(open.size() / 2, open.size()));
+    }
+  }
+
+  /** An attempt without an answer may be repeated, because it reads the keys anew. */
+  private EtcdKeys.Outcome patientAttempt(List<Write> open) throws E2dException {
+    for (int failures = 1; ; failures++) {
+      try {
+        return attempt(open);
+      } catch (E2dException e) {
+        if (!e.code().retryable() || failures == MOST_FAILURES) {
+          throw e;
+        }
+      }
+      LiveKeys.pause(AFTER_FAILURE);
+    }
+  }
+
+  /** Removes the keys that need or allow no write from the list, and tries to write the others. */
+  private EtcdKeys.Outcome attempt(List<Write> open) throws E2dException {
+    replaced.dropUnsent();
+    Iterator<Long> modified =
+        live.modified(open.stream().map(write -> write.key().name()).toList()).iterator();
+    // A file of replaced values has a key twice if an answer was lost, and the later one counts.
+    Map<Bytes, EtcdKeys.Entry> entries = new LinkedHashMap<>();
+    for (Iterator<Write> each = open.iterator(); each.hasNext(); ) {
+      entry(each.next(), modified.next() != 0)
+          .ifPresentOrElse(entry -> entries.put(entry.key(), entry), each::remove);
+    }
+    if (entries.isEmpty()) {
+      return EtcdKeys.Outcome.WRITTEN;
+    }
+    long before = replaced.secure();
+    EtcdKeys.Outcome outcome = live.put(List.copyOf(entries.values()));
+    if (outcome != EtcdKeys.Outcome.WRITTEN) {
+      replaced.dropFrom(before);
+    }
+    return outcome;
+  }
+
+  private Optional<EtcdKeys.Entry> entry(Write write, boolean exists) throws E2dException {
+    KeyState.Key key = write.key();
+    Bytes value = survey.state().value(key);
+    Optional<EtcdKeys.Entry> now = exists ? live.get(key.name()) : Optional.empty();
+    if (live.hasEnded(key.lease())) {
+      expired.add(key.name());
+    } else if (now.isEmpty()) {
+      return Optional.of(new EtcdKeys.Entry(key.name(), value, key.lease(), 0));
+    } else if (now.get().value().equals(value) && now.get().lease() == key.lease()) {
+      back++;
+    } else if (write.replaces()) {
+      replaced.add(now.get());
+      return Optional.of(new EtcdKeys.Entry(key.name(), value, key.lease(), now.get().modified()));
+    } else {
+      taken.add(key.name());
+    }
+    return Optional.empty();
+  }
+}

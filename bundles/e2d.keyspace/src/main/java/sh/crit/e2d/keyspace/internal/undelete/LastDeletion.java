@@ -1,0 +1,175 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Kind;
+import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Step;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * The newest deletion among some keys, followed back to where it began.
+ *
+ * <p>Keys that went with short pauses between them are one deletion. It reaches no further back
+ * than the creation of one of its keys, because an earlier state would lack that key. The deletion
+ * of a namespace or a definition begins exactly when Kubernetes marks it.
+ */
+final class LastDeletion {
+  private static final Duration PAUSE = Duration.ofSeconds(30);
+
+  /** Between its mark and its end, an object waits for grace periods and finalizers. */
+  private static final Duration GRACE = Duration.ofMinutes(2);
+
+  /** Stands for a pause where the times of revisions are unknown. */
+  private static final long PAUSE_REVISIONS = 1000;
+
+  private static final long STRIDE = 200;
+
+  private final Past.Reading past;
+  private final boolean withTransient;
+  private final KeySample deleted = new KeySample();
+
+  /** The objects whose last state without a mark has not been reached yet. */
+  private final KeySample unsettled = new KeySample();
+
+  private final KeySample markedContainers = new KeySample();
+  private long keys;
+  private long first;
+  private long firstMarkOfContainer;
+
+  /** From this revision on, no pause is long enough to end the deletion. */
+  private long near = Long.MAX_VALUE;
+
+  private boolean guessed;
+  private Optional<Past.Gap> gap = Optional.empty();
+
+  private LastDeletion(Past.Reading past, boolean withTransient) {
+    this.past = past;
+    this.withTransient = withTransient;
+  }
+
+  /**
+   * Finds the newest deletion up to a revision.
+   *
+   * @param withTransient whether objects that come and go all the time make a deletion
+   */
+  static Optional<LastDeletion> find(
+      Past.Reading past, Predicate<Bytes> keys, long upTo, boolean withTransient)
+      throws E2dException {
+    LastDeletion deletion = new LastDeletion(past, withTransient);
+    BackwardChanges changes = new BackwardChanges(past, keys, upTo);
+    Optional<Step> step = changes.next(deletion::reaches);
+    while (step.isPresent() && deletion.goesOnBefore(step.get())) {
+      step = changes.next(deletion::reaches);
+    }
+    deletion.gap = changes.newestGap().filter(gap -> gap.upTo() >= deletion.first);
+    return deletion.first == 0 ? Optional.empty() : Optional.of(deletion);
+  }
+
+  /** The last revision before it began. */
+  long before() {
+    return (isOfContainer() ? firstMarkOfContainer : first) - 1;
+  }
+
+  /** Unknown changes, among which a later deletion may be. */
+  Optional<Past.Gap> gap() {
+    return gap;
+  }
+
+  /** About how many keys it has deleted. */
+  long keys() {
+    return keys;
+  }
+
+  boolean isOfContainer() {
+    return firstMarkOfContainer != 0;
+  }
+
+  /** Whether a key is known to be among those that it has deleted or marked. */
+  boolean includes(Bytes key) {
+    return deleted.contains(key);
+  }
+
+  private boolean reaches(long revision) throws E2dException {
+    return first == 0 || isWithin(revision, unsettled.isEmpty() ? PAUSE : GRACE);
+  }
+
+  /** Times are costly to find, so it tries to settle many revisions with one. */
+  private boolean isWithin(long revision, Duration pause) throws E2dException {
+    if (revision >= Math.min(first, near)) {
+      return true;
+    }
+    long further = Math.max(1, revision - STRIDE);
+    if (keys > STRIDE && isSoonBefore(further, PAUSE)) {
+      near = further;
+      return true;
+    }
+    return isSoonBefore(revision, pause);
+  }
+
+  private boolean isSoonBefore(long revision, Duration pause) throws E2dException {
+    Optional<Instant> earlier = past.time(revision).latest();
+    Optional<Instant> later = past.time(first).earliest();
+    return earlier.isPresent() && later.isPresent()
+        ? !earlier.get().plus(pause).isBefore(later.get())
+        : first - revision <= PAUSE_REVISIONS;
+  }
+
+  private boolean goesOnBefore(Step step) throws E2dException {
+    KeyRole role = KeyRole.of(step.key());
+    return switch (step.kind()) {
+      case DELETED -> {
+        takeDeletion(step, role);
+        yield true;
+      }
+      case MARKED, PERHAPS_MARKED -> {
+        takeMark(step, role);
+        yield true;
+      }
+      case CREATED, CHANGED -> goesOnBeforeWrite(step);
+    };
+  }
+
+  private void takeDeletion(Step step, KeyRole role) throws E2dException {
+    boolean counts = withTransient || role != KeyRole.TRANSIENT;
+    if (isOfContainer() || (counts && (first == 0 || isWithin(step.revision(), PAUSE)))) {
+      keys++;
+      include(step, role);
+    }
+  }
+
+  private void takeMark(Step step, KeyRole role) {
+    boolean certain = step.kind() == Kind.MARKED;
+    boolean underWay = certain && (role.isContainer() || (withTransient && first == 0));
+    if (underWay || unsettled.contains(step.key())) {
+      include(step, role);
+      if (role.isContainer()) {
+        markedContainers.add(step.key());
+        firstMarkOfContainer = step.revision();
+        guessed |= !certain;
+      }
+    }
+  }
+
+  private void include(Step step, KeyRole role) {
+    first = step.revision();
+
+    deleted.add(step.key());
+    if (role != KeyRole.PLAIN) {
+      unsettled.add(step.key());
+    }
+  }
+
+  private boolean goesOnBeforeWrite(Step step) {
+    unsettled.remove(step.key());
+    if (markedContainers.remove(step.key())) {
+      return !markedContainers.isEmpty();
+    }
+    // An API server may still admit an object just after the mark of its namespace.
+    boolean certainlyMarked = isOfContainer() && !guessed;
+    return certainlyMarked || step.kind() != Kind.CREATED || !deleted.contains(step.key());
+  }
+}

@@ -1,0 +1,91 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+
+/** The keys that a cluster has now. One thread uses it for one plan or one run. */
+final class LiveKeys {
+  private static final int MOST_KEYS = 512;
+  private static final int MOST_BYTES = 1 << 20;
+  private static final int MOST_LEASES = 10_000;
+  private static final Duration LONGEST_REST = Duration.ofSeconds(1);
+
+  private final EtcdKeys etcd;
+  private final List<String> endpoints;
+  private final Map<Long, Boolean> leases = new HashMap<>();
+
+  LiveKeys(EtcdKeys etcd, List<String> endpoints) {
+    this.etcd = etcd;
+    this.endpoints = endpoints;
+  }
+
+  /** What a key adds to a request, in which its condition names it a second time. */
+  static long bytes(KeyState.Key key) {
+    return 2L * key.name().size() + key.size() + 64;
+  }
+
+  /** Whether one request takes so much, and stays short. */
+  boolean fits(int keys, long bytes) {
+    return keys <= mostKeys() && bytes <= Math.min(MOST_BYTES, etcd.mostBytes() - 1024);
+  }
+
+  private int mostKeys() {
+    return Math.min(MOST_KEYS, etcd.mostKeys());
+  }
+
+  /** The revision of each key's last change; 0 for one that is absent. */
+  List<Long> modified(List<Bytes> keys) throws E2dException {
+    List<Long> revisions = new ArrayList<>();
+    for (int from = 0; from < keys.size(); from += mostKeys()) {
+      revisions.addAll(
+          etcd.modified(endpoints, keys.subList(from, Math.min(keys.size(), from + mostKeys()))));
+    }
+    return revisions;
+  }
+
+  Optional<EtcdKeys.Entry> get(Bytes key) throws E2dException {
+    return etcd.get(endpoints, key);
+  }
+
+  boolean hasEnded(long lease) throws E2dException {
+    if (lease != 0 && !leases.containsKey(lease)) {
+      if (leases.size() == MOST_LEASES) {
+        leases.clear();
+      }
+      leases.put(lease, !etcd.isAlive(endpoints, lease));
+    }
+    return leases.getOrDefault(lease, false);
+  }
+
+  EtcdKeys.Outcome put(List<EtcdKeys.Entry> entries) throws E2dException {
+    EtcdKeys.Outcome outcome = etcd.put(endpoints, entries);
+    if (outcome == EtcdKeys.Outcome.CONFLICT) {
+      leases.clear();
+    }
+    return outcome;
+  }
+
+  /** Leaves etcd to its clients for as long as it has worked since this time. */
+  static void rest(long sinceNanos) throws E2dException {
+    pause(Duration.ofNanos(Math.min(System.nanoTime() - sinceNanos, LONGEST_REST.toNanos())));
+  }
+
+  static void pause(Duration time) throws E2dException {
+    try {
+      TimeUnit.NANOSECONDS.sleep(time.toNanos());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new E2dException(ErrorCode.CANCELLED, Undeletion.OPERATION, "", "interrupted", e);
+    }
+  }
+}

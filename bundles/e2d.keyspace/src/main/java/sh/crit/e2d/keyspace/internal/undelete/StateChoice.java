@@ -1,0 +1,257 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.keyspace.internal.keys.KeySelection;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+
+/** Chooses and reads the state that an order goes back to. */
+final class StateChoice {
+  /** How many deletions are passed over because all of their keys had leases. */
+  private static final int MOST_EXPIRIES = 3;
+
+  private static final int SAMPLE = 64;
+
+  private final Past.Reading past;
+  private final Undeletion order;
+  private final List<String> notes = new ArrayList<>();
+  private String reason = "";
+
+  StateChoice(Past.Reading past, Undeletion order) {
+    this.past = past;
+    this.order = order;
+  }
+
+  /** The state that an interrupted run of the same order has used. */
+  KeyState resumed(long revision) throws E2dException {
+    reason = ", as in the run that was interrupted";
+    return read(revision);
+  }
+
+  /** The state at a typed time, or before the deletion of its container that was under way then. */
+  KeyState at(String typed) throws E2dException {
+    return unmarked(read(past.revision(typed)), order::isItsContainer);
+  }
+
+  /** The state before the last deletion began. */
+  KeyState beforeDeletion(List<MassDeletionView> events, LiveKeys live) throws E2dException {
+    reason = ", before the last deletion began";
+    Optional<LastDeletion> last = find(past.latest());
+    if (last.filter(LastDeletion::isOfContainer).isEmpty() && order.typed().key().isEmpty()) {
+      for (MassDeletionView event : events) {
+        if (!event.command().isEmpty() && outweighs(event, last, live)) {
+          last.filter(later -> later.before() >= event.lastRevision()).ifPresent(this::mention);
+          reason = ", before the last mass deletion began";
+          return unmarked(read(event.revisionBefore()), order::isItsContainer);
+        }
+      }
+    }
+    if (last.isEmpty()) {
+      throw noDeletion();
+    }
+    last.get()
+        .gap()
+        .ifPresent(
+            gap ->
+                notes.add(
+                    "a later deletion may be among the unknown changes up to revision "
+                        + gap.upTo()
+                        + ": "
+                        + gap.reason()));
+    return before(last.get(), MOST_EXPIRIES);
+  }
+
+  /** The lines of the plan that tell which state was chosen. */
+  List<String> describe(KeyState state) throws E2dException {
+    Past.WriteTime time = past.time(Math.min(state.revision() + 1, past.latest()));
+    String when =
+        time.latest()
+            .map(end -> " (until about " + end.truncatedTo(ChronoUnit.SECONDS) + ")")
+            .orElse("");
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "the state is that of revision "
+            + state.revision()
+            + (state.revision() < past.latest() ? when : "")
+            + reason
+            + "; it was read from "
+            + state.source());
+    lines.addAll(notes);
+    lines.addAll(past.notes());
+    return lines;
+  }
+
+  private Optional<LastDeletion> find(long upTo) throws E2dException {
+    return LastDeletion.find(past, order::selects, upTo, order.isOfOneResource());
+  }
+
+  private void mention(LastDeletion later) {
+    notes.add("a smaller deletion followed; --at " + later.before() + " undoes only that");
+  }
+
+  /** A mass deletion that nobody has undone is not hidden by a few keys that went after it. */
+  private boolean outweighs(MassDeletionView event, Optional<LastDeletion> last, LiveKeys live)
+      throws E2dException {
+    KeySelection scope = scope(event);
+    if (last.isEmpty() || last.get().before() < event.lastRevision()) {
+      return scope.equals(order.selection())
+          && last.filter(found -> found.before() <= event.revisionBefore()).isEmpty();
+    }
+    if (last.get().keys() >= event.keys() || !order.covers(scope)) {
+      return false;
+    }
+    List<Bytes> sample = new ArrayList<>();
+    long after = Math.max(event.revisionBefore(), event.lastRevision() - SAMPLE);
+    past.changes(
+        key -> scope.matches(key) && order.selects(key),
+        after,
+        event.lastRevision(),
+        (revision, change) -> {
+          if (change instanceof EtcdChanges.Delete && sample.size() < SAMPLE) {
+            sample.add(change.key());
+          }
+        });
+    return sample.stream().noneMatch(last.get()::includes)
+        && Collections.frequency(live.modified(sample), 0L) > sample.size() / 2;
+  }
+
+  private static KeySelection scope(MassDeletionView event) {
+    return switch (event.scope()) {
+      case MassDeletionView.NAMESPACE -> KeySelection.namespace(event.name());
+      case MassDeletionView.RESOURCE -> KeySelection.resource(event.name());
+      default -> KeySelection.prefix(KeyText.parse(event.name()));
+    };
+  }
+
+  /** A deletion does not tell whether its key had a lease, but the state before it does. */
+  private KeyState before(LastDeletion deletion, int expiries) throws E2dException {
+    KeyState state = read(deletion.before());
+    Optional<LastDeletion> earlier =
+        closingOnFailure(
+            state,
+            () ->
+                expiries > 0 && isExpiry(deletion, state)
+                    ? find(deletion.before())
+                    : Optional.empty());
+    if (earlier.isPresent()) {
+      state.close();
+      return before(earlier.get(), expiries - 1);
+    }
+    return unmarked(
+        state,
+        key ->
+            order.isItsContainer(key)
+                || (deletion.includes(key)
+                    && (!deletion.isOfContainer() || KeyRole.of(key).isContainer())));
+  }
+
+  private static boolean isExpiry(LastDeletion deletion, KeyState state) throws E2dException {
+    KeyState.Cursor keys = state.keys();
+    for (var key = keys.next(); key.isPresent(); key = keys.next()) {
+      if (key.get().lease() == 0 && deletion.includes(key.get().name())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Goes back to before some objects were marked, because Kubernetes would delete them again. */
+  private KeyState unmarked(KeyState state, Predicate<Bytes> objects) throws E2dException {
+    long revision = closingOnFailure(state, () -> beforeMarks(state, objects));
+    if (revision == state.revision()) {
+      return state;
+    }
+    reason = ", because the deletion was already under way at revision " + state.revision();
+    state.close();
+    return read(revision);
+  }
+
+  /** An object that has waited long for a finalizer must not cost the others their changes. */
+  private long beforeMarks(KeyState state, Predicate<Bytes> objects) throws E2dException {
+    KeySample marked = new KeySample();
+    long revision = state.revision();
+    long newestUnmarked = 0;
+    KeyState.Cursor keys = state.keys();
+    for (var next = keys.next(); next.isPresent(); next = keys.next()) {
+      KeyState.Key key = next.get();
+      if (objects.test(key.name()) && ObjectMeta.isTerminating(state.value(key))) {
+        marked.add(key.name());
+        revision = Math.min(revision, key.modified() - 1);
+      } else if (objects.test(key.name())) {
+        newestUnmarked = Math.max(newestUnmarked, key.modified());
+      }
+    }
+    BackwardChanges changes = new BackwardChanges(past, marked::contains, state.revision());
+    BackwardChanges.Horizon open = any -> !marked.isEmpty();
+    for (var step = changes.next(open); step.isPresent(); step = changes.next(open)) {
+      if (step.get().kind() != BackwardChanges.Kind.MARKED) {
+        marked.remove(step.get().key());
+      } else if (marked.contains(step.get().key())) {
+        revision = Math.min(revision, step.get().revision() - 1);
+      }
+    }
+    return revision < newestUnmarked ? state.revision() : revision;
+  }
+
+  private KeyState read(long revision) throws E2dException {
+    return past.stateAtOrBefore(order::selects, revision);
+  }
+
+  private E2dException noDeletion() throws E2dException {
+    Order.Undelete typed = order.typed();
+    String hint = "; keys with leases do not count";
+    if (!typed.resource().isEmpty()) {
+      hint = "; a resource has its plural name, and a custom one also its group";
+    } else if (!typed.namespace().isEmpty()) {
+      hint = "; pods, jobs and the like count only with --resource";
+    }
+    long oldest = past.oldest();
+    String since =
+        past.time(oldest)
+            .latest()
+            .map(time -> " (" + time.truncatedTo(ChronoUnit.SECONDS) + ")")
+            .orElse("");
+    return new E2dException(
+        ErrorCode.NOT_FOUND,
+        Undeletion.OPERATION,
+        "",
+        "no deletion is known for "
+            + KeyNames.quote(order.selection().arguments())
+            + " from revision "
+            + oldest
+            + since
+            + " to "
+            + past.latest()
+            + hint
+            + ". Name a time with --at"
+            + past.notes().stream().map(note -> "; " + note).collect(Collectors.joining()));
+  }
+
+  /** Work that reads a state. */
+  interface Work<T> {
+    T run() throws E2dException;
+  }
+
+  static <T> T closingOnFailure(KeyState state, Work<T> work) throws E2dException {
+    try {
+      return work.run();
+    } catch (E2dException | RuntimeException e) {
+      state.close();
+      throw e;
+    }
+  }
+}

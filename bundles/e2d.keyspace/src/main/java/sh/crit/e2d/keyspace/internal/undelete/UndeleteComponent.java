@@ -1,0 +1,53 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.api.service.MassDeletions;
+import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.order.Undeletions;
+
+/** Offers the order {@code undelete} to core. */
+@Component(
+    configurationPid = "sh.crit.e2d.keyspace",
+    configurationPolicy = ConfigurationPolicy.REQUIRE,
+    immediate = true)
+public final class UndeleteComponent implements Undeletions {
+  @Reference volatile List<MassDeletions> detectors = List.of();
+
+  private final Undeleter undeleter;
+
+  @Activate
+  public UndeleteComponent(@Reference Past past, @Reference EtcdKeys etcd, KeyspaceConfig config) {
+    Path directory = new NodeFiles(Path.of(config.dataDir())).undelete();
+    undeleter = new Undeleter(past, etcd, this::events, directory);
+  }
+
+  private List<MassDeletionView> events() {
+    return detectors.stream().flatMap(detector -> detector.recent().stream()).toList();
+  }
+
+  @Override
+  public PreparedOrder prepare(
+      Order.Undelete order, boolean confirming, Target target, Consumer<String> progress)
+      throws E2dException {
+    return undeleter.prepare(order, confirming, target, progress);
+  }
+
+  @Deactivate
+  void deactivate() {
+    undeleter.close();
+  }
+}

@@ -1,0 +1,133 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+
+/**
+ * Hands out the keys of a plan in portions that fit the heap, in the order of their creation within
+ * each namespace. {@link Families} corrects the order within a portion.
+ *
+ * <p>Definitions come first, and so does a namespace whose deletion must be stopped. A namespace
+ * that is absent comes last: until then Kubernetes admits no new object in it, so no controller can
+ * take the name of one that is about to return.
+ */
+final class WriteOrder {
+  /** Holds about 20,000 objects. */
+  static final long PORTION_BYTES = 16 << 20;
+
+  /** Keys of one revision have no order of creation, and these usually own each other in turn. */
+  private static final List<String> DEPENDENTS =
+      List.of(
+          "deployments",
+          "statefulsets",
+          "daemonsets",
+          "cronjobs",
+          "services",
+          "replicasets",
+          "jobs",
+          "controllerrevisions",
+          "endpoints",
+          "endpointslices",
+          "pods",
+          "secrets");
+
+  private static final Comparator<Write> ORDER =
+      Comparator.comparing(Write::phase)
+          .thenComparing(write -> write.object().namespace())
+          .thenComparingLong(write -> write.key().created())
+          .thenComparingInt(Write::rank)
+          .thenComparingInt(Write::place);
+
+  private static final KubernetesKey NO_OBJECT = new KubernetesKey("", "", "");
+
+  enum Phase {
+    FIRST,
+    USUAL,
+    LAST
+  }
+
+  /**
+   * A key that is to be written.
+   *
+   * @param replaces whether the plan allows to replace its present value
+   */
+  record Write(
+      int place, KeyState.Key key, boolean replaces, KubernetesKey object, Phase phase, int rank) {
+    long weight() {
+      return 2L * key.name().size() + 700;
+    }
+  }
+
+  private final Survey survey;
+  private final long portionBytes;
+  private final TreeSet<Write> portion = new TreeSet<>(ORDER);
+  private Optional<Write> from = Optional.empty();
+  private Optional<Write> firstLeftOut = Optional.empty();
+  private long bytes;
+  private boolean ended;
+
+  WriteOrder(Survey survey, long portionBytes) {
+    this.survey = survey;
+    this.portionBytes = portionBytes;
+  }
+
+  /** Returns the next portion, which is empty after the last. */
+  List<Write> next() throws E2dException {
+    if (!ended) {
+      survey.forEachWrite((place, key) -> offer(write(place, key)));
+    }
+    List<Write> next = new ArrayList<>(portion);
+    ended = firstLeftOut.isEmpty();
+    from = firstLeftOut;
+    // Owners and dependents share a namespace, so that is only split if it fills a portion.
+    int whole = next.size();
+    while (!ended
+        && whole > 0
+        && next.get(whole - 1)
+            .object()
+            .namespace()
+            .equals(from.orElseThrow().object().namespace())) {
+      whole--;
+    }
+    if (whole > 0 && whole < next.size()) {
+      from = Optional.of(next.get(whole));
+      next = next.subList(0, whole);
+    }
+    portion.clear();
+    firstLeftOut = Optional.empty();
+    bytes = 0;
+    return next;
+  }
+
+  private void offer(Write write) {
+    if (from.filter(first -> ORDER.compare(write, first) < 0).isPresent()
+        || firstLeftOut.filter(end -> ORDER.compare(write, end) > 0).isPresent()) {
+      return;
+    }
+    portion.add(write);
+    bytes += write.weight();
+    while (bytes > portionBytes && portion.size() > 1) {
+      Write last = portion.pollLast();
+      bytes -= last.weight();
+      firstLeftOut = Optional.of(last);
+    }
+  }
+
+  private Write write(int place, KeyState.Key key) {
+    KubernetesKey object = KubernetesKey.of(key.name()).orElse(NO_OBJECT);
+    boolean replaces = survey.replaces(place);
+    Phase phase =
+        switch (object.resource()) {
+          case KubernetesKey.DEFINITIONS -> Phase.FIRST;
+          case KubernetesKey.NAMESPACES -> replaces ? Phase.FIRST : Phase.LAST;
+          default -> Phase.USUAL;
+        };
+    return new Write(place, key, replaces, object, phase, DEPENDENTS.indexOf(object.resource()));
+  }
+}
