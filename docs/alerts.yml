@@ -45,6 +45,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has acted by itself because of {{ $labels.cause }}; see e2d explain there"
+      - alert: E2dKeysDeleted
+        expr: max(e2d_mass_deletion_keys{job="e2d"} and time() - e2d_mass_deletion_time_seconds{job="e2d"} < 900)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} keys were deleted together; e2d deletions has the command that brings them back"
       - alert: E2dNeedsTheOperator
         expr: e2d_state{job="e2d", state="REFUSED"} == 1
         for: 1m

@@ -87,6 +87,11 @@ public enum Command {
       Flag.TO_TIME,
       Flag.VALUES,
       Flag.LIMIT),
+  DELETIONS(
+      Group.QUESTION,
+      "deletions",
+      "lists the mass deletions, with the commands that undo them",
+      ""),
   SNAPSHOT(
       Group.BACKUP,
       "snapshot",

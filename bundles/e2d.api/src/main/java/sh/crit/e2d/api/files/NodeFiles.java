@@ -73,6 +73,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("store-traffic.json");
   }
 
+  /** The mass deletions that this node has seen. It holds names of keys, and may be lost. */
+  public Path massDeletions() {
+    return home().resolve("deletions.json");
+  }
+
   /** The {@link ProcessRecord} of the appliance. */
   public Path appliancePid() {
     return home().resolve("appliance.pid");

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -13,6 +14,7 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
@@ -44,8 +46,25 @@ final class Metrics {
     metrics.gauge("e2d_backup_configured", "Whether backups are configured", snapshots);
     snapshots.ifPresent(backups -> backups(metrics, backups.state()));
     snapshots.ifPresent(backups -> RestoreMetrics.outlook(metrics, backups));
+    sources.recentDeletions().stream()
+        .max(Comparator.comparing(MassDeletionView::to))
+        .ifPresent(last -> deletion(metrics, last));
     writer.write(out, metrics.all());
     return writer.getContentType();
+  }
+
+  private static void deletion(MetricsText metrics, MassDeletionView last) {
+    metrics.gauge(
+        "e2d_mass_deletion_keys",
+        "How many keys the last mass deletion has deleted",
+        (double) last.keys());
+    seconds(last.to())
+        .ifPresent(
+            time ->
+                metrics.gauge(
+                    "e2d_mass_deletion_time_seconds",
+                    "When the last mass deletion has deleted its last key",
+                    time));
   }
 
   private void node(MetricsText metrics, Appliance core) {

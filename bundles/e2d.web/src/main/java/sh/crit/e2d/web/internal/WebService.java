@@ -66,7 +66,8 @@ final class WebService implements Monitoring, AutoCloseable {
                 Duration.ofMillis(config.backupIntervalMillis()),
                 config.backupIntervalAuto(),
                 receivers(config),
-                Duration.ofMillis(config.alertAfterMillis())),
+                Duration.ofMillis(config.alertAfterMillis()),
+                config.alertMassDeletions()),
             clock);
     NameFilter names = new NameFilter(config.keyNames());
     answers = new Answers(sources, version, CACHED);

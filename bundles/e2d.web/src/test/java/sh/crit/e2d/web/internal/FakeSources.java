@@ -121,6 +121,21 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
     return Optional.of(() -> deletions);
   }
 
+  /** A deletion of the namespace shop, with one key in each revision. */
+  public static MassDeletionView deletion(long before, int keys, Instant time, boolean ended) {
+    return new MassDeletionView(
+        MassDeletionView.NAMESPACE,
+        "shop",
+        keys,
+        time.toString(),
+        time.toString(),
+        before,
+        before + keys,
+        ended,
+        keys + " keys of the namespace «shop» were deleted",
+        "e2d undelete --namespace shop --at " + before);
+  }
+
   @Override
   public Optional<Gossip> gossip() {
     return gossip;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,7 @@ class MetricsPageTest {
     FakeSources sources = new FakeSources();
     sources.fallSick();
     sources.restore();
+    sources.deletions = List.of(FakeSources.deletion(7, 120, Instant.EPOCH, true));
     sources.remember("2026-01-03T00:00:00Z");
     sources.standby =
         Optional.of(new StandbyView(StandbyView.Role.STANDBY, "s3://east", 7, 2, 1.5, "", ""));

@@ -54,7 +54,7 @@ class WebServerTest {
         new Monitor(
             sources,
             new Monitor.Setup(
-                "1.2.3", new NodeFiles(dir), Duration.ZERO, false, List.of(), Duration.ZERO),
+                "1.2.3", new NodeFiles(dir), Duration.ZERO, false, List.of(), Duration.ZERO, false),
             InstantSource.system());
     monitor.start();
     PageAccess access = new PageAccess(new PageTokens(Optional::empty, "", InstantSource.system()));

@@ -51,6 +51,7 @@ public final class Handlers {
     all.addAll(backups());
     all.add(HistoryHandler.of(Command.HISTORY));
     all.add(HistoryHandler.of(Command.DIFF));
+    all.add(DeletionsHandler.of());
     all.add(RestoreHandler.of());
     all.add(BundleHandler.of());
     all.add(ReportHandler.of());

@@ -4,6 +4,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
@@ -33,6 +34,9 @@ public interface Services {
 
   /** The history of keys, while e2d.keyspace is active. */
   Optional<KeyHistory> keyHistory();
+
+  /** The mass deletions, while e2d.keyspace is active. */
+  Optional<MassDeletions> deletions();
 
   /** The other nodes, while core and gossip are active. */
   Optional<Nodes> nodes();

@@ -15,6 +15,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Plugins;
@@ -41,6 +42,7 @@ public final class ServicesRef implements Services {
   private final AtomicReference<Reports> reports = new AtomicReference<>();
   private final AtomicReference<Plugins> plugins = new AtomicReference<>();
   private final AtomicReference<KeyHistory> keyHistory = new AtomicReference<>();
+  private final AtomicReference<MassDeletions> deletions = new AtomicReference<>();
   private final AtomicReference<Monitoring> monitoring = new AtomicReference<>();
   private final AtomicReference<Nodes> nodes = new AtomicReference<>();
   private final AtomicReference<Doctor> doctor = new AtomicReference<>();
@@ -93,6 +95,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<KeyHistory> keyHistory() {
     return Optional.ofNullable(keyHistory.get());
+  }
+
+  @Override
+  public Optional<MassDeletions> deletions() {
+    return Optional.ofNullable(deletions.get());
   }
 
   @Override
@@ -188,6 +195,19 @@ public final class ServicesRef implements Services {
   /** Removes the service, unless another one has replaced it already. */
   public void unbindKeyHistory(KeyHistory service) {
     keyHistory.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY)
+  public void bindDeletions(MassDeletions service) {
+    deletions.set(service);
+  }
+
+  /** Removes the service, unless another one has replaced it already. */
+  public void unbindDeletions(MassDeletions service) {
+    deletions.compareAndSet(service, null);
   }
 
   @Reference(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.DeliveryView;
+import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.PageView;
 import sh.crit.e2d.shell.internal.format.TextLayout;
@@ -49,6 +50,28 @@ class MonitoringCommandsTest implements Monitoring {
           https://n1:7982/?token=t\
         """,
         ask("page").text(TextLayout.PLAIN));
+  }
+
+  @Test
+  void deletionsComeWithTheirCommands() throws CommandFailure {
+    assertThrows(CommandFailure.class, () -> ask("deletions"));
+    services.bindDeletions(
+        () ->
+            List.of(
+                new MassDeletionView(
+                    "all", "", 100, "", "", 7, 8, false, "100 keys", "e2d undelete --all --at 7"),
+                new MassDeletionView("all", "", 200, "", "", 3, 4, true, "200 keys", "")));
+
+    assertEquals(0, ask("deletions").exitCode());
+    assertEquals(
+        """
+        100 keys; more may follow
+          e2d undelete --all --at 7
+
+        200 keys
+        the cluster has been restored or founded anew since\
+        """,
+        ask("deletions").text(TextLayout.PLAIN));
   }
 
   @Test

@@ -5,7 +5,7 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
 /**
  * What is sent to the receivers. Nodes tell each other the last one, so any field may be missing.
  *
- * @param topic {@link #CLUSTER}, {@link #BACKUP} or {@link #HEALING}
+ * @param topic {@link #CLUSTER}, {@link #BACKUP}, {@link #HEALING} or {@link #DELETION}
  * @param level {@code fine}, which resolves the alert before it, {@code degraded} or {@code
  *     waiting}
  * @param cause the kind of trouble and whom it concerns, without anything that changes while it
@@ -36,6 +36,9 @@ public record Alert(
   /** What a node has done about a sick member. It is an event, which nothing resolves. */
   public static final String HEALING = "healing";
 
+  /** Many keys were deleted. It is an event too. */
+  public static final String DELETION = "deletion";
+
   static final String TEST = "test";
 
   /** The level and the cause if all is well. */
@@ -51,6 +54,11 @@ public record Alert(
     since = TimelineEvent.cut(since);
     cluster = TimelineEvent.cut(cluster);
     node = TimelineEvent.cut(node);
+  }
+
+  /** The same without its sentences and its command, which may name keys. */
+  Alert withoutWords() {
+    return new Alert(topic, level, cause, "", "", "", since, cluster, node);
   }
 
   boolean isFiring() {

@@ -164,6 +164,7 @@ final class AlertBodies {
       case Alert.CLUSTER -> "E2dCluster";
       case Alert.BACKUP -> "E2dBackupLate";
       case Alert.HEALING -> "E2dHealing";
+      case Alert.DELETION -> "E2dMassDeletion";
       default -> "E2dTest";
     };
   }

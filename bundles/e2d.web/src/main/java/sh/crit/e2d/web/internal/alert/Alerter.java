@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.service.DeliveryView;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.spi.notice.Loop;
 
@@ -41,6 +43,9 @@ public final class Alerter {
   /** For how long further events with the same cause are not sent. */
   private static final long QUIET = Duration.ofMinutes(10).toNanos();
 
+  /** How many events wait for receivers that fail. */
+  private static final int MOST_EVENTS = 32;
+
   private final List<Receiver> receivers;
   private final long after;
   private final SentAlerts sent;
@@ -52,7 +57,7 @@ public final class Alerter {
   private final Map<String, String> problems = new TreeMap<>();
 
   /** The last event of each cause, for each receiver. */
-  private final Map<List<String>, Delivery> events = new HashMap<>();
+  private final Map<List<String>, Delivery> events = new LinkedHashMap<>();
 
   private OptionalLong senderSince = OptionalLong.empty();
   private boolean deputy;
@@ -113,13 +118,22 @@ public final class Alerter {
    */
   public synchronized void announce(Alert event) {
     long now = nanos.getAsLong();
+    events.values().removeIf(old -> old.taken && !old.running && now - old.atNanos >= QUIET);
+    while (events.size() > MOST_EVENTS) {
+      events.remove(events.keySet().iterator().next());
+    }
     for (Receiver receiver : receivers) {
       Delivery delivery =
           events.computeIfAbsent(List.of(event.cause(), receiver.key()), key -> new Delivery());
       if (!delivery.running && (delivery.what == null || now - delivery.atNanos >= QUIET)) {
-        start(receiver, delivery, new SentAlert(1, event), now);
+        start(receiver, delivery, sent.next(event), now);
       }
     }
+  }
+
+  /** Stops repeating an event, because another node has sent it. */
+  synchronized void withdraw(Alert event) {
+    events.keySet().removeIf(key -> key.get(0).equals(event.cause()));
   }
 
   private void retryEvents(Receiver receiver, long now) {
@@ -156,7 +170,7 @@ public final class Alerter {
       }
     }
     for (SentAlert last : sent.all()) {
-      if (!due.contains(last.alert().topic())) {
+      if (!due.contains(last.alert().topic()) && !last.alert().topic().equals(Alert.DELETION)) {
         receivers.forEach(
             receiver ->
                 sendAgain(
@@ -252,7 +266,7 @@ public final class Alerter {
     delivery.running = false;
     delivery.taken = result.problem().isEmpty();
     if (delivery.taken && !sent.all().contains(delivery.what)) {
-      LOG.info("an alert was sent: {}", Reply.line(delivery.what.alert().summary()));
+      LOG.info("an alert was sent: {}", Reply.line(KeyNames.hide(delivery.what.alert().summary())));
       sent.add(delivery.what);
       sentFromHere.put(delivery.what.alert().topic(), delivery.what);
     }

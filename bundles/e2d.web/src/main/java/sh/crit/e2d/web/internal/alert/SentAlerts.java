@@ -50,6 +50,11 @@ public final class SentAlerts {
     return List.copyOf(byTopic.values());
   }
 
+  /** An alert with the number that follows the last one of its topic. */
+  SentAlert next(Alert alert) {
+    return new SentAlert(last(alert.topic()).map(SentAlert::number).orElse(0L) + 1, alert);
+  }
+
   synchronized Optional<SentAlert> last(String topic) {
     return Optional.ofNullable(byTopic.get(topic));
   }
@@ -87,11 +92,16 @@ public final class SentAlerts {
 
   private boolean keep(SentAlert sent) {
     String topic = sent.alert().topic();
-    boolean known = topic.equals(Alert.CLUSTER) || topic.equals(Alert.BACKUP);
+    boolean known = List.of(Alert.CLUSTER, Alert.BACKUP, Alert.DELETION).contains(topic);
     if (!known || last(topic).filter(last -> !sent.isAfter(last)).isPresent()) {
       return false;
     }
-    byTopic.put(topic, sent);
+    // No node repeats the alert about a deletion, so its names of keys need not go anywhere.
+    byTopic.put(
+        topic,
+        topic.equals(Alert.DELETION)
+            ? new SentAlert(sent.number(), sent.alert().withoutWords())
+            : sent);
     return true;
   }
 }

@@ -1,5 +1,9 @@
 package sh.crit.e2d.web.internal.history;
 
+import java.time.Instant;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.api.service.MassDeletionView;
+
 /**
  * Something that happened. Nodes send these to each other, so any field may be missing or too long.
  *
@@ -18,6 +22,7 @@ public record TimelineEvent(
   public static final String ORDER = "order";
   public static final String AILMENT = "ailment";
   public static final String HEALING = "healing";
+  public static final String DELETION = "deletion";
 
   private static final int LONGEST = 500;
 
@@ -27,6 +32,24 @@ public record TimelineEvent(
     text = cut(text);
     detail = cut(detail);
     outcome = cut(outcome);
+  }
+
+  /** The event of a mass deletion. Its detail is the command that brings the keys back. */
+  public static TimelineEvent of(MassDeletionView deletion) {
+    return new TimelineEvent(
+        Instant.parse(deletion.to()).toEpochMilli(),
+        "",
+        DELETION,
+        deletion.summary(),
+        deletion.command().isEmpty() ? "" : KeyNames.quote(commandOf(deletion)),
+        deletion.ended() ? "" : "under way");
+  }
+
+  /** A command must never be cut, so a long one gives way to the command that prints it. */
+  public static String commandOf(MassDeletionView deletion) {
+    return KeyNames.quote(deletion.command()).length() <= LONGEST
+        ? deletion.command()
+        : "e2d deletions";
   }
 
   /** A text of another node or a file: never null, and of limited length. */

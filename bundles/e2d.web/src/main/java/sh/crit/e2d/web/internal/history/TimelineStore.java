@@ -19,7 +19,7 @@ public final class TimelineStore {
   private static final long FILE_BYTES = 1 << 20;
 
   private static final int MOST_EVENTS = 2000;
-  private static final Duration SHOWN = Duration.ofDays(1);
+  public static final Duration SHOWN = Duration.ofDays(1);
 
   private final JsonLines<TimelinePoint> points;
   private final JsonLines<TimelineEvent> events;

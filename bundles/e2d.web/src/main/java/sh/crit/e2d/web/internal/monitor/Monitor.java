@@ -8,9 +8,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -32,14 +34,17 @@ import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.files.DaemonThreads;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.notice.SideChannel;
 import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.alert.Alerter;
+import sh.crit.e2d.web.internal.alert.DeletionAlerts;
 import sh.crit.e2d.web.internal.alert.Receiver;
 import sh.crit.e2d.web.internal.alert.SentAlerts;
+import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
@@ -97,6 +102,7 @@ public final class Monitor implements AutoCloseable {
   private final EventRecorder events;
   private final SentAlerts sent;
   private final Alerter alerter;
+  private final Optional<DeletionAlerts> deletionAlerts;
 
   /** For each topic of alerts, its cause and when that began. */
   private final Map<String, Map.Entry<String, Instant>> topics = new HashMap<>();
@@ -116,6 +122,7 @@ public final class Monitor implements AutoCloseable {
    * @param backupInterval zero for none by schedule
    * @param backupAuto whether stored changes count like a backup
    * @param alertAfter how long a change has to last
+   * @param alertDeletions whether mass deletions are alerts
    */
   public record Setup(
       String version,
@@ -123,7 +130,8 @@ public final class Monitor implements AutoCloseable {
       Duration backupInterval,
       boolean backupAuto,
       List<Receiver> receivers,
-      Duration alertAfter) {}
+      Duration alertAfter,
+      boolean alertDeletions) {}
 
   private record Rendered(String changes, String json) {}
 
@@ -147,6 +155,9 @@ public final class Monitor implements AutoCloseable {
     events = new EventRecorder(timeline, peers::share, clock.millis());
     sent = new SentAlerts(setup.files().history().resolve("alerts.json"), writer);
     alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, System::nanoTime);
+    deletionAlerts =
+        Optional.of(new DeletionAlerts(alerter, sent, System::nanoTime))
+            .filter(any -> setup.alertDeletions());
   }
 
   /**
@@ -190,8 +201,12 @@ public final class Monitor implements AutoCloseable {
                   sources.deletions().map(Overview.Deletion::latest).orElse(List.of()),
                   details.orElse(null))));
     }
-    Duration unwatched = isUnsettled() || alerter.isPending() ? UNSETTLED : AT_REST;
+    Duration unwatched = isUnsettled() || isAlertPending() ? UNSETTLED : AT_REST;
     return watched ? WATCHED : unwatched;
+  }
+
+  private boolean isAlertPending() {
+    return alerter.isPending() || deletionAlerts.filter(DeletionAlerts::isPending).isPresent();
   }
 
   private boolean isUnsettled() {
@@ -201,7 +216,7 @@ public final class Monitor implements AutoCloseable {
 
   /** Returns the details if a page is open and there is a sample. */
   private Optional<Overview.Details> assess(Appliance appliance, boolean watched) {
-    List<Peer> others = peers.poll(watched || sampled || alerter.isPending());
+    List<Peer> others = peers.poll(watched || sampled || isAlertPending());
 
     List<Ailment> ailments = appliance.ailments();
     sampled = sampler.poll(appliance, news(appliance, ailments, others), isUnsettled(), loop::wake);
@@ -228,6 +243,7 @@ public final class Monitor implements AutoCloseable {
               : ClusterState.withoutWordsOfPeers(
                   sample.get(), report(sample.get()), others, this::etcd);
       send(cluster, told, healed, proven);
+      deletionAlerts.ifPresent(alerts -> sendDeletions(alerts, cluster, proven));
     }
     return watched ? Optional.of(details(appliance, cluster, others)) : Optional.empty();
   }
@@ -246,6 +262,25 @@ public final class Monitor implements AutoCloseable {
         alerts(new Diagnosis(told), told),
         cluster.isInCharge(node -> node.report().alerting()),
         proven);
+  }
+
+  /** A standby only repeats the deletions of its primary, which has sent their alerts. */
+  private void sendDeletions(DeletionAlerts alerts, ClusterState cluster, boolean proven) {
+    boolean standby =
+        cluster
+            .status()
+            .standby()
+            .filter(its -> its.role() == StandbyView.Role.STANDBY)
+            .isPresent();
+    int ahead =
+        (int) cluster.where(NodeCard::heard).stream().takeWhile(node -> !node.self()).count();
+    int place = cluster.isInCharge(node -> node.report().alerting()) ? 0 : 1 + ahead;
+    alerts.sendDue(
+        standby ? List.of() : sources.recentDeletions(),
+        cluster.status(),
+        place,
+        proven,
+        clock.instant());
   }
 
   private Overview.Details details(Appliance appliance, ClusterState cluster, List<Peer> others) {
@@ -348,7 +383,7 @@ public final class Monitor implements AutoCloseable {
   }
 
   private String changes() {
-    return timeline.changes() + "." + backups.contents().hashCode();
+    return timeline.changes() + "." + Objects.hash(backups.contents(), sources.recentDeletions());
   }
 
   /**
@@ -373,6 +408,18 @@ public final class Monitor implements AutoCloseable {
     }
   }
 
+  /** Mass deletions have a durable list of their own, and change while they are under way. */
+  private List<TimelineEvent> eventsWithDeletions(Instant now) {
+    long begin = now.minus(TimelineStore.SHOWN).toEpochMilli();
+    Stream<TimelineEvent> deletions =
+        sources.recentDeletions().stream()
+            .map(TimelineEvent::of)
+            .filter(event -> event.time() >= begin);
+    return Stream.concat(timeline.events(now).stream(), deletions)
+        .sorted(Comparator.comparingLong(TimelineEvent::time))
+        .toList();
+  }
+
   private String render() {
     String changes = changes();
     Rendered last = rendered.get();
@@ -386,7 +433,7 @@ public final class Monitor implements AutoCloseable {
                       "points",
                       timeline.points(now),
                       "events",
-                      timeline.events(now),
+                      eventsWithDeletions(now),
                       "backups",
                       backups.contents().backups())));
       rendered = new WeakReference<>(last);

@@ -1,8 +1,10 @@
 package sh.crit.e2d.web.internal.monitor;
 
+import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -24,6 +26,10 @@ public interface Sources {
   Optional<KeyUsage> usage();
 
   Optional<MassDeletions> deletions();
+
+  default List<MassDeletionView> recentDeletions() {
+    return deletions().map(MassDeletions::recent).orElse(List.of());
+  }
 
   Optional<Gossip> gossip();
 

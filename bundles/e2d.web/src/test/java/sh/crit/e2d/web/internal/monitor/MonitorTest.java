@@ -15,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +78,13 @@ class MonitorTest implements Gossip, Questions {
         new Monitor(
             sources,
             new Monitor.Setup(
-                "1", new NodeFiles(dir), Duration.ZERO, false, List.of(webhook), Duration.ZERO),
+                "1",
+                new NodeFiles(dir),
+                Duration.ZERO,
+                false,
+                List.of(webhook),
+                Duration.ZERO,
+                true),
             InstantSource.system());
     monitor.start();
     monitor.viewers().enter();
@@ -112,6 +119,26 @@ class MonitorTest implements Gossip, Questions {
     assertTrue(received.toString().contains("e2d status on n3"), received.toString());
     assertTrue(received.toString().contains("n3 has an etcd that hangs"), received.toString());
     assertFalse(received.toString().contains("forged"), received.toString());
+  }
+
+  @Test
+  void aMassDeletionIsAnAlertAndAnEventBesideThoseOfAnEarlierVersion() throws Exception {
+    Instant now = Instant.now();
+    Files.writeString(
+        Files.createDirectories(new NodeFiles(dir).history()).resolve("events.jsonl"),
+        """
+        {"time":%s,"node":"n1","kind":"order","text":"defrag","detail":"","outcome":"done"}
+        """
+            .formatted(now.toEpochMilli()));
+    sources.deletions = List.of(FakeSources.deletion(7, 120, now, true));
+    start(NodeReport.NONE);
+
+    String history = monitor.history().orElseThrow();
+    assertTrue(history.contains("defrag"), history);
+    assertTrue(history.contains("«e2d undelete --namespace shop --at 7»"), history);
+    await().atMost(LONG).until(() -> received.toString().contains("E2dMassDeletion"));
+    await().atMost(LONG).until(() -> responders.get(1).answer("").contains("mass-deletion 127"));
+    assertFalse(responders.get(1).answer("").contains("shop"));
   }
 
   @Test

@@ -1,0 +1,59 @@
+package sh.crit.e2d.keyspace.internal.deletions;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.keyspace.internal.keys.KeySelection;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+
+/**
+ * What deleted keys have in common.
+ *
+ * @param kind a constant of {@link MassDeletionView}
+ * @param name of a namespace or resource, or a prefix as one of the {@link KeyPaths}
+ */
+record DeletionScope(String kind, String name) {
+  static DeletionScope prefix(String path) {
+    return new DeletionScope(path.isEmpty() ? MassDeletionView.ALL : MassDeletionView.PREFIX, path);
+  }
+
+  /** The resource of an object and its namespace, and what is deleted along with it. */
+  static List<DeletionScope> of(KubernetesKey object) {
+    List<DeletionScope> all = new ArrayList<>();
+    all.add(new DeletionScope(MassDeletionView.RESOURCE, object.resource()));
+    if (!object.namespace().isEmpty()) {
+      all.add(new DeletionScope(MassDeletionView.NAMESPACE, object.namespace()));
+    }
+    definedBy(object).ifPresent(all::add);
+    return all;
+  }
+
+  /** The scope of an object that is a namespace or the definition of a resource. */
+  static Optional<DeletionScope> definedBy(KubernetesKey object) {
+    return switch (object.resource()) {
+      case KubernetesKey.NAMESPACES ->
+          Optional.of(new DeletionScope(MassDeletionView.NAMESPACE, object.name()));
+      case KubernetesKey.DEFINITIONS ->
+          Optional.of(new DeletionScope(MassDeletionView.RESOURCE, object.name()));
+      default -> Optional.empty();
+    };
+  }
+
+  boolean isPrefix() {
+    return kind.equals(MassDeletionView.PREFIX) || kind.equals(MassDeletionView.ALL);
+  }
+
+  String typedName() {
+    return isPrefix() ? KeyText.of(KeyPaths.bytes(name)) : name;
+  }
+
+  KeySelection selection() {
+    return switch (kind) {
+      case MassDeletionView.NAMESPACE -> KeySelection.namespace(name);
+      case MassDeletionView.RESOURCE -> KeySelection.resource(name);
+      default -> KeySelection.prefix(KeyPaths.bytes(name));
+    };
+  }
+}

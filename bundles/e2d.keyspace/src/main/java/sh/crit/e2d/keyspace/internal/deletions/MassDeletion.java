@@ -1,0 +1,41 @@
+package sh.crit.e2d.keyspace.internal.deletions;
+
+import java.time.Instant;
+import java.util.Locale;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.api.service.MassDeletionView;
+
+/** What the detector reports. */
+record MassDeletion(DeletionScope scope, DeletedKeys keys) {
+  /**
+   * Words it. The command names a revision, which is exact and the same on all nodes.
+   *
+   * @param undoable whether its revisions belong to the history that the cluster has now
+   */
+  MassDeletionView view(boolean ended, boolean undoable) {
+    String from = Instant.ofEpochSecond(keys.from() / 1000).toString();
+    String to = Instant.ofEpochSecond((keys.to() + 999) / 1000).toString();
+    String whose =
+        scope.name().isEmpty()
+            ? "without a common prefix"
+            : "of the " + scope.kind() + " " + KeyNames.quote(scope.typedName());
+    long before = keys.first() - 1;
+    return new MassDeletionView(
+        scope.kind(),
+        scope.typedName(),
+        keys.count(),
+        from,
+        to,
+        before,
+        keys.last(),
+        ended,
+        String.format(
+            Locale.ROOT,
+            "%,d keys %s were deleted between %s and %s",
+            keys.count(),
+            whose,
+            from,
+            to),
+        undoable ? "e2d undelete " + scope.selection().arguments() + " --at " + before : "");
+  }
+}

@@ -1,0 +1,123 @@
+package sh.crit.e2d.keyspace.internal.deletions;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * Follows how Kubernetes deletes a namespace or a custom resource. It marks the object that defines
+ * the scope, deletes the contents with long pauses, and deletes that object last. The deletion
+ * begins with the mark, because a state that has the mark would be deleted again.
+ */
+final class Teardowns {
+  /** An unused namespace has three keys. */
+  private static final int FEWEST_KEYS = 10;
+
+  private static final int MOST = 1024;
+
+  /** A finalizer may hold a deletion up until somebody removes it. */
+  private static final Duration STUCK = Duration.ofDays(1);
+
+  /** For how long a change that cannot be read may turn out to be the mark. */
+  private static final Duration SUSPECTED = Duration.ofMinutes(2);
+
+  private final Map<DeletionScope, Teardown> open = new LinkedHashMap<>();
+
+  /** Whether a namespace or a definition is marked for deletion. */
+  enum Mark {
+    ABSENT,
+    PRESENT,
+    /** The value is encrypted. */
+    UNKNOWN;
+
+    /** Definitions are stored as JSON. Namespaces are protobuf, in which their phase is a text. */
+    static Mark in(Bytes value) {
+      String text = new String(value.toArray(), StandardCharsets.ISO_8859_1);
+      if (text.startsWith("{")) {
+        return text.contains("\"deletionTimestamp\":\"") ? PRESENT : ABSENT;
+      } else if (text.startsWith("k8s\0")) {
+        return text.contains("\n\013Terminating") ? PRESENT : ABSENT;
+      }
+      return UNKNOWN;
+    }
+  }
+
+  private static final class Teardown {
+    DeletionScope scope;
+    DeletedKeys keys;
+    boolean certain;
+
+    /** How many of the keys no controller deletes in its usual work. */
+    long lasting;
+
+    Optional<MassDeletion> result() {
+      boolean mass = certain ? keys.count() >= FEWEST_KEYS : lasting >= DeletedKeys.MANY;
+      return mass ? Optional.of(new MassDeletion(scope, keys)) : Optional.empty();
+    }
+  }
+
+  /** Takes a write of the object that defines a scope, as a deletion of no keys. */
+  void written(DeletionScope scope, Mark mark, DeletedKeys none, Consumer<MassDeletion> ended) {
+    if (mark == Mark.ABSENT) {
+      end(scope, ended);
+    } else if (!open.containsKey(scope)) {
+      Teardown teardown = new Teardown();
+      teardown.scope = scope;
+      teardown.keys = none;
+      teardown.certain = mark == Mark.PRESENT;
+      open.put(scope, teardown);
+      if (open.size() > MOST) {
+        end(open.keySet().iterator().next(), ended);
+      }
+    }
+  }
+
+  /** Kubernetes creates nothing in what it deletes, so a creation refutes a suspicion. */
+  void created(KubernetesKey object, Consumer<MassDeletion> ended) {
+    for (DeletionScope scope : DeletionScope.of(object)) {
+      if (open.containsKey(scope) && !open.get(scope).certain) {
+        end(scope, ended);
+      }
+    }
+  }
+
+  /** Takes a deleted object if it is part of a teardown, and returns whether it is. */
+  boolean take(
+      KubernetesKey object, DeletedKeys key, boolean lasting, Consumer<MassDeletion> ended) {
+    List<Teardown> affected =
+        DeletionScope.of(object).stream().map(open::get).filter(Objects::nonNull).toList();
+    for (Teardown teardown : affected) {
+      teardown.keys = teardown.keys.plus(key);
+      teardown.lasting += lasting ? 1 : 0;
+      if (DeletionScope.definedBy(object).equals(Optional.of(teardown.scope))) {
+        teardown.certain = true;
+        end(teardown.scope, ended);
+      }
+    }
+    return !affected.isEmpty();
+  }
+
+  void settle(long now, Consumer<MassDeletion> ended) {
+    for (Teardown teardown : List.copyOf(open.values())) {
+      if (teardown.keys.isOlderThan(teardown.certain ? STUCK : SUSPECTED, now)) {
+        end(teardown.scope, ended);
+      }
+    }
+  }
+
+  private void end(DeletionScope scope, Consumer<MassDeletion> ended) {
+    Optional.ofNullable(open.remove(scope)).flatMap(Teardown::result).ifPresent(ended);
+  }
+
+  Stream<MassDeletion> underWay() {
+    return open.values().stream().flatMap(teardown -> teardown.result().stream());
+  }
+}

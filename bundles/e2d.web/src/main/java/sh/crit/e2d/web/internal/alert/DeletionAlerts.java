@@ -1,0 +1,135 @@
+package sh.crit.e2d.web.internal.alert;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.web.internal.history.TimelineEvent;
+
+/**
+ * Decides when this node sends the alert about mass deletions. All nodes find the same deletions,
+ * at slightly different times. So the cause of an alert names the last revision that it covers, and
+ * no node sends one about a deletion that began before that revision. Used by one thread.
+ */
+public final class DeletionAlerts {
+  private static final String CAUSE = "mass-deletion ";
+
+  /** For how long the end of a deletion is awaited, so that the alert has its whole extent. */
+  private static final Duration GROWING = Duration.ofMinutes(1);
+
+  /** Older deletions are no news, as when the alert has just been asked for. */
+  private static final Duration NEWS = Duration.ofMinutes(15);
+
+  /** By how much nodes may differ about the time of a deletion. */
+  private static final Duration SKEW = Duration.ofMinutes(5);
+
+  /** The time to hear what others have sent. */
+  private static final Duration HEARING = Duration.ofSeconds(3);
+
+  /** For how long each node leaves the alert to the one before it. */
+  private static final Duration TURN = Duration.ofSeconds(45);
+
+  private final Alerter alerter;
+  private final SentAlerts sent;
+  private final LongSupplier nanos;
+  private OptionalLong dueSince = OptionalLong.empty();
+
+  /** What this node has handed to its receivers, until it is known to be sent by any node. */
+  private Optional<Alert> offered = Optional.empty();
+
+  public DeletionAlerts(Alerter alerter, SentAlerts sent, LongSupplier nanos) {
+    this.alerter = alerter;
+    this.sent = sent;
+    this.nanos = nanos;
+  }
+
+  /** Whether it matters what other nodes send. */
+  public boolean isPending() {
+    return dueSince.isPresent() || offered.isPresent();
+  }
+
+  /**
+   * Sends one alert for all deletions that none has covered.
+   *
+   * @param place 0 for the node whose turn it is, and a different one for each other node
+   * @param proven whether nodes hear what others have sent. If not, none steps in for another.
+   */
+  public void sendDue(
+      List<MassDeletionView> all, StatusView status, int place, boolean proven, Instant now) {
+    Optional<Alert> last = sent.last(Alert.DELETION).map(SentAlert::alert);
+    List<MassDeletionView> unsent =
+        all.stream().filter(each -> !each.command().isEmpty() && !covers(last, each)).toList();
+    if (offered.isPresent() && unsent.stream().noneMatch(each -> covers(offered, each))) {
+      if (last.filter(alert -> !alert.node().equals(status.node())).isPresent()) {
+        alerter.withdraw(offered.get());
+      }
+      offered = Optional.empty();
+    }
+    List<MassDeletionView> news =
+        unsent.stream()
+            .filter(each -> !covers(offered, each) && !hasPassed(NEWS, each.to(), now))
+            .toList();
+    boolean complete =
+        news.stream().allMatch(MassDeletionView::ended)
+            || news.stream().anyMatch(each -> hasPassed(GROWING, each.from(), now));
+    if (news.isEmpty() || !complete) {
+      dueSince = OptionalLong.empty();
+      return;
+    }
+    dueSince = OptionalLong.of(dueSince.orElseGet(nanos));
+    Duration patience = HEARING.plus(TURN.multipliedBy(proven ? place : Math.min(place, 1)));
+    if (nanos.getAsLong() - dueSince.getAsLong() >= patience.toNanos()) {
+      dueSince = OptionalLong.empty();
+      Alert alert = alert(news, status);
+      if (proven || place == 0) {
+        offered = Optional.of(alert);
+        alerter.announce(alert);
+      } else {
+        sent.add(sent.next(alert));
+      }
+    }
+  }
+
+  /** The time matters because a cluster that was founded anew counts its revisions from 1. */
+  private static boolean covers(Optional<Alert> alert, MassDeletionView deletion) {
+    if (alert.isEmpty()) {
+      return false;
+    }
+    try {
+      return deletion.revisionBefore() < Long.parseLong(alert.get().cause().replace(CAUSE, ""))
+          && !hasPassed(SKEW, alert.get().since(), Instant.parse(deletion.from()));
+    } catch (NumberFormatException | DateTimeParseException e) {
+      return false;
+    }
+  }
+
+  private static boolean hasPassed(Duration duration, String since, Instant now) {
+    return Instant.parse(since).plus(duration).isBefore(now);
+  }
+
+  private static Alert alert(List<MassDeletionView> news, StatusView status) {
+    MassDeletionView largest =
+        Collections.max(news, Comparator.comparingLong(MassDeletionView::keys));
+    MassDeletionView latest =
+        Collections.max(news, Comparator.comparingLong(MassDeletionView::lastRevision));
+    return new Alert(
+        Alert.DELETION,
+        "degraded",
+        CAUSE + latest.lastRevision(),
+        largest.summary()
+            + (largest.ended() ? "." : ", and more may follow.")
+            + (news.size() == 1 ? "" : " It is the largest of " + news.size() + " mass deletions."),
+        "If that was a mistake, the command shows how the keys come back. e2d deletions lists all mass deletions.",
+        TimelineEvent.commandOf(largest),
+        latest.to(),
+        status.clusterId(),
+        status.node());
+  }
+}
