@@ -263,6 +263,8 @@ class GogoModesTest {
       awaitShown(PROMPT);
       client.keys("\u001bOA\r");
       awaitShown("first-shell\r\n");
+      client.keys("history\r");
+      awaitShown(" first-shell\r\n  ");
       client.keys("exit\r");
       assertEquals(0, exit.get(30, TimeUnit.SECONDS));
     }

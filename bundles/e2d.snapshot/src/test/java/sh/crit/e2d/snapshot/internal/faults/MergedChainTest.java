@@ -41,8 +41,10 @@ import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
@@ -80,6 +82,35 @@ class MergedChainTest {
     }
     recorder.end();
     world.timing.pass(Duration.ofMinutes(6));
+  }
+
+  @Test
+  void theHistoryHasTheSameChangesAndTimesDuringAndAfterMerging() throws Exception {
+    prepare(20);
+    List<EtcdChanges.Revision> all = new ArrayList<>();
+    try (StoredHistory.Reading listed = world.node().history().own(world.etcd.clusterId, 0)) {
+      assertEquals(world.etcd.revision, listed.changes(base.revision(), Long.MAX_VALUE, all::add));
+      merge();
+      assertTrue(names().size() < 20);
+      assertHistory(all, listed);
+    }
+    try (StoredHistory.Reading merged = world.node().history().followed(World.URL)) {
+      assertHistory(all, merged);
+    }
+  }
+
+  private void assertHistory(List<EtcdChanges.Revision> all, StoredHistory.Reading history)
+      throws E2dException {
+    List<EtcdChanges.Revision> part = new ArrayList<>();
+    history.changes(base.revision() + 5, base.revision() + 70, part::add);
+    assertEquals(all.subList(5, 70), part);
+    assertEquals(0, history.revisionAt(all.get(0).observed().minusMillis(1)));
+    for (EtcdChanges.Revision each : all) {
+      assertEquals(each.observed(), history.time(each.number()).orElseThrow());
+      long byThen =
+          all.stream().filter(other -> !other.observed().isAfter(each.observed())).count();
+      assertEquals(base.revision() + byThen, history.revisionAt(each.observed()));
+    }
   }
 
   private Store store() {

@@ -1,0 +1,244 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.crypto.internal.BouncyClusterKeys;
+import sh.crit.e2d.crypto.internal.StreamingSnapshotCipher;
+import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.etcd.internal.client.EtcdClient;
+import sh.crit.e2d.etcd.internal.data.RecordReader;
+import sh.crit.e2d.files.FileTree;
+import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
+import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.delta.Chains;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.service.Stores;
+import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.spi.crypto.SnapshotCipher;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.storage.file.internal.FileStorage;
+import sh.crit.e2d.testkit.etcd.RealEtcd;
+
+/** A real etcd with real backups and recorded changes, which are only made when a test asks. */
+final class PastBench implements AutoCloseable {
+  private static final SnapshotCipher CIPHER = new StreamingSnapshotCipher(new BouncyClusterKeys());
+
+  final RevisionSamples samples;
+  final String url;
+  RealEtcd etcd;
+  String followed = "";
+  long free = FreeSpace.UNKNOWN;
+  boolean hasStore = true;
+
+  private final Path dir;
+  private final Stores stores = new Stores();
+  private final EtcdClient client =
+      new EtcdClient(
+          (EtcdConfig)
+              Proxy.newProxyInstance(
+                  EtcdConfig.class.getClassLoader(),
+                  new Class<?>[] {EtcdConfig.class},
+                  (proxy, method, arguments) -> method.getDefaultValue()));
+
+  private static final class WallClock implements Timing {
+    @Override
+    public Instant instant() {
+      return Instant.now();
+    }
+
+    @Override
+    public Duration elapsed() {
+      return Duration.ofNanos(System.nanoTime());
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+      throw new AssertionError("nothing runs by itself here");
+    }
+  }
+
+  PastBench(Path dir) throws IOException {
+    this.dir = dir;
+    url = Files.createDirectory(dir.resolve("store")).resolve("etcd.snapshot").toUri().toString();
+    samples = new RevisionSamples(dir.resolve("times"));
+    stores.add(new FileStorage());
+    start(new RealEtcd("first", dir, "http"));
+  }
+
+  private void start(RealEtcd next) throws IOException {
+    etcd = next;
+    etcd.foundAlone("--backend-batch-interval=5ms").awaitSettled();
+    Files.createDirectories(files().home());
+  }
+
+  private NodeFiles files() {
+    return new NodeFiles(etcd.dataDir);
+  }
+
+  private BackupNode node() {
+    Duration day = Duration.ofDays(1);
+    BackupFormat form = new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
+    return new BackupNode(
+        new BackupSettings(
+            url,
+            day,
+            form,
+            Optional.empty(),
+            files(),
+            etcd.clientUrl,
+            Duration.ZERO,
+            new RetentionPolicy(day, day, day, 3),
+            Duration.ZERO),
+        new BackupNode.Parts(
+            stores,
+            client,
+            client.content(),
+            null,
+            client.changes(),
+            CIPHER,
+            () -> true,
+            () -> "n1"),
+        1,
+        new WallClock(),
+        new Random());
+  }
+
+  /** Makes one revision of each "key=value", and of each key alone, which it deletes. */
+  long write(String... changes) {
+    for (String change : changes) {
+      String[] parts = change.split("=", 2);
+      if (parts.length == 1) {
+        etcd.delete(change);
+      } else {
+        etcd.put(parts[0], parts[1].getBytes(StandardCharsets.UTF_8));
+      }
+    }
+    return revision();
+  }
+
+  long revision() {
+    return etcd.status().revision();
+  }
+
+  void compact() {
+    etcd.call("kv/compaction", "{\"physical\":true,\"revision\":" + revision() + "}");
+  }
+
+  String backUp() throws E2dException {
+    return node().service().make(false, line -> {}).id();
+  }
+
+  /** Stores the changes so far. */
+  void record() {
+    ChunkStore chunks = new ChunkStore(CIPHER, Optional.empty(), false);
+    Recorder recorder =
+        new Recorder(
+            Duration.ofMillis(20),
+            new Recorder.Sources(
+                () -> new Catalog(stores.open(url), new CatalogCache()),
+                new Chains(chunks),
+                chunks,
+                client.changes(),
+                new OwnMember(client, client.content(), etcd.clientUrl, () -> "")),
+            Instant::now,
+            () -> {},
+            (reach, problem) -> {});
+    long wanted = revision();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(1))
+        .pollInSameThread()
+        .until(
+            () -> {
+              recorder.turn(true);
+              return recorder.reach().stored() >= wanted;
+            });
+    recorder.end();
+  }
+
+  /** Replaces the cluster by one that is restored from a backup. */
+  void restore(String backup, String... flags) throws IOException {
+    etcd.close();
+    RealEtcd next = new RealEtcd("second", dir, "http");
+    Stream<String> line =
+        Stream.of(
+            "snapshot",
+            "restore",
+            stored(backup + ".db").toString(),
+            "--data-dir=" + next.dataDir,
+            "--name=second",
+            "--initial-cluster=" + next.founder(),
+            "--initial-advertise-peer-urls=" + next.peerUrl);
+    next.tool("etcdutl", Stream.concat(line, Stream.of(flags)).toArray(String[]::new));
+    start(next);
+    Files.writeString(files().restoreMarker(), "{\"backup\":\"" + backup + "\"}");
+  }
+
+  /** Starts the same cluster anew without its data, so that its revisions are used again. */
+  void goBack() throws IOException {
+    etcd.close();
+    FileTree.delete(etcd.dataDir);
+    start(etcd);
+  }
+
+  Path stored(String ending) throws IOException {
+    try (Stream<Path> all = Files.walk(dir.resolve("store"))) {
+      return all.filter(file -> file.toString().endsWith(ending)).findFirst().orElseThrow();
+    }
+  }
+
+  String cluster() {
+    return HexId.format(etcd.status().clusterId());
+  }
+
+  PastReading open() throws E2dException {
+    DatabaseRecords member = new RecordReader(files().database());
+    long wanted = revision();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(2))
+        .until(() -> member.extent().revision() >= wanted);
+    return PastReading.open(
+        new PastSources.Node(
+            member,
+            hasStore ? Optional.of(node().history()) : Optional.empty(),
+            cluster(),
+            followed,
+            new ScratchFile.Directory(files().past(), path -> free)),
+        samples,
+        Clock.systemUTC(),
+        line -> {});
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    etcd.close();
+    String[] left = files().past().toFile().list();
+    assertEquals(List.of(), left == null ? List.of() : List.of(left), "no unpacked backup stays");
+  }
+}

@@ -1,0 +1,40 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+class TypedTimeTest {
+  private static final ZonedDateTime NOW = ZonedDateTime.parse("2026-03-10T12:00:00+02:00");
+
+  private static void assertMeans(String utc, String typed) throws E2dException {
+    assertEquals(Instant.parse("2026-03-" + utc + "Z"), TypedTime.parse(typed, NOW), typed);
+  }
+
+  @Test
+  void readsAgesTimesAndDates() throws E2dException {
+    assertMeans("10T09:50:00", "10m");
+    assertMeans("09T08:29:55", "1d1h30m5s ago");
+    assertMeans("10T07:05:00", "9:05");
+    assertMeans("09T12:05:30", "14:05:30");
+    assertMeans("09T11:00:00", "11:00Z");
+    assertMeans("01T22:00:00", "2026-03-02");
+    assertMeans("02T01:04:00", "2026-03-02 03:04");
+    assertMeans("02T03:04:05.678", "2026-03-02T03:04:05.678Z");
+  }
+
+  @Test
+  void refusesAnythingElse() {
+    for (String typed : List.of("", "yesterday", "25:00", "1.5h", "2026-02-30", "9".repeat(30))) {
+      assertEquals(
+          ErrorCode.BAD_USAGE,
+          assertThrows(E2dException.class, () -> TypedTime.parse(typed, NOW)).code());
+    }
+  }
+}
