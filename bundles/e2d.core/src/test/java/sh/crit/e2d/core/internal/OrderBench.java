@@ -42,6 +42,8 @@ import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.order.Undeletions;
+import sh.crit.e2d.spi.standby.StandbyOrders;
 
 /** Node n1 of a cluster of three, with an engine that never acts by itself. */
 public final class OrderBench {
@@ -202,6 +204,11 @@ public final class OrderBench {
   /** The service for orders, after the engine has observed everything. */
   public OrderService orders() {
     return new OrderService(parts(), engine(), scheduler);
+  }
+
+  /** The orders with those that other bundles plan. */
+  public OrderService orders(StandbyOrders standby, Undeletions undeletions) {
+    return new OrderService(parts(), engine(), standby, () -> Optional.of(undeletions));
   }
 
   /** The reconciler of the configuration, after the engine has observed everything. */

@@ -33,6 +33,8 @@ final class BackwardChanges {
     MARKED,
     /** An encrypted object has changed, of a resource that is marked before it is deleted. */
     PERHAPS_MARKED,
+    /** A key has gone that is known to have had a lease. */
+    RELEASED,
     DELETED
   }
 
@@ -58,10 +60,7 @@ final class BackwardChanges {
     boolean reaches(long revision) throws E2dException;
   }
 
-  /**
-   * Returns the next older change. Keys that are known to have a lease are left out, and so are
-   * some changes of a very large revision.
-   */
+  /** Returns the next older change. Some changes of a very large revision are left out. */
   Optional<Step> next(Horizon horizon) throws E2dException {
     while (steps.isEmpty() && unread > 0 && horizon.reaches(unread)) {
       read();
@@ -98,11 +97,10 @@ final class BackwardChanges {
     if (change instanceof EtcdChanges.Put put) {
       if (put.lease() != 0) {
         leased.add(put.key());
-      } else {
-        add(new Step(revision, put.key(), kind(put)));
       }
-    } else if (!hadLease) {
-      add(new Step(revision, change.key(), Kind.DELETED));
+      add(new Step(revision, put.key(), kind(put)));
+    } else {
+      add(new Step(revision, change.key(), hadLease ? Kind.RELEASED : Kind.DELETED));
     }
   }
 

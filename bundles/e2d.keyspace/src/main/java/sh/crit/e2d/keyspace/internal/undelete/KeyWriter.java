@@ -22,6 +22,7 @@ final class KeyWriter {
   private static final int CONFLICTS_BEFORE_SPLIT = 3;
   private static final int MOST_FAILURES = 10;
   private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
+  private static final Duration QUIET = Duration.ofSeconds(3);
   private static final Duration BETWEEN_LINES = Duration.ofSeconds(2);
 
   /** A larger state is not looked up a second time. */
@@ -50,6 +51,7 @@ final class KeyWriter {
   List<String> run() throws E2dException {
     WriteOrder order = new WriteOrder(survey, WriteOrder.PORTION_BYTES);
     for (List<Write> portion = order.next(); !portion.isEmpty(); portion = order.next()) {
+      endDeletions(portion);
       for (Families.Wave wave : Families.of(portion, survey.state())) {
         LiveKeys.pause(back == 0 ? Duration.ZERO : wave.pause());
         for (List<Write> family : wave.families()) {
@@ -76,6 +78,35 @@ final class KeyWriter {
             "others have deleted ",
             " meanwhile, which a new plan with --at " + survey.state().revision() + " includes");
     return lines;
+  }
+
+  /**
+   * Removes the marks of terminating namespaces and definitions. A pass of their controller that
+   * has begun goes on deleting, and then removes its finalizer. So this waits until no more keys
+   * go, and the same keys are written again with the others.
+   */
+  private void endDeletions(List<Write> portion) throws E2dException {
+    boolean ended = false;
+    long before = back;
+    for (Write write : portion) {
+      if (write.replaces()
+          && write.phase() == WriteOrder.Phase.FIRST
+          && live.get(write.key().name())
+              .filter(now -> ObjectMeta.isTerminating(now.value()))
+              .isPresent()) {
+        write(List.of(write));
+        ended = true;
+      }
+    }
+    back = before;
+    if (ended) {
+      progress.accept("waiting until Kubernetes has stopped deleting");
+      long earlier = -1;
+      for (long gone = missing().count(); gone > earlier; gone = missing().count()) {
+        earlier = gone;
+        LiveKeys.pause(QUIET);
+      }
+    }
   }
 
   /** How far it has got. */

@@ -125,6 +125,14 @@ final class LastDeletion {
         takeDeletion(step, role);
         yield true;
       }
+      case RELEASED -> {
+        // It may have been deleted with the others, and then comes back if its lease still runs.
+        first =
+            step.revision() == first - 1 && isWithin(step.revision(), PAUSE)
+                ? step.revision()
+                : first;
+        yield true;
+      }
       case MARKED, PERHAPS_MARKED -> {
         takeMark(step, role);
         yield true;

@@ -195,6 +195,10 @@ final class Survey {
     terminating.tell(lines, "Kubernetes is still deleting ", "; repeat the order afterwards");
     expired.tell(lines, "leaves out ", " whose lease has ended");
     leased.tell(lines, "writes ", " with a lease that still runs");
+    if (resources.containsKey("persistentvolumeclaims")) {
+      lines.add(
+          "no data of volumes comes back: with the reclaim policy Delete it is gone, and the claim will be Lost");
+    }
     lines.add("no other key is changed or deleted");
     return lines;
   }

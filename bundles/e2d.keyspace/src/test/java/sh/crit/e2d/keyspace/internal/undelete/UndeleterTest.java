@@ -1,0 +1,390 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.api.service.Order.Undelete;
+import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.etcd.internal.client.EtcdClient;
+import sh.crit.e2d.keyspace.internal.keys.KeySelection;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.past.MemberPast;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.order.Undeletions;
+import sh.crit.e2d.testkit.etcd.RealEtcd;
+
+/** Undeletions in one real etcd with small limits. Each test has keys of its own. */
+class UndeleterTest {
+  private static final String MARKED = "{\"metadata\":{\"deletionTimestamp\":\"2026\"}}";
+  private static final String DEFINITIONS =
+      "/registry/apiextensions.k8s.io/customresourcedefinitions/";
+
+  @TempDir static Path dir;
+  private static RealEtcd etcd;
+  private static EtcdClient client;
+  private static EtcdKeys keys;
+  private static MemberPast past;
+  private static List<String> urls;
+
+  private final List<MassDeletionView> events = new ArrayList<>();
+  private Undeleter undeleter = undeleter(keys);
+  private Consumer<String> progress = line -> {};
+  private long room = Long.MAX_VALUE;
+
+  @BeforeAll
+  static void start() throws IOException {
+    etcd = new RealEtcd("n1", dir, "http");
+    etcd.foundAlone("--backend-batch-interval=5ms", "--max-txn-ops=4", "--max-request-bytes=8192")
+        .awaitSettled();
+    client =
+        new EtcdClient(
+            (EtcdConfig)
+                Proxy.newProxyInstance(
+                    EtcdConfig.class.getClassLoader(),
+                    new Class<?>[] {EtcdConfig.class},
+                    (proxy, method, arguments) -> method.getDefaultValue()));
+    keys = client.keys("max-txn-ops=4");
+    past = new MemberPast(new NodeFiles(etcd.dataDir));
+    urls = List.of(etcd.clientUrl);
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    etcd.close();
+  }
+
+  @AfterEach
+  void close() {
+    undeleter.close();
+  }
+
+  private Undeleter undeleter(EtcdKeys through) {
+    return new Undeleter(past, through, () -> events, dir.resolve("undelete"));
+  }
+
+  /** Makes one revision of each "key=value", and of each key alone, which it deletes. */
+  private static void write(String... changes) {
+    for (String change : changes) {
+      String[] parts = change.split("=", 2);
+      if (parts.length == 1) {
+        etcd.delete(change);
+      } else {
+        etcd.put(parts[0], parts[1].getBytes(StandardCharsets.UTF_8));
+      }
+    }
+  }
+
+  private static long revision() {
+    return etcd.status().revision();
+  }
+
+  private static String values(String... names) throws E2dException {
+    List<String> values = new ArrayList<>();
+    for (String name : names) {
+      values.add(
+          keys.get(urls, KeyText.parse(name)).map(entry -> KeyText.of(entry.value())).orElse("-"));
+    }
+    return String.join(" ", values);
+  }
+
+  private static long modified(String name) throws E2dException {
+    return keys.get(urls, Bytes.of(name)).orElseThrow().modified();
+  }
+
+  private static String object(String uid) {
+    return "{\"metadata\":{\"uid\":\"" + uid + "\"}}";
+  }
+
+  private static String owned(String uid, String kind, String owner) {
+    return "{'metadata':{'uid':'%s','ownerReferences':[{'kind':'%s','name':'%s','uid':'%s'}]}}"
+        .formatted(uid, kind, owner, owner)
+        .replace('\'', '"');
+  }
+
+  private PreparedOrder prepare(String flags, boolean confirming) throws E2dException {
+    Undelete order = (Undelete) new Order(Order.Kind.UNDELETE, flags, "").intent();
+    return undeleter.prepare(
+        order, confirming, new Undeletions.Target(1, revision(), urls, room), progress);
+  }
+
+  private String plan(String flags) throws E2dException {
+    return String.join("\n", prepare(flags, false).effects());
+  }
+
+  private String confirm(String flags) throws E2dException {
+    return String.join("\n", prepare(flags, true).action().run());
+  }
+
+  private void assertRefused(String words, String flags) {
+    assertSays(words, assertThrows(E2dException.class, () -> confirm(flags)).getMessage());
+  }
+
+  private static void assertSays(String words, String text) {
+    assertTrue(text.contains(words), text);
+  }
+
+  @Test
+  void oneKeyComesBackByteForByte() throws E2dException {
+    etcd.put("/one\n", new byte[] {0, -1, '\n'});
+    write("/one\n");
+    assertSays("brings back 1 key: «/one\\x0a»", plan("--key=/one\\x0a"));
+    assertEquals("-", values("/one\n"));
+    confirm("--key=/one\\x0a");
+    assertEquals("\\x00\\xff\\x0a", values("/one\n"));
+    assertSays("writes nothing", plan("--key=/one\\x0a"));
+  }
+
+  @Test
+  void onlyTheLastDeletionIsUndone() throws E2dException {
+    write("/l/a=1", "/l/b=1", "/l/c=1", "/l/d=1", "/l/a");
+    past.idle(revision(), Duration.ofMinutes(1));
+    write("/l/b");
+    past.idle(revision(), Duration.ofSeconds(10));
+    write("/l/c", "/l/d=2");
+    confirm("--prefix=/l/");
+    assertEquals("- 1 1 2", values("/l/a", "/l/b", "/l/c", "/l/d"));
+    write("/l/b=2", "/l/b");
+    confirm("--prefix=/l/");
+    assertEquals("2", values("/l/b"));
+  }
+
+  @Test
+  void aPlanOutlastsWritesAndACompaction() throws E2dException {
+    write("/p/a=1", "/p/b=1", "/p/c=1", "/p/a", "/p/b");
+    String basis = prepare("--prefix=/p/", false).basis();
+    write("/p/b=2", "/p/c", "/p/new=1", "/p/new");
+    etcd.call("kv/compaction", "{\"physical\":true,\"revision\":" + revision() + "}");
+    assertEquals(basis, prepare("--prefix=/p/", true).basis());
+    String result = confirm("--prefix=/p/");
+    assertSays("created since the plan: «/p/b»", result);
+    assertSays("others have deleted 1 key", result);
+    assertEquals("1 2 - -", values("/p/a", "/p/b", "/p/c", "/p/new"));
+    assertRefused("outside the history", "--prefix=/p/ --at=1");
+  }
+
+  @Test
+  void aWriteBetweenLookAndTransactionWinsAndALostAnswerDoesNoHarm() throws E2dException {
+    write("/r/a=1", "/r/b=1", "/r/a", "/r/b");
+    undeleter =
+        undeleter(
+            (EtcdKeys)
+                Proxy.newProxyInstance(
+                    EtcdKeys.class.getClassLoader(),
+                    new Class<?>[] {EtcdKeys.class},
+                    (proxy, method, arguments) -> {
+                      if (method.getName().equals("put")) {
+                        write("/r/a=2");
+                      }
+                      Object answer = method.invoke(keys, arguments);
+                      if (answer == EtcdKeys.Outcome.WRITTEN) {
+                        throw new E2dException(ErrorCode.UNREACHABLE, "etcd.put", "", "no answer");
+                      }
+                      return answer;
+                    }));
+    assertSays("brought back 1 key", confirm("--prefix=/r/"));
+    assertEquals("2 1", values("/r/a", "/r/b"));
+  }
+
+  @Test
+  void anInterruptedRunIsRepeatedWithItsState() throws E2dException {
+    etcd.putMany("/i/", 6);
+    write("/i/0", "/i/1", "/i/2", "/i/3", "/i/4", "/i/5");
+    String basis = prepare("--prefix=/i/", false).basis();
+    progress = line -> Thread.currentThread().interrupt();
+    assertRefused("brought back 4 of 6 keys", "--prefix=/i/");
+    assertTrue(Thread.interrupted());
+    undeleter.close();
+    undeleter = undeleter(keys);
+    progress = line -> {};
+    write("/i/later=1", "/i/later");
+    assertEquals(basis, prepare("--prefix=/i/", true).basis());
+    assertSays("brought back 2 keys", confirm("--prefix=/i/"));
+    assertEquals("value\\x205 -", values("/i/5", "/i/later"));
+  }
+
+  @Test
+  void endedLeasesStayGoneAndHideNoDeletion() throws E2dException {
+    for (long lease = 1; lease <= 2; lease++) {
+      etcd.call("lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
+      keys.put(urls, List.of(new EtcdKeys.Entry(Bytes.of("/e/" + lease), Bytes.of("1"), lease, 0)));
+    }
+    write("/e/a=1", "/e/2", "/e/a");
+    past.idle(revision(), Duration.ofHours(1));
+    etcd.call("lease/revoke", "{\"ID\":1}");
+    assertSays("lease has ended: «/e/1»", plan("--prefix=/e/"));
+    confirm("--prefix=/e/");
+    assertEquals("1 - 1", values("/e/a", "/e/1", "/e/2"));
+    assertEquals(2, keys.get(urls, Bytes.of("/e/2")).orElseThrow().lease());
+  }
+
+  @Test
+  void whatWasOverwrittenComesBackAfterACompaction() throws E2dException {
+    write("/o/a=1", "/o/b=1");
+    String flags = "--prefix=/o/ --overwrite --at=" + revision();
+    write("/o/a=2", "/o/new=1");
+    assertSays("overwrites 1 key", plan(flags));
+    write("/o/a=3", "/o/b=3");
+    String kept = "replaced-" + revision();
+    assertSays("«e2d undelete --prefix /o/ --overwrite --at " + kept + "»", confirm(flags));
+    assertEquals("1 3 1", values("/o/a", "/o/b", "/o/new"));
+    etcd.call("kv/compaction", "{\"physical\":true,\"revision\":" + revision() + "}");
+    confirm("--prefix=/o/ --overwrite --at=" + kept);
+    assertEquals("3", values("/o/a"));
+    assertRefused("no such replaced values", "--prefix=/o/ --at=replaced-x");
+  }
+
+  @Test
+  void requestsStayWithinTheLimitsOfEtcd() throws E2dException {
+    String large = "x".repeat(5000);
+    write("/q/a=" + large, "/q/b=" + large, "/q/a", "/q/b");
+    room = 9000;
+    assertRefused("quota", "--prefix=/q/");
+    room = Long.MAX_VALUE;
+    assertSays("brought back 2 keys", confirm("--prefix=/q/"));
+  }
+
+  @Test
+  void allLeavesTheBookkeepingAlone() throws E2dException {
+    write("all=1", "/_e2d/x=1", "compact_rev_key=1");
+    long before = revision();
+    write("all", "/_e2d/x", "compact_rev_key=2");
+    assertRefused("--all", "--prefix=");
+    assertRefused("never come back", "--prefix=/_e2d/");
+    assertRefused("no deletion is known", "--prefix=/none");
+    confirm("--all --overwrite --at=" + before);
+    assertEquals("1 - 2", values("all", "/_e2d/x", "compact_rev_key"));
+  }
+
+  @Test
+  void aSmallDeletionHidesNoMassDeletionUntilThatIsUndone() throws E2dException {
+    write("/m/a=1", "/m/b=1");
+    long before = revision();
+    write("/m/a", "/m/b", "/m/job=1", "/m/job");
+    events.add(
+        new MassDeletionView("prefix", "/m/", 2, "", "", before, before + 2, true, "", "e2d"));
+    confirm("--prefix=/m/");
+    assertEquals("1 1 -", values("/m/a", "/m/b", "/m/job"));
+    assertSays("brings back 1 key: «/m/job»", plan("--prefix=/m/"));
+  }
+
+  @Test
+  void aNamespaceComesBackUnmarkedAfterItsOwnersAndDependents() throws E2dException {
+    String namespace = "/registry/namespaces/shop";
+    String pod = "/registry/pods/shop/p";
+    String set = "/registry/replicasets/shop/r";
+    String deployment = "/registry/deployments/shop/d";
+    String old = "/registry/secrets/shop/old";
+    write(namespace + "=" + object("n"), pod + "=" + owned("p", "ReplicaSet", "r"));
+    write(
+        set + "=" + owned("r", "Deployment", "d"), deployment + "=" + object("d"), old + "=1", old);
+    String state = "that of revision " + revision();
+    write(namespace + "=" + MARKED, pod + "=" + MARKED, set, deployment, namespace + "=" + MARKED);
+    long middle = revision();
+    assertRefused("still deleting", "--namespace=shop");
+    assertSays("overwrites 2 keys", plan("--namespace=shop --overwrite"));
+    past.idle(middle, Duration.ofHours(5));
+    write(pod, namespace);
+    assertSays(state, plan("--namespace=shop --at=" + middle));
+    assertSays("as garbage", plan("--namespace=shop --resource=replicasets"));
+    assertFalse(plan("--namespace=shop").contains("as garbage"));
+    confirm("--namespace=shop");
+    assertEquals(
+        object("n") + " " + owned("p", "ReplicaSet", "r") + " -", values(namespace, pod, old));
+    assertEquals(modified(deployment), modified(set));
+    assertTrue(modified(set) < modified(pod) && modified(pod) < modified(namespace));
+    write(pod + "=" + MARKED, pod);
+    assertSays(state, plan("--namespace=shop"));
+  }
+
+  @Test
+  void overwritingEndsADeletionAndOutwaitsItsController() throws E2dException {
+    String namespace = "/registry/namespaces/stuck";
+    String claim = "/registry/persistentvolumeclaims/stuck/c";
+    write(
+        namespace + "=" + object("n"), claim + "=" + object("c"), namespace + "=" + MARKED, claim);
+    progress =
+        line -> {
+          if (line.startsWith("waiting")) {
+            write(claim, namespace + "=finalized");
+          }
+        };
+    assertSays("reclaim policy", plan("--namespace=stuck --overwrite"));
+    assertSays("brought back 2 keys", confirm("--namespace=stuck --overwrite"));
+    assertEquals(object("n") + " " + object("c"), values(namespace, claim));
+  }
+
+  @Test
+  void anObjectComesBackAsBeforeItsMark() throws E2dException {
+    String pod = "/registry/pods/slow/p";
+    write(pod + "=" + object("p"), pod + "=" + MARKED, pod + "=" + MARKED);
+    past.idle(revision(), Duration.ofHours(1));
+    write(pod);
+    confirm("--key=" + pod);
+    assertEquals(object("p"), values(pod));
+  }
+
+  @Test
+  void encryptedObjectsFollowTheirDefinitionInTheOrderOfCreation() throws E2dException {
+    String definition = DEFINITIONS + "widgets.x.io";
+    String[] widgets =
+        Stream.of("e", "d", "c", "b", "a")
+            .map("/registry/x.io/widgets/"::concat)
+            .toArray(String[]::new);
+    write(definition + "=k8s:enc:new", definition + "=k8s:enc:established");
+    Stream.of(widgets).forEach(widget -> write(widget + "=k8s:enc:1"));
+    write(definition + "=k8s:enc:marked", definition + "=k8s:enc:terminating");
+    write(widgets);
+    write(definition);
+    confirm("--resource=widgets.x.io");
+    assertEquals("k8s:enc:established", values(definition));
+    assertTrue(
+        modified(definition) < modified(widgets[0]) && modified(widgets[0]) < modified(widgets[4]));
+  }
+
+  @Test
+  void portionsHoldEachKeyOnceAndKeepNamespacesTogether() throws E2dException {
+    List<String> names = List.of("a/1", "a/2", "b/1", "b/2", "c/4", "c/3", "c/2", "c/1");
+    names.forEach(name -> write("/registry/parts/" + name + "=1"));
+    long before = revision();
+    names.forEach(name -> write("/registry/parts/" + name));
+    assertSays("8 parts", plan("--resource=parts"));
+    try (Past.Reading reading = past.open(progress);
+        KeyState state = reading.state(KeySelection.resource("parts")::matches, before)) {
+      WriteOrder order = new WriteOrder(Survey.of(state, false, new LiveKeys(keys, urls)), 2500);
+      for (String portion : List.of("12", "12", "432", "1", "")) {
+        assertEquals(
+            portion,
+            order.next().stream()
+                .map(write -> write.object().name())
+                .collect(Collectors.joining()));
+      }
+    }
+  }
+}
