@@ -61,6 +61,11 @@ public enum Command {
       ""),
   TEST_ALERT(Group.QUESTION, "test-alert", "sends a test alert to the configured receivers", ""),
   PLUGINS(Group.QUESTION, "plugins", "lists the files in plugins/ and their state", ""),
+  USAGE(
+      Group.QUESTION,
+      "usage",
+      "shows what fills the database, and what is written to it",
+      "[PREFIX]"),
   HISTORY(
       Group.BACKUP,
       "history",

@@ -9,4 +9,9 @@ package sh.crit.e2d.api.service;
  * @param fullTime when the quota will be reached at the pace of the last hours, ISO-8601 in UTC;
  *     empty if that is not in sight
  */
-public record SpaceView(long size, long inUse, long quota, String fullTime) {}
+public record SpaceView(long size, long inUse, long quota, String fullTime) {
+  /** Whether four fifths of the quota are in use. */
+  public boolean nearlyFull() {
+    return quota > 0 && inUse >= quota / 5 * 4;
+  }
+}

@@ -246,8 +246,7 @@ public final class SpaceMaintenance {
   }
 
   private static Optional<String> warning(SpaceView space) {
-    boolean much = space.quota() > 0 && space.inUse() >= space.quota() / 5 * 4;
-    if (!much && space.fullTime().isEmpty()) {
+    if (!space.nearlyFull() && space.fullTime().isEmpty()) {
       return Optional.empty();
     }
     String when =

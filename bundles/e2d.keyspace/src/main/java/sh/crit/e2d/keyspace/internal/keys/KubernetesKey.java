@@ -96,13 +96,24 @@ public record KubernetesKey(String resource, String namespace, String name) {
         : Optional.empty();
   }
 
+  /** The length of the prefix that a key shares with its whole resource; 0 if it has none. */
+  public static int resourcePrefixLength(String key) {
+    int slash = key.startsWith(ROOT) ? key.indexOf('/', ROOT.length()) : -1;
+    boolean grouped = slash > 0 && isGroup(key.substring(ROOT.length(), slash));
+    return (grouped ? key.indexOf('/', slash + 1) : slash) + 1;
+  }
+
   private static List<String> parts(String key) {
     return Arrays.asList(key.substring(ROOT.length()).split("/", -1));
   }
 
   /** The number of parts that name the resource. Only the name of a group has a dot. */
   private static int depth(List<String> parts) {
-    return parts.get(0).contains(".") || parts.get(0).equals("services") ? 2 : 1;
+    return isGroup(parts.get(0)) ? 2 : 1;
+  }
+
+  private static boolean isGroup(String part) {
+    return part.contains(".") || part.equals("services");
   }
 
   private static String resourceOf(List<String> parts) {

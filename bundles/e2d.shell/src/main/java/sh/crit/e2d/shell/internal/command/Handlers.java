@@ -47,6 +47,7 @@ public final class Handlers {
   private static List<Handler<?>> all() {
     List<Handler<?>> all = new ArrayList<>(questions());
     all.add(HealthHandler.of());
+    all.add(UsageHandler.of());
     all.addAll(monitoring());
     all.addAll(backups());
     all.add(HistoryHandler.of(Command.HISTORY));

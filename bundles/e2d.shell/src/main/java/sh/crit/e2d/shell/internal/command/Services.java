@@ -4,6 +4,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
@@ -37,6 +38,9 @@ public interface Services {
 
   /** The mass deletions, while e2d.keyspace is active. */
   Optional<MassDeletions> deletions();
+
+  /** What fills the database, while e2d.keyspace is active. */
+  Optional<KeyUsage> usage();
 
   /** The other nodes, while core and gossip are active. */
   Optional<Nodes> nodes();

@@ -15,6 +15,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Nodes;
@@ -40,6 +41,7 @@ public final class ServicesRef implements Services {
   private final AtomicReference<Snapshots> snapshots = new AtomicReference<>();
   private final AtomicReference<RecoveryBundles> bundles = new AtomicReference<>();
   private final AtomicReference<Reports> reports = new AtomicReference<>();
+  private final AtomicReference<KeyUsage> usage = new AtomicReference<>();
   private final AtomicReference<Plugins> plugins = new AtomicReference<>();
   private final AtomicReference<KeyHistory> keyHistory = new AtomicReference<>();
   private final AtomicReference<MassDeletions> deletions = new AtomicReference<>();
@@ -85,6 +87,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<Reports> reports() {
     return Optional.ofNullable(reports.get());
+  }
+
+  @Override
+  public Optional<KeyUsage> usage() {
+    return Optional.ofNullable(usage.get());
   }
 
   @Override
@@ -169,6 +176,19 @@ public final class ServicesRef implements Services {
   /** Removes the service, unless another one has replaced it already. */
   public void unbindReports(Reports service) {
     reports.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY)
+  public void bindUsage(KeyUsage service) {
+    usage.set(service);
+  }
+
+  /** Removes the service, unless another one has replaced it already. */
+  public void unbindUsage(KeyUsage service) {
+    usage.compareAndSet(service, null);
   }
 
   @Reference(

@@ -103,7 +103,7 @@ class CallTest {
         assertThrows(CommandFailure.class, () -> Call.command(List.of("mebmers")));
     assertEquals(
         "no command \"mebmers\"; the commands are status, members, plan, explain, health, doctor, report, discover,"
-            + " page, test-alert, plugins, history, diff, deletions, snapshot, bundle, restore, pause, resume, move-leader, restart,"
+            + " page, test-alert, plugins, usage, history, diff, deletions, snapshot, bundle, restore, pause, resume, move-leader, restart,"
             + " upgrade, defrag, leave, remove, bootstrap, recover, takeover, follow, undelete, shutdown",
         failure.getMessage());
     assertEquals(2, failure.exitCode());

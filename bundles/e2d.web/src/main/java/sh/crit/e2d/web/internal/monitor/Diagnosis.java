@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 
@@ -202,7 +203,7 @@ final class Diagnosis {
             parts ->
                 waiting("alarm", parts[0])
                     .helpedBy(
-                        parts.length > 1 ? sentence(parts[1]) : "",
+                        (parts.length > 1 ? sentence(parts[1]) : "") + filling(),
                         "etcdctl alarm list",
                         List.of()));
   }
@@ -309,9 +310,19 @@ final class Diagnosis {
                         List.of(),
                         "the database of " + names(nodes) + " is nearly full")
                     .helpedBy(
-                        "At its quota etcd takes no writes: delete keys, or raise quota-backend-bytes.",
+                        "At its quota etcd takes no writes: delete keys, or raise quota-backend-bytes."
+                            + filling(),
                         "e2d status",
                         nodes));
+  }
+
+  /** All members have the same keys, so this node's finding holds for the others. */
+  private String filling() {
+    return status.warnings().stream()
+        .filter(line -> line.startsWith(KeyUsage.WARNING))
+        .findFirst()
+        .map(line -> " " + sentence(line))
+        .orElse("");
   }
 
   private Optional<Headline> backupFailure() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MemberView;
 
 class DiagnosisTest {
@@ -38,6 +39,17 @@ class DiagnosisTest {
         null,
         "",
         null);
+  }
+
+  @Test
+  void theAdviceAboutTheQuotaNamesWhatFillsTheDatabase() {
+    cluster.warnings = List.of("another", KeyUsage.WARNING + "«pods»");
+    String named = ". What fills etcd's database: «pods».";
+    cluster.etcd(3, 2, 5, 80);
+    assertTrue(new Diagnosis(cluster.state()).headline().help().endsWith(named));
+
+    cluster.alarms = List.of("etcd's database is full: delete keys");
+    assertEquals("Delete keys" + named, new Diagnosis(cluster.state()).headline().help());
   }
 
   @Test

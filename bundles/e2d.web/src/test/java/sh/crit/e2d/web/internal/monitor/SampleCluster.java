@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
@@ -21,6 +22,7 @@ final class SampleCluster {
   final Map<Integer, PeerReports.Peer> peers = new TreeMap<>();
   NodeStatus state = NodeStatus.RUNNING;
   NodeReport own = NodeReport.NONE;
+  List<String> warnings = List.of();
   List<String> alarms = List.of();
   long revision = 10;
   List<Ailment> ailments = List.of();
@@ -101,7 +103,7 @@ final class SampleCluster {
             Optional.empty(),
             List.of(),
             List.of("n2"),
-            alarms,
+            Stream.concat(alarms.stream(), warnings.stream()).toList(),
             alarms);
     return ClusterState.of(
         new Sampler.Sample(status, listed).with(ailments),

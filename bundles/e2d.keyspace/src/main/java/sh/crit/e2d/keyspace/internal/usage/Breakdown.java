@@ -1,0 +1,45 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.util.function.ToLongFunction;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+
+/** Sums up the records with one prefix: in all, by part, and by namespace of Kubernetes. */
+final class Breakdown {
+  /** This holds about 10,000 groups. */
+  static final long TABLE_BYTES = 2 << 20;
+
+  final KeyGroup total;
+  final GroupTable parts;
+  final GroupTable namespaces;
+  private final boolean spansResources;
+
+  Breakdown(String prefix, ToLongFunction<KeyGroup> weight) {
+    this(prefix, new GroupTable(TABLE_BYTES, weight), new GroupTable(TABLE_BYTES, weight));
+  }
+
+  private Breakdown(String prefix, GroupTable parts, GroupTable namespaces) {
+    this.total = new KeyGroup(prefix);
+    this.parts = parts;
+    this.namespaces = namespaces;
+    this.spansResources = KubernetesKey.ROOT.startsWith(prefix);
+  }
+
+  /** Counts a record, and returns its part. */
+  String add(String key, KeyRecord record, boolean live) {
+    String part = Prefixes.part(key, total.name.length());
+    total.add(record, live);
+    parts.add(part, record, live);
+    if (spansResources && key.startsWith(KubernetesKey.ROOT) && part.endsWith("/")) {
+      int end = key.indexOf('/', part.length());
+      if (end > part.length()) {
+        namespaces.add(Prefixes.cut(key.substring(part.length(), end), 0), record, live);
+      }
+    }
+    return part;
+  }
+
+  Breakdown forRecount() {
+    return new Breakdown(total.name, parts.forRecount(), namespaces.forRecount());
+  }
+}

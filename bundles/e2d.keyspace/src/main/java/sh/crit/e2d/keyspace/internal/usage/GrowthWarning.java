@@ -1,0 +1,224 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.SpaceView;
+import sh.crit.e2d.api.service.UsageView;
+import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+
+/** Words what fills a database that nears its quota, or that a flood of writes will soon fill. */
+final class GrowthWarning {
+  private static final Logger LOG = LoggerFactory.getLogger(GrowthWarning.class);
+
+  /** A flood lasts for some periods in a row, so that a single import is none. */
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+
+  private static final int PERIODS = 3;
+  private static final long NEW_KEYS_FILL_SECONDS = Duration.ofHours(1).toSeconds();
+
+  /** Old revisions get less time, because a compaction may free them. */
+  private static final long WRITES_FILL_SECONDS = Duration.ofMinutes(10).toSeconds();
+
+  /** Less is no flood, however little room is left. */
+  private static final long QUOTA_FILLS_SECONDS = Duration.ofHours(6).toSeconds();
+
+  private static final Duration BETWEEN_COUNTS = Duration.ofMinutes(10);
+  private static final int KEPT_COUNTS = 12;
+
+  private final DatabaseRecords records;
+  private final WritePace pace;
+  private final KeyUsage usage;
+  private final InstantSource clock;
+  private final Deque<UsageView> counts = new ArrayDeque<>();
+  private Instant failedAt = Instant.EPOCH;
+  private Instant wordedAt = Instant.EPOCH;
+
+  /** The bytes in use at the count that the warning is about; 0 for none. */
+  private long wordedInUse;
+
+  private volatile Optional<String> line = Optional.empty();
+
+  GrowthWarning(DatabaseRecords records, WritePace pace, KeyUsage usage, InstantSource clock) {
+    this.records = records;
+    this.pace = pace;
+    this.usage = usage;
+    this.clock = clock;
+  }
+
+  Optional<String> line() {
+    return line;
+  }
+
+  /** Whether {@link #update} has anything to do. This reads nothing. */
+  boolean isDue(Optional<SpaceView> space) {
+    return line.isPresent() || space.filter(each -> isScarce(each) || isFlooded(each)).isPresent();
+  }
+
+  /** Words the warning anew, which may take a count. One thread at a time may call this. */
+  void update(Optional<SpaceView> space) {
+    try {
+      if (space.filter(this::isFlooded).isPresent()) {
+        flood(space.get());
+      } else if (space.filter(GrowthWarning::isScarce).isPresent()) {
+        filling(space.get());
+      } else {
+        line = Optional.empty();
+        counts.clear();
+      }
+    } catch (E2dException e) {
+      // A damaged file must not be scanned again and again.
+      failedAt = e.code() == ErrorCode.STORAGE_UNUSABLE ? clock.instant() : failedAt;
+      LOG.debug("what fills the database cannot be counted now: {}", e.getMessage());
+    }
+  }
+
+  private static boolean isScarce(SpaceView space) {
+    return space.nearlyFull() || !space.fullTime().isEmpty();
+  }
+
+  private boolean isFlooded(SpaceView space) {
+    return space.quota() > 0
+        && pace.periods(PERIOD).stream().limit(PERIODS).filter(each -> floods(each, space)).count()
+            == PERIODS;
+  }
+
+  private static boolean floods(WritePace.Period period, SpaceView space) {
+    double horizon = Math.max(WRITES_FILL_SECONDS, period.lasting() * NEW_KEYS_FILL_SECONDS);
+    return period.bytesPerSecond() * horizon > (double) (space.quota() - space.inUse())
+        && period.bytesPerSecond() * QUOTA_FILLS_SECONDS > (double) space.quota();
+  }
+
+  /** A flood is named from its own records, because a count would add to the load. */
+  private void flood(SpaceView space) throws E2dException {
+    if (wordedInUse == 0 && isYoungerThan(PERIOD.multipliedBy(PERIODS))) {
+      return;
+    }
+    // The flood may have begun within the first period.
+    Optional<WritePace.Period> period =
+        pace.last(PERIOD.multipliedBy(PERIODS - 1), records.extent().compacted());
+    Optional<Share> most = new RecentWrites(records, "", period).fastestGrowing();
+    if (most.isPresent()) {
+      double seconds = (space.quota() - space.inUse()) / period.orElseThrow().bytesPerSecond();
+      String facts =
+          String.format(
+              Locale.ROOT,
+              "%s grows by %s and %,d keys a minute, and at this pace the quota is reached in %d min",
+              name(most.get()),
+              size(60 * most.get().growthBytesPerSecond()),
+              Math.max(0, Math.round(60 * most.get().growthKeysPerSecond())),
+              Math.max(1, Math.round(seconds / 60)));
+      word(facts, most.get(), 0);
+    }
+  }
+
+  private void filling(SpaceView space) throws E2dException {
+    boolean moved = Math.abs(space.inUse() - wordedInUse) > space.inUse() / 25;
+    if (isYoungerThan(moved ? PERIOD.multipliedBy(PERIODS) : BETWEEN_COUNTS) && wordedInUse > 0) {
+      return;
+    }
+    if (Duration.between(failedAt, clock.instant()).abs().compareTo(BETWEEN_COUNTS) < 0) {
+      return;
+    }
+    UsageView view = moved ? usage.count("") : usage.recent("");
+    if (counts.isEmpty() || between(counts.getLast(), view).compareTo(BETWEEN_COUNTS) >= 0) {
+      counts.addLast(view);
+    }
+    if (counts.size() > KEPT_COUNTS) {
+      counts.removeFirst();
+    }
+    Share largest = view.parts().stream().findFirst().orElse(view.total());
+    String facts =
+        String.format(
+            Locale.ROOT,
+            "%s has %s in %,d %s and %s in old revisions",
+            name(largest),
+            size((double) largest.liveBytes()),
+            largest.keys(),
+            largest.keys() == 1 ? "key" : "keys",
+            size((double) largest.oldBytes()));
+    word(
+        facts + grown(counts.getFirst(), view).or(() -> written(view)).orElse(""),
+        largest,
+        space.inUse());
+  }
+
+  /** Slow growth shows only between counts, because most writes replace what was there. */
+  private static Optional<String> grown(UsageView first, UsageView last) {
+    Map<String, Long> before = new HashMap<>();
+    first.parts().forEach(part -> before.put(part.prefix(), part.liveBytes()));
+    ToLongFunction<Share> gain =
+        part -> part.liveBytes() - before.getOrDefault(part.prefix(), first.rest().liveBytes());
+    long oldGain = last.total().oldBytes() - first.total().oldBytes();
+    long minutes = between(first, last).toMinutes();
+    return last.parts().stream()
+        .max(Comparator.comparingLong(gain))
+        .filter(part -> minutes > 0 && gain.applyAsLong(part) > Math.max(0, oldGain / 10))
+        .map(
+            part ->
+                "; "
+                    + name(part)
+                    + " has grown most, by "
+                    + size((double) gain.applyAsLong(part))
+                    + " in "
+                    + minutes
+                    + " min");
+  }
+
+  private static Optional<String> written(UsageView view) {
+    return Stream.concat(view.parts().stream(), view.busiestParts().stream())
+        .filter(part -> part.growthBytesPerSecond() > 0)
+        .max(Comparator.comparingDouble(Share::growthBytesPerSecond))
+        .map(
+            part ->
+                "; most is written to "
+                    + name(part)
+                    + ", "
+                    + size(60 * part.growthBytesPerSecond())
+                    + " a minute");
+  }
+
+  private void word(String facts, Share subject, long inUse) {
+    String command = "e2d usage " + KeyText.quoted(subject.prefix().replaceFirst("^-", "\\\\x2d"));
+    line = Optional.of(KeyUsage.WARNING + facts + "; see " + KeyNames.quote(command));
+    wordedAt = clock.instant();
+    wordedInUse = inUse;
+  }
+
+  private boolean isYoungerThan(Duration age) {
+    return line.isPresent() && Duration.between(wordedAt, clock.instant()).abs().compareTo(age) < 0;
+  }
+
+  private static Duration between(UsageView first, UsageView last) {
+    return Duration.between(Instant.parse(first.time()), Instant.parse(last.time()));
+  }
+
+  private static String name(Share part) {
+    return part.resource().isEmpty()
+        ? (part.prefix().endsWith("/") ? "the prefix " : "the key ") + KeyNames.quote(part.prefix())
+        : "the resource " + KeyNames.quote(part.resource());
+  }
+
+  private static String size(double bytes) {
+    return bytes < (1 << 20)
+        ? String.format(Locale.ROOT, "%.1f KiB", bytes / (1 << 10))
+        : String.format(Locale.ROOT, "%,.1f MiB", bytes / (1 << 20));
+  }
+}

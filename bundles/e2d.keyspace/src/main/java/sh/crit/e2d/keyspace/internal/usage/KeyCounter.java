@@ -1,0 +1,93 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+
+/** Counts the keys with one prefix, once. */
+final class KeyCounter {
+  private static final int KEPT = 200;
+
+  /** In the usual heap this holds 1,800,000 changed keys. More take a further pass. */
+  private static final long HASH_BYTES = Runtime.getRuntime().maxMemory() / 5;
+
+  private final String prefix;
+  private final GroupTable subparts = new GroupTable(Breakdown.TABLE_BYTES, KeyGroup::bytes);
+  private final PriorityQueue<KeyGroup> largest =
+      new PriorityQueue<>(Comparator.comparingLong(KeyGroup::bytes));
+  private Breakdown sums;
+
+  KeyCounter(String prefix) {
+    this.prefix = prefix;
+    this.sums = new Breakdown(prefix, KeyGroup::bytes);
+  }
+
+  /** Counts the state at a revision. The wanted parts are kept even if they are small. */
+  KeyCount count(DatabaseRecords records, long revision, List<String> wanted) throws E2dException {
+    new LiveScan(prefix, HASH_BYTES, this::take).read(records, revision);
+    if (isInDoubt()) {
+      sums = sums.forRecount();
+      new LiveScan(prefix, HASH_BYTES, sums::add).read(records, revision);
+    }
+    List<KeyGroup> keys = largest.stream().sorted(largest.comparator().reversed()).toList();
+    Stream<KeyGroup> busy = sums.parts.heaviestFirst().filter(part -> wanted.contains(part.name));
+    return new KeyCount(
+        sums.total,
+        Stream.concat(sums.parts.heaviestFirst().limit(KEPT), busy).distinct().toList(),
+        shown(sums.namespaces).toList(),
+        keys,
+        subparts.isWhole() ? below(keys) : Map.of());
+  }
+
+  private void take(String key, KeyRecord record, boolean live) {
+    String part = sums.add(key, record, live);
+    if (subparts.isWhole() && part.endsWith("/") && key.indexOf('/', part.length()) >= 0) {
+      subparts.add(Prefixes.part(key, part.length()), record, live);
+    }
+    if (live && (largest.size() < KEPT || record.size() > largest.element().bytes)) {
+      KeyGroup one = new KeyGroup(Prefixes.cut(key, prefix.length()));
+      one.add(record, true);
+      largest.add(one);
+      if (largest.size() > KEPT) {
+        largest.remove();
+      }
+    }
+  }
+
+  /** Whether a size may be 1 % too low. A key whose creation is live has lost nothing. */
+  private boolean isInDoubt() {
+    Stream<KeyGroup> parts =
+        shown(sums.parts)
+            .filter(part -> part.name.endsWith("/") || part.keys != 1 || part.newKeys != 1);
+    return Stream.concat(parts, shown(sums.namespaces))
+        .anyMatch(group -> group.forgotten > group.bytes / 100);
+  }
+
+  /** Returns the counts of the parts that consist of further groups, and not of single keys. */
+  private Map<String, KeyCount> below(List<KeyGroup> keys) {
+    List<KeyGroup> all = subparts.heaviestFirst().toList();
+    Map<String, KeyCount> below = new HashMap<>();
+    for (KeyGroup part : shown(sums.parts).filter(each -> each.name.endsWith("/")).toList()) {
+      List<KeyGroup> own = within(part, all);
+      if (part.without(own).records == 0 && !part.name.equals(prefix)) {
+        List<KeyGroup> first = own.stream().limit(KeyCount.SHOWN_PARTS).toList();
+        below.put(part.name, new KeyCount(part, first, List.of(), within(part, keys), Map.of()));
+      }
+    }
+    return below;
+  }
+
+  private static List<KeyGroup> within(KeyGroup part, List<KeyGroup> groups) {
+    return groups.stream().filter(group -> group.name.startsWith(part.name)).toList();
+  }
+
+  private static Stream<KeyGroup> shown(GroupTable table) {
+    return table.heaviestFirst().limit(KeyCount.SHOWN_PARTS);
+  }
+}

@@ -1,0 +1,59 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.util.List;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+
+/** The sums over the records of one prefix, key or namespace. */
+final class KeyGroup {
+  final String name;
+  long records;
+  long bytes;
+  long newKeys;
+  long keys;
+  long leasedKeys;
+  long liveBytes;
+
+  /** The most weight that a {@link GroupTable} may have forgotten of this group. */
+  long forgotten;
+
+  KeyGroup(String name) {
+    this.name = name;
+  }
+
+  /** Counts a record, which is live if it is the present state of its key. */
+  void add(KeyRecord record, boolean live) {
+    records++;
+    bytes += record.size();
+    newKeys += record.deletion() ? -1 : record.version() == 1 ? 1 : 0;
+    if (live) {
+      keys++;
+      leasedKeys += record.lease() == 0 ? 0 : 1;
+      liveBytes += record.size();
+    }
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  long records() {
+    return records;
+  }
+
+  /** Returns what some parts leave of this group, without a name. */
+  KeyGroup without(List<KeyGroup> parts) {
+    KeyGroup rest = new KeyGroup("");
+    rest.include(this, 1);
+    parts.forEach(part -> rest.include(part, -1));
+    return rest;
+  }
+
+  private void include(KeyGroup other, int sign) {
+    records += sign * other.records;
+    bytes += sign * other.bytes;
+    newKeys += sign * other.newKeys;
+    keys += sign * other.keys;
+    leasedKeys += sign * other.leasedKeys;
+    liveBytes += sign * other.liveBytes;
+  }
+}

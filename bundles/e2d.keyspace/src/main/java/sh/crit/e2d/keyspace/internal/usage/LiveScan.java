@@ -1,0 +1,132 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.util.Arrays;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+
+/**
+ * Tells live records from old ones without writing to the disk, which may be full. It reads from
+ * the newest record back, so that the first record of each key is its present state.
+ *
+ * <p>It remembers a hash of 64 bits of each key that has been changed or deleted. The hashes are
+ * divided into shards. If they outgrow their memory, shards are given up, and a further pass goes
+ * on with each where it was left.
+ */
+final class LiveScan {
+  private static final int SHARD_BITS = 8;
+  private static final long FNV_PRIME = 0x100000001b3L;
+  private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
+  private static final long[] NO_SLOTS = {};
+
+  private final Shard[] shards = new Shard[1 << SHARD_BITS];
+  private final String prefix;
+  private final long memory;
+  private final Sink sink;
+  private int firstShard;
+  private int endShard;
+  private long used;
+
+  /** Takes each record with the prefix once. */
+  interface Sink {
+    void take(String key, KeyRecord record, boolean live);
+  }
+
+  LiveScan(String prefix, long memory, Sink sink) {
+    this.prefix = prefix;
+    this.memory = memory;
+    this.sink = sink;
+    Arrays.setAll(shards, any -> new Shard());
+  }
+
+  void read(DatabaseRecords records, long revision) throws E2dException {
+    while (firstShard < shards.length) {
+      endShard = shards.length;
+      records.newestFirst(0, revision, (record, value) -> take(record));
+      while (firstShard < endShard) {
+        shards[firstShard++].clear();
+      }
+    }
+  }
+
+  private boolean take(KeyRecord record) {
+    String key = Prefixes.raw(record.key());
+    if (!key.startsWith(prefix)) {
+      return true;
+    }
+    long hash = hash(key);
+    int index = (int) (hash >>> (Long.SIZE - SHARD_BITS));
+    if (index >= firstShard && index < endShard) {
+      Shard shard = shards[index];
+      // What comes before the creation of a key is its deletion, which is never live.
+      boolean newest = record.version() == 1 ? !shard.contains(hash) : shard.add(hash);
+      if (record.position().isBefore(shard.reached)) {
+        shard.reached = record.position();
+        sink.take(key, record, newest && !record.deletion());
+      }
+      while (used > memory && endShard > firstShard + 1) {
+        shards[--endShard].clear();
+      }
+    }
+    return true;
+  }
+
+  /** The result is never 0, which marks a free slot. */
+  private static long hash(String key) {
+    long hash = GOLDEN_RATIO;
+    for (int i = 0; i < key.length(); i++) {
+      hash = (hash ^ key.charAt(i)) * FNV_PRIME;
+    }
+    return ((hash ^ (hash >>> 32)) * GOLDEN_RATIO) | 1;
+  }
+
+  /** A set of hashes with linear probing. */
+  private final class Shard {
+    private Position reached = new Position(Long.MAX_VALUE, 0);
+    private long[] slots = NO_SLOTS;
+    private int size;
+
+    boolean contains(long hash) {
+      return size > 0 && slots[slot(hash)] == hash;
+    }
+
+    boolean add(long hash) {
+      if (contains(hash)) {
+        return false;
+      }
+      if (size >= slots.length / 8 * 7) {
+        grow();
+      }
+      slots[slot(hash)] = hash;
+      size++;
+      return true;
+    }
+
+    private int slot(long hash) {
+      int mask = slots.length - 1;
+      int slot = (int) (hash >>> 32) & mask;
+      while (slots[slot] != 0 && slots[slot] != hash) {
+        slot = (slot + 1) & mask;
+      }
+      return slot;
+    }
+
+    private void grow() {
+      long[] former = slots;
+      slots = new long[Math.max(8, 2 * former.length)];
+      used += (long) Long.BYTES * (slots.length - former.length);
+      for (long hash : former) {
+        if (hash != 0) {
+          slots[slot(hash)] = hash;
+        }
+      }
+    }
+
+    void clear() {
+      used -= (long) Long.BYTES * slots.length;
+      slots = NO_SLOTS;
+      size = 0;
+    }
+  }
+}

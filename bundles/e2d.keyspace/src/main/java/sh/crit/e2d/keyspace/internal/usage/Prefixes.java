@@ -1,0 +1,43 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.nio.charset.StandardCharsets;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * Divides keys into groups. Here a key is a string with one character for each of its bytes, which
+ * is cheap to cut and to compare.
+ */
+final class Prefixes {
+  /** Longer names are cut, because a key may have a megabyte. */
+  private static final int LONGEST_PART = 512;
+
+  private Prefixes() {}
+
+  static String raw(Bytes key) {
+    return new String(key.toArray(), StandardCharsets.ISO_8859_1);
+  }
+
+  static Bytes bytes(String raw) {
+    return Bytes.of(raw.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  static String text(String raw) {
+    return KeyText.of(bytes(raw));
+  }
+
+  /**
+   * Returns the key's group below a prefix of this length: its resource of Kubernetes, or else all
+   * up to the next slash, or else the key itself.
+   */
+  static String part(String key, int prefixLength) {
+    int resource = KubernetesKey.resourcePrefixLength(key);
+    int end = resource > prefixLength ? resource : key.indexOf('/', Math.max(1, prefixLength)) + 1;
+    return cut(end == 0 ? key : key.substring(0, end), prefixLength);
+  }
+
+  static String cut(String key, int prefixLength) {
+    return key.substring(0, Math.min(key.length(), prefixLength + LONGEST_PART));
+  }
+}

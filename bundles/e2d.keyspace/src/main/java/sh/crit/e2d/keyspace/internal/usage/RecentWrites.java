@@ -1,0 +1,114 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.UsageView;
+import sh.crit.e2d.api.service.UsageView.BusyKey;
+import sh.crit.e2d.api.service.UsageView.LargeKey;
+import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+
+/** What was written to one prefix of late. It adds the rates to a count. */
+final class RecentWrites {
+  private static final int SHOWN = 10;
+
+  /** A write weighs as much as so many bytes, so that busy parts stay in the table too. */
+  private static final int WRITE_WEIGHT = 1024;
+
+  private final Breakdown sums;
+  private final List<KeyGroup> busiestKeys;
+  private final double seconds;
+
+  /** Reads the records of the period, if one is known. */
+  RecentWrites(DatabaseRecords records, String prefix, Optional<WritePace.Period> period)
+      throws E2dException {
+    sums = new Breakdown(prefix, group -> group.bytes + WRITE_WEIGHT * group.records);
+    seconds = period.map(WritePace.Period::seconds).orElse(0.0);
+    GroupTable keys = new GroupTable(Breakdown.TABLE_BYTES, KeyGroup::records);
+    if (period.isPresent()) {
+      records.oldestFirst(
+          period.get().from().revision() + 1,
+          period.get().to().revision(),
+          (record, value) -> {
+            String key = Prefixes.raw(record.key());
+            if (key.startsWith(prefix)) {
+              sums.add(key, record, false);
+              keys.add(Prefixes.cut(key, prefix.length()), record, false);
+            }
+            return true;
+          });
+    }
+    busiestKeys = keys.heaviestFirst().limit(SHOWN).filter(key -> key.records > 1).toList();
+  }
+
+  List<String> busiestParts() {
+    return sums.parts.descending(KeyGroup::records).limit(SHOWN).map(part -> part.name).toList();
+  }
+
+  /** Returns the part to which the most bytes were written, with its rates only. */
+  Optional<Share> fastestGrowing() {
+    return sums.parts
+        .descending(KeyGroup::bytes)
+        .findFirst()
+        .map(part -> part(new KeyGroup(part.name)));
+  }
+
+  UsageView view(KeyCount count, long revision, Instant time, long leases) {
+    List<KeyGroup> parts = count.parts().stream().limit(KeyCount.SHOWN_PARTS).toList();
+    List<KeyGroup> written = parts.stream().map(part -> sums.parts.get(part.name)).toList();
+    return new UsageView(
+        revision,
+        time.truncatedTo(ChronoUnit.SECONDS).toString(),
+        Math.round(seconds),
+        share(count.total(), sums.total),
+        parts.stream().map(this::part).toList(),
+        share(count.total().without(parts), sums.total.without(written)),
+        count.namespaces().stream().map(this::namespace).toList(),
+        busiestParts().stream().map(count::part).map(this::part).toList(),
+        count.largestKeys().stream()
+            .limit(SHOWN)
+            .map(key -> new LargeKey(Prefixes.text(key.name), key.bytes))
+            .toList(),
+        busiestKeys.stream()
+            .map(key -> new BusyKey(Prefixes.text(key.name), rate(key.records), rate(key.bytes)))
+            .toList(),
+        leases);
+  }
+
+  private Share part(KeyGroup counted) {
+    return share(counted, sums.parts.get(counted.name));
+  }
+
+  private Share namespace(KeyGroup counted) {
+    KubernetesKey names = new KubernetesKey("", Prefixes.text(counted.name), "");
+    return share("", names, counted, sums.namespaces.get(counted.name));
+  }
+
+  private Share share(KeyGroup counted, KeyGroup written) {
+    KubernetesKey names =
+        KubernetesKey.ofPrefix(Prefixes.bytes(counted.name)).orElse(new KubernetesKey("", "", ""));
+    return share(Prefixes.text(counted.name), names, counted, written);
+  }
+
+  private Share share(String prefix, KubernetesKey names, KeyGroup counted, KeyGroup written) {
+    return new Share(
+        prefix,
+        names.resource(),
+        names.namespace(),
+        counted.keys,
+        counted.leasedKeys,
+        counted.liveBytes,
+        counted.bytes - counted.liveBytes,
+        rate(written.bytes),
+        rate(written.newKeys),
+        rate(written.records));
+  }
+
+  private double rate(long amount) {
+    return seconds == 0 ? 0 : Math.round(amount / seconds * 1000) / 1000.0;
+  }
+}

@@ -1,0 +1,90 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.SpaceView;
+import sh.crit.e2d.api.service.UsageView;
+import sh.crit.e2d.keyspace.internal.follow.RecordListener;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.notice.WarningSource;
+
+/** Offers the usage of this node's database, and the warning that names what fills it. */
+@Component(immediate = true)
+public final class UsageComponent implements KeyUsage, RecordListener, WarningSource {
+  private static final Logger LOG = LoggerFactory.getLogger(UsageComponent.class);
+
+  @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+  volatile Appliance appliance;
+
+  private final WritePace pace = new WritePace(System::nanoTime);
+  private final Loop loop =
+      new Loop("the search for what fills the database", Loop.LASTING, LOG::error);
+  private final UsageService usage;
+  private final GrowthWarning warning;
+  private final Thread thread;
+
+  /** The warning has a thread of its own, so that a count does not hold up the follower. */
+  @Activate
+  public UsageComponent(@Reference DatabaseRecords records) {
+    usage = new UsageService(records, pace, System::nanoTime, InstantSource.system());
+    warning = new GrowthWarning(records, pace, usage, InstantSource.system());
+    thread = loop.start("e2d-usage", Loop.BRIEF, Loop.BRIEF, () -> warning.update(space()));
+  }
+
+  @Deactivate
+  void deactivate() {
+    loop.close();
+    thread.interrupt();
+  }
+
+  private Optional<SpaceView> space() {
+    return Optional.ofNullable(appliance).flatMap(Appliance::space);
+  }
+
+  @Override
+  public UsageView count(String prefix) throws E2dException {
+    return usage.count(prefix);
+  }
+
+  @Override
+  public UsageView recent(String prefix) throws E2dException {
+    return usage.recent(prefix);
+  }
+
+  @Override
+  public List<String> warnings() {
+    return warning.line().stream().toList();
+  }
+
+  @Override
+  public void begin(Round round) {
+    pace.begin(round);
+  }
+
+  @Override
+  public void take(KeyRecord record, Value value) {
+    pace.take(record, value);
+  }
+
+  @Override
+  public void end(Round round) {
+    pace.end(round);
+    if (warning.isDue(space())) {
+      loop.wake();
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.UsageView;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.DatabaseRecords.Extent;
+
+/**
+ * Answers questions about usage, one scan at a time. Operators get a new count. Everybody else gets
+ * an earlier one, and all of them together cause reading for a twentieth of the time at most.
+ */
+final class UsageService implements KeyUsage {
+  private static final int KEPT_ANSWERS = 12;
+  private static final int SECONDS_PER_SECOND_OF_READING = 20;
+
+  /** So much reading may be done at once, for a visitor who descends. */
+  private static final long BURST = Duration.ofSeconds(15).toNanos();
+
+  private static final long RATES_LAST = Duration.ofSeconds(5).toNanos();
+  private static final long COUNT_LASTS = Duration.ofSeconds(30).toNanos();
+  private static final long QUIET_COUNT_LASTS = Duration.ofMinutes(15).toNanos();
+
+  /** A result is used for at least so many times as long as it took. */
+  private static final int REUSE = 50;
+
+  /** A count is outdated when one part in so many has been written since. */
+  private static final int NOTICEABLE = 50;
+
+  private final DatabaseRecords records;
+  private final WritePace pace;
+  private final LongSupplier nanos;
+  private final InstantSource clock;
+  private final ReentrantLock reading = new ReentrantLock(true);
+
+  /** The least recently used comes first. */
+  private final Map<String, Answer> answers =
+      Collections.synchronizedMap(new LinkedHashMap<>(KEPT_ANSWERS, 1, true));
+
+  /** The time at which all reading so far is paid for. */
+  private long paidNanos;
+
+  /** The circumstances of a count. */
+  private record Scan(
+      Extent extent,
+      Instant time,
+      long leases,
+      Optional<WritePace.Mark> mark,
+      long endNanos,
+      long tookNanos) {}
+
+  private record Counted(KeyCount count, Scan scan) {}
+
+  private record Answer(Counted counted, UsageView view, long untilNanos) {}
+
+  UsageService(DatabaseRecords records, WritePace pace, LongSupplier nanos, InstantSource clock) {
+    this.records = records;
+    this.pace = pace;
+    this.nanos = nanos;
+    this.clock = clock;
+    this.paidNanos = nanos.getAsLong();
+  }
+
+  @Override
+  public UsageView count(String prefix) throws E2dException {
+    try {
+      reading.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new E2dException(ErrorCode.CANCELLED, "usage", "", "the count was cancelled", e);
+    }
+    try {
+      return answer(Prefixes.raw(KeyText.parse(prefix)), records.extent(), Optional.empty());
+    } finally {
+      reading.unlock();
+    }
+  }
+
+  @Override
+  public UsageView recent(String prefix) throws E2dException {
+    String raw = Prefixes.raw(KeyText.parse(prefix));
+    Optional<Answer> known = Optional.ofNullable(answers.get(raw));
+    long now = nanos.getAsLong();
+    boolean fresh = known.filter(answer -> now - answer.untilNanos < 0).isPresent();
+    if (!fresh && !reading.hasQueuedThreads() && reading.tryLock()) {
+      try {
+        long debt = Math.max(0, paidNanos - now);
+        if (debt < BURST * SECONDS_PER_SECOND_OF_READING) {
+          return renew(raw, now, debt);
+        }
+      } finally {
+        reading.unlock();
+      }
+    }
+    String busy = "other keys are being counted, or have just been; ask again soon";
+    return known
+        .map(Answer::view)
+        .orElseThrow(() -> new E2dException(ErrorCode.REFUSED_FOR_NOW, "usage", "", busy));
+  }
+
+  private UsageView renew(String prefix, long now, long debt) throws E2dException {
+    try {
+      Extent extent = records.extent();
+      return answer(prefix, extent, earlier(prefix).filter(each -> holds(each, extent, now)));
+    } finally {
+      paidNanos = now + debt + (nanos.getAsLong() - now) * SECONDS_PER_SECOND_OF_READING;
+    }
+  }
+
+  /** Returns the newest count of a prefix, which may be a part of the count above it. */
+  private Optional<Counted> earlier(String prefix) {
+    List<Counted> found = new ArrayList<>();
+    answers.forEach(
+        (name, answer) -> {
+          KeyCount count = answer.counted.count;
+          Optional.ofNullable(name.equals(prefix) ? count : count.below().get(prefix))
+              .ifPresent(part -> found.add(new Counted(part, answer.counted.scan)));
+        });
+    return found.stream().max(Comparator.comparingLong(each -> each.scan.endNanos));
+  }
+
+  private boolean holds(Counted counted, Extent extent, long now) {
+    Scan scan = counted.scan;
+    long age = now - scan.endNanos;
+    if (extent.equals(scan.extent) || age < Math.max(COUNT_LASTS, REUSE * scan.tookNanos)) {
+      return true;
+    }
+    Optional<WritePace.Mark> mark = pace.latest();
+    KeyGroup total = counted.count.total();
+    return age < QUIET_COUNT_LASTS
+        && extent.revision() >= scan.extent.revision()
+        && extent.compacted() == scan.extent.compacted()
+        && scan.extent.settled()
+        && mark.isPresent()
+        && scan.mark.isPresent()
+        && mark.get().bytes() - scan.mark.get().bytes() < total.bytes / NOTICEABLE
+        && mark.get().records() - scan.mark.get().records() < total.records / NOTICEABLE;
+  }
+
+  private UsageView answer(String prefix, Extent extent, Optional<Counted> earlier)
+      throws E2dException {
+    long begin = nanos.getAsLong();
+    RecentWrites writes =
+        new RecentWrites(records, prefix, pace.last(WritePace.WINDOW, extent.compacted()));
+    long lasts = Math.max(RATES_LAST, REUSE * (nanos.getAsLong() - begin));
+    Counted counted = earlier.isPresent() ? earlier.get() : scan(prefix, extent, writes);
+    Scan scan = counted.scan;
+    UsageView view = writes.view(counted.count, scan.extent.revision(), scan.time, scan.leases);
+    synchronized (answers) {
+      answers.put(prefix, new Answer(counted, view, nanos.getAsLong() + lasts));
+      if (answers.size() > KEPT_ANSWERS) {
+        // The count of all keys stays, because every page and the warning ask for it.
+        answers.keySet().stream()
+            .filter(name -> !name.isEmpty())
+            .findFirst()
+            .ifPresent(answers::remove);
+      }
+    }
+    return view;
+  }
+
+  private Counted scan(String prefix, Extent extent, RecentWrites writes) throws E2dException {
+    long begin = nanos.getAsLong();
+    Instant time = clock.instant();
+    Optional<WritePace.Mark> mark = pace.latest();
+    AtomicLong leases = new AtomicLong();
+    records.leases(id -> leases.incrementAndGet());
+    KeyCount count =
+        new KeyCounter(prefix).count(records, extent.revision(), writes.busiestParts());
+    long end = nanos.getAsLong();
+    return new Counted(count, new Scan(extent, time, leases.get(), mark, end, end - begin));
+  }
+}

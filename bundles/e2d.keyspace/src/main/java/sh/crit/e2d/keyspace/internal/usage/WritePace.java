@@ -1,0 +1,106 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import sh.crit.e2d.keyspace.internal.follow.RecordListener;
+import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+
+/**
+ * Remembers which revisions were written in the last minute, and how much. It keeps no names:
+ * whoever asks for them reads these revisions again, so that any prefix gets exact rates.
+ */
+final class WritePace implements RecordListener {
+  static final Duration WINDOW = Duration.ofMinutes(1);
+
+  private final LongSupplier nanos;
+  private final KeyGroup written = new KeyGroup("");
+  private volatile List<Mark> marks = List.of();
+  private long begunNanos;
+
+  /** A look at the file, with the sums of all records that were followed until then. */
+  record Mark(long nanos, long revision, long records, long bytes, long newKeys) {}
+
+  /** The time between two looks. */
+  record Period(Mark from, Mark to) {
+    double seconds() {
+      return (to.nanos - from.nanos) / 1e9;
+    }
+
+    double bytesPerSecond() {
+      return (to.bytes - from.bytes) / seconds();
+    }
+
+    /** Returns the share of the records that have raised the number of keys. */
+    double lasting() {
+      return (double) (to.newKeys - from.newKeys) / Math.max(1, to.records - from.records);
+    }
+  }
+
+  WritePace(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  @Override
+  public void begin(Round round) {
+    begunNanos = nanos.getAsLong();
+  }
+
+  @Override
+  public void take(KeyRecord record, Value value) {
+    written.add(record, false);
+  }
+
+  @Override
+  public void end(Round round) {
+    List<Mark> next = new ArrayList<>(round.continuous() ? marks : List.of());
+    next.add(new Mark(begunNanos, round.last(), written.records, written.bytes, written.newKeys));
+    while (next.size() > 2 && begunNanos - next.get(1).nanos >= WINDOW.toNanos()) {
+      next.remove(0);
+    }
+    marks = next;
+  }
+
+  Optional<Mark> latest() {
+    return current().stream().reduce((earlier, later) -> later);
+  }
+
+  /** Returns the last period of this length, or as much of it as is known and not compacted. */
+  Optional<Period> last(Duration length, long compacted) {
+    List<Mark> kept = current().stream().filter(mark -> mark.revision >= compacted).toList();
+    return kept.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            periods(kept, length).stream()
+                .findFirst()
+                .orElse(new Period(kept.get(0), kept.get(kept.size() - 1))));
+  }
+
+  /** Returns consecutive periods of at least this length, the last one first. */
+  List<Period> periods(Duration length) {
+    return periods(current(), length);
+  }
+
+  private static List<Period> periods(List<Mark> marks, Duration length) {
+    List<Period> periods = new ArrayList<>();
+    int to = marks.size() - 1;
+    for (int from = to - 1; from >= 0; from--) {
+      if (marks.get(to).nanos - marks.get(from).nanos >= length.toNanos()) {
+        periods.add(new Period(marks.get(from), marks.get(to)));
+        to = from;
+      }
+    }
+    return periods;
+  }
+
+  /** A follower that stands still knows nothing of the present. */
+  private List<Mark> current() {
+    List<Mark> all = marks;
+    boolean stale =
+        all.isEmpty() || nanos.getAsLong() - all.get(all.size() - 1).nanos > WINDOW.toNanos();
+    return stale ? List.of() : all;
+  }
+}

@@ -1,0 +1,32 @@
+package sh.crit.e2d.shell.internal.command;
+
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.UsageView;
+import sh.crit.e2d.commands.Command;
+import sh.crit.e2d.shell.internal.format.UsageText;
+
+/** {@code usage}: tells what fills the database. */
+final class UsageHandler {
+  private UsageHandler() {}
+
+  static Handler<UsageView> of() {
+    return Handler.one(
+        Command.USAGE,
+        UsageView.class,
+        (services, call, progress) -> ask(services, call),
+        view -> true,
+        UsageText::of);
+  }
+
+  private static UsageView ask(Services services, Call call) throws E2dException, CommandFailure {
+    KeyUsage usage =
+        services
+            .usage()
+            .orElseThrow(
+                () ->
+                    CommandFailure.unavailable(
+                        "the keys cannot be counted: e2d.keyspace has not started yet or is stopping; try again soon"));
+    return usage.count(call.name());
+  }
+}
