@@ -3,7 +3,6 @@ package sh.crit.e2d.keyspace.internal.undelete;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Kind;
@@ -44,7 +43,6 @@ final class LastDeletion {
   private long near = Long.MAX_VALUE;
 
   private boolean guessed;
-  private Optional<Past.Gap> gap = Optional.empty();
 
   private LastDeletion(Past.Reading past, boolean withTransient) {
     this.past = past;
@@ -52,31 +50,25 @@ final class LastDeletion {
   }
 
   /**
-   * Finds the newest deletion up to a revision.
+   * Finds the newest deletion among these changes.
    *
    * @param withTransient whether objects that come and go all the time make a deletion
    */
   static Optional<LastDeletion> find(
-      Past.Reading past, Predicate<Bytes> keys, long upTo, boolean withTransient)
-      throws E2dException {
+      Past.Reading past, BackwardChanges changes, boolean withTransient) throws E2dException {
     LastDeletion deletion = new LastDeletion(past, withTransient);
-    BackwardChanges changes = new BackwardChanges(past, keys, upTo);
+
     Optional<Step> step = changes.next(deletion::reaches);
     while (step.isPresent() && deletion.goesOnBefore(step.get())) {
       step = changes.next(deletion::reaches);
     }
-    deletion.gap = changes.newestGap().filter(gap -> gap.upTo() >= deletion.first);
+
     return deletion.first == 0 ? Optional.empty() : Optional.of(deletion);
   }
 
   /** The last revision before it began. */
   long before() {
     return (isOfContainer() ? firstMarkOfContainer : first) - 1;
-  }
-
-  /** Unknown changes, among which a later deletion may be. */
-  Optional<Past.Gap> gap() {
-    return gap;
   }
 
   /** About how many keys it has deleted. */

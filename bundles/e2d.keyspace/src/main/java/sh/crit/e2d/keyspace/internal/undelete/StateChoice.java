@@ -50,7 +50,8 @@ final class StateChoice {
   /** The state before the last deletion began. */
   KeyState beforeDeletion(List<MassDeletionView> events, LiveKeys live) throws E2dException {
     reason = ", before the last deletion began";
-    Optional<LastDeletion> last = find(past.latest());
+    BackwardChanges changes = new BackwardChanges(past, order::selects, past.latest());
+    Optional<LastDeletion> last = LastDeletion.find(past, changes, order.isOfOneResource());
     if (last.filter(LastDeletion::isOfContainer).isEmpty() && order.typed().key().isEmpty()) {
       for (MassDeletionView event : events) {
         if (!event.command().isEmpty() && outweighs(event, last, live)) {
@@ -61,10 +62,11 @@ final class StateChoice {
       }
     }
     if (last.isEmpty()) {
-      throw noDeletion();
+      return beforeGap(changes.newestGap());
     }
-    last.get()
-        .gap()
+    changes
+        .newestGap()
+        .filter(gap -> gap.upTo() > last.get().before())
         .ifPresent(
             gap ->
                 notes.add(
@@ -96,7 +98,21 @@ final class StateChoice {
   }
 
   private Optional<LastDeletion> find(long upTo) throws E2dException {
-    return LastDeletion.find(past, order::selects, upTo, order.isOfOneResource());
+    return LastDeletion.find(
+        past, new BackwardChanges(past, order::selects, upTo), order.isOfOneResource());
+  }
+
+  /** A deletion that was compacted before it was stored is still undone by the backup before it. */
+  private KeyState beforeGap(Optional<Past.Gap> gap) throws E2dException {
+    if (gap.isPresent() && gap.get().upTo() > past.oldest()) {
+      KeyState state = read(gap.get().upTo() - 1);
+      if (closingOnFailure(state, () -> state.keys().next().isPresent())) {
+        reason = ", the last one before unknown changes, because no deletion is known";
+        return unmarked(state, order::isItsContainer);
+      }
+      state.close();
+    }
+    throw noDeletion();
   }
 
   private void mention(LastDeletion later) {

@@ -44,12 +44,12 @@ import sh.crit.e2d.storage.file.internal.FileStorage;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** A real etcd with real backups and recorded changes, which are only made when a test asks. */
-final class PastBench implements AutoCloseable {
+public final class PastBench implements AutoCloseable {
   private static final SnapshotCipher CIPHER = new StreamingSnapshotCipher(new BouncyClusterKeys());
 
   final RevisionSamples samples;
   final String url;
-  RealEtcd etcd;
+  public RealEtcd etcd;
   String followed = "";
   long free = FreeSpace.UNKNOWN;
   boolean hasStore = true;
@@ -81,7 +81,7 @@ final class PastBench implements AutoCloseable {
     }
   }
 
-  PastBench(Path dir) throws IOException {
+  public PastBench(Path dir) throws IOException {
     this.dir = dir;
     url = Files.createDirectory(dir.resolve("store")).resolve("etcd.snapshot").toUri().toString();
     samples = new RevisionSamples(dir.resolve("times"));
@@ -128,7 +128,7 @@ final class PastBench implements AutoCloseable {
   }
 
   /** Makes one revision of each "key=value", and of each key alone, which it deletes. */
-  long write(String... changes) {
+  public long write(String... changes) {
     for (String change : changes) {
       String[] parts = change.split("=", 2);
       if (parts.length == 1) {
@@ -144,11 +144,11 @@ final class PastBench implements AutoCloseable {
     return etcd.status().revision();
   }
 
-  void compact() {
+  public void compact() {
     etcd.call("kv/compaction", "{\"physical\":true,\"revision\":" + revision() + "}");
   }
 
-  String backUp() throws E2dException {
+  public String backUp() throws E2dException {
     return node().service().make(false, line -> {}).id();
   }
 
@@ -213,6 +213,10 @@ final class PastBench implements AutoCloseable {
 
   String cluster() {
     return HexId.format(etcd.status().clusterId());
+  }
+
+  public Past past() {
+    return progress -> open();
   }
 
   PastReading open() throws E2dException {

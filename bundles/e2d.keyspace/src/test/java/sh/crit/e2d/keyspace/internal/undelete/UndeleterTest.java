@@ -33,6 +33,7 @@ import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.MemberPast;
 import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.keyspace.internal.past.PastBench;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
 import sh.crit.e2d.spi.order.PreparedOrder;
@@ -258,6 +259,26 @@ class UndeleterTest {
     confirm("--prefix=/o/ --overwrite --at=" + kept);
     assertEquals("3", values("/o/a"));
     assertRefused("no such replaced values", "--prefix=/o/ --at=replaced-x");
+  }
+
+  @Test
+  void aCompactedDeletionThatNobodyRecordedIsUndoneByTheBackup(@TempDir Path other)
+      throws E2dException, IOException {
+    try (PastBench bench = new PastBench(other);
+        Undeleter there = new Undeleter(bench.past(), keys, List::of, other.resolve("undelete"))) {
+      bench.write("a=1");
+      bench.backUp();
+      long revision = bench.write("b=1", "a", "b=2");
+      bench.compact();
+      Undeletions.Target target =
+          new Undeletions.Target(2, revision, List.of(bench.etcd.clientUrl), room);
+      there
+          .prepare(new Undelete("a", "", "", "", false, "", false), false, target, progress)
+          .action()
+          .run();
+      assertEquals(
+          Bytes.of("1"), keys.get(target.endpoints(), Bytes.of("a")).orElseThrow().value());
+    }
   }
 
   @Test
