@@ -51,11 +51,11 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
     if (before == 0) {
       throw inGap(revision);
     }
-    KeyState earlier = exactly(before);
+
     sources.note(
-        "the state at revision %s is in a gap of the history, so the last one before it is taken, at revision %s"
-            .formatted(revision, before));
-    return earlier;
+        "the state at revision %s is in a gap of the history, so the last one before it is taken, at %s"
+            .formatted(revision, times.moment(before).text()));
+    return exactly(before);
   }
 
   /** Returns the last state before the gap in which a revision lies; 0 for none. */

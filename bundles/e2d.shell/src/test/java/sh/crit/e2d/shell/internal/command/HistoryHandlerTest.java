@@ -20,6 +20,7 @@ class HistoryHandlerTest implements KeyHistory {
   private static final Moment TO = new Moment(9, "2026-01-02T03:04:05Z", "2026-01-02T03:04:10Z");
 
   private final List<Question> asked = new ArrayList<>();
+  private String base64 = "axv/";
 
   @Override
   public ChangesView history(Question question, Consumer<String> progress) {
@@ -47,7 +48,7 @@ class HistoryHandlerTest implements KeyHistory {
             Optional.of(TO),
             3,
             "",
-            Optional.of(new ChangesView.Value(true, "axv/")),
+            Optional.of(new ChangesView.Value(true, base64)),
             Optional.of(new ChangesView.Value(false, "one\r\ntwo")));
     return new ChangesView(
         "the prefix /", FROM, TO, 0, 1, 1204, List.of(change), 1204, List.of(), List.of());
@@ -76,6 +77,14 @@ class HistoryHandlerTest implements KeyHistory {
         """,
         ask("diff --from 10m --to 9 --prefix / --values -n 1").text(TextLayout.PLAIN));
     assertEquals(List.of(new Question("", "/", "", "", false, "10m", "9", true, 1)), asked);
+  }
+
+  @Test
+  void onlyJsonHasAllOfAHugeValue() throws CommandFailure {
+    base64 = "A".repeat(400_000);
+    CommandResult<?> answer = ask("diff --from 1 --values");
+    assertTrue(answer.text(TextLayout.PLAIN).contains("+ " + "\\x00".repeat(16_384) + " [cut;"));
+    assertTrue(answer.json().contains(base64));
   }
 
   @Test
