@@ -109,7 +109,7 @@ final class Dependencies {
         .tell(
             lines,
             "the objects lack their namespace or definition, ",
-            " that this order does not select");
+            " that this order does not bring back");
     KeyTally orphans = new KeyTally();
     for (Wanted owner : owners.values()) {
       if (!exists(owner, live)) {

@@ -105,7 +105,7 @@ final class LastDeletion {
   private boolean isSoonBefore(long revision, Duration pause) throws E2dException {
     Optional<Instant> earlier = past.time(revision).latest();
     Optional<Instant> later = past.time(first).earliest();
-    return earlier.isPresent() && later.isPresent()
+    return (earlier.isPresent() && later.isPresent())
         ? !earlier.get().plus(pause).isBefore(later.get())
         : first - revision <= PAUSE_REVISIONS;
   }
