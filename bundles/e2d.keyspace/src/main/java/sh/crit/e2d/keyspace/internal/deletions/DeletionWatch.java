@@ -46,6 +46,9 @@ public final class DeletionWatch implements MassDeletions, RecordListener {
   /** For how long a lower revision is taken for that of a member that gets its data anew. */
   private static final Duration CATCHING_UP = Duration.ofMinutes(5);
 
+  /** A deletion may have happened this long before a look that did not find it in the file. */
+  private static final long LAG_MILLIS = 200;
+
   private static final Duration SAVED_WHILE_BUSY = Duration.ofMinutes(1);
   private static final Duration SAVED_WHILE_IDLE = Duration.ofMinutes(10);
 
@@ -93,7 +96,7 @@ public final class DeletionWatch implements MassDeletions, RecordListener {
       state.time = round.from().toEpochMilli();
     }
     inStep = round.first() == state.revision + 1;
-    state.detector.between(state.time, round.to().toEpochMilli());
+    state.detector.between(state.time - LAG_MILLIS, round.to().toEpochMilli());
   }
 
   @Override
@@ -126,7 +129,7 @@ public final class DeletionWatch implements MassDeletions, RecordListener {
     long compacted = database.extent().compacted();
     if (round.last() < state.revision || isRestored(compacted)) {
       state.replaceData(compacted);
-      state.detector.between(state.time, round.to().toEpochMilli());
+      state.detector.between(state.time - LAG_MILLIS, round.to().toEpochMilli());
       leased = new LeasedKeys();
       leasesKnown = false;
       taken = Optional.empty();
