@@ -48,7 +48,7 @@ class ReportIT {
           .atMost(Node.PATIENCE)
           .until(
               () ->
-                  Stream.of("a", "b", "d", "e", "f", "j")
+                  Stream.of("b", "d", "e", "f", "j", "m")
                       .allMatch(place -> nodes.get(1).output().contains(place + SECRET)));
 
       report(nodes.get(0), "whole.zip").orFail();
@@ -70,6 +70,10 @@ class ReportIT {
   }
 
   private static Map<String, String> environment() {
+    // etcd logs the keys of the requests that it takes for slow.
+    Commands.Result help = Commands.run(List.of(Distribution.etcd("etcd"), "--help"));
+    String flag = "warning-apply-duration";
+    String slow = (help.out() + help.err()).contains("--" + flag) ? flag : "experimental-" + flag;
     int closed = Ports.free(ThreeNodes.HOSTS).client();
     return Map.of(
         "E2D_CLUSTER_TOKEN", "fzebra",
@@ -77,7 +81,7 @@ class ReportIT {
         "E2D_ALERTS_COMMAND", "echo jzebra; exit 1",
         "E2D_AWS_SECRET_KEY", "kzebra",
         "ANYTHING", "lzebra",
-        "E2D_ETCD_FLAGS", "experimental-warning-apply-duration=1ns,cors=http://mzebra");
+        "E2D_ETCD_FLAGS", slow + "=1ns,cors=http://mzebra:80");
   }
 
   private static void assertWhole(Map<String, String> files) {

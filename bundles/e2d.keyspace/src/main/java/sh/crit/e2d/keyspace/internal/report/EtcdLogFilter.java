@@ -17,7 +17,7 @@ final class EtcdLogFilter {
   private static final Pattern OPEN_FIELD =
       Pattern.compile(
           "level|ts|logger|caller|msg|error|reason|signal|alarm|status|from|to|remote|remote-addr"
-              + "|address|path|git-sha|go-os|go-arch|time spent|initial-cluster(-state)?"
+              + "|address|path|git-sha|go-os|go-arch|start time|time spent|initial-cluster(-state)?"
               + "|round-tripper-name|raft-conf-change|auto-compaction-(mode|retention)|rtt|clock-drift"
               + "|(.*-)?(member|peer|cluster|leader|sender)-id|(.*-)?(peer|client)-urls"
               + "|(.*-)?(version|size|size-in-use|took|duration|timeout|interval|dir)"

@@ -20,10 +20,10 @@ interface LineFilter {
     return lines.flatMap(line -> object(line).stream()).map(each -> redactor.tree(each).toString());
   }
 
-  /** For Prometheus' text format. A label keeps its value only if that is a single word. */
+  /** For Prometheus' text format. A label keeps its value only if that is a word or an address. */
   static Stream<String> metrics(Stream<String> lines, Redactor redactor) {
     Pattern label = Pattern.compile("(?<==)\"((?:[^\"\\\\]++|\\\\.)*+)\"");
-    Predicate<String> word = Pattern.compile("[\\w.:+-]*").asMatchPredicate();
+    Predicate<String> word = Pattern.compile("(https?://)?[\\w.:+\\[\\]-]*").asMatchPredicate();
     UnaryOperator<String> kept =
         value -> word.test(value) ? redactor.sentence(value) : KeyNames.HIDDEN;
     return lines.map(

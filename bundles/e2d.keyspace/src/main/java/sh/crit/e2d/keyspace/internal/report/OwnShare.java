@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.Monitoring;
@@ -32,7 +30,6 @@ import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.files.DaemonThreads;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.notice.RecentLog;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
@@ -157,7 +154,7 @@ final class OwnShare implements AutoCloseable {
   }
 
   private ReportPiece redacted(String file, long position) throws E2dException {
-    Redactor redactor = redactor();
+    Redactor redactor = new Redactor(configuration(), System.getenv());
     try {
       if (file.equals(INDEX)) {
         return ReportPiece.of(
@@ -178,15 +175,6 @@ final class OwnShare implements AutoCloseable {
     } catch (E2dException e) {
       throw failure(redactor.sentence(e.getMessage()), e);
     }
-  }
-
-  /** Decisions name the foundings of other nodes, whose names begin with their cluster's token. */
-  private Redactor redactor() throws E2dException {
-    Map<String, String> values = new HashMap<>(System.getenv());
-    for (PeerSighting peer : services.find(Gossip.class).map(Gossip::sightings).orElse(List.of())) {
-      values.put("token of " + peer.info().instance(), peer.info().clusterToken());
-    }
-    return new Redactor(configuration(), values);
   }
 
   private Disclosure configuration() throws E2dException {

@@ -57,6 +57,10 @@ final class Redactor {
       Pattern.compile(
           "(?<!\\p{Alnum})(?=\\p{Alpha}*+\\d)(?=\\d*+\\p{Alpha})(?!\\d{8}T)\\p{Alnum}{20,}");
 
+  /** The name of a founding begins with the token that its cluster had then. */
+  private static final Pattern FOUNDING =
+      Pattern.compile("(?<![^\\s\"])[^\\s\"]+(?=-\\p{XDigit}{8}-[\\p{XDigit}-]{27}-\\d)");
+
   /** What looks like a path may be a key, or a part of a store's URL. */
   private static final Pattern PATH =
       Pattern.compile("(?<![\\w/»\\]])/(?!/)\\S+?(?=(?::\\d+)?[:;,\")]*+(?:\\s|$))");
@@ -91,6 +95,7 @@ final class Redactor {
     }
     rest = apply(FOREIGN_WORDS, secrets.hide(apply(URLS, rest)));
     rest = TOKEN.matcher(rest).replaceAll(HIDDEN);
+    rest = FOUNDING.matcher(rest).replaceAll(HIDDEN);
     return PATH.matcher(rest).replaceAll(path -> isOpen(path.group()) ? "$0" : HIDDEN);
   }
 

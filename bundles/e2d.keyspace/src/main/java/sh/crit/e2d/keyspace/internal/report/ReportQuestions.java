@@ -70,7 +70,8 @@ final class ReportQuestions {
     return new ReportArchive.Source(
         peer.name(),
         (file, position) -> {
-          String question = ReportJson.GSON.toJson(new Wanted(file, position));
+          // A question cannot have line ends.
+          String question = ReportJson.GSON.toJsonTree(new Wanted(file, position)).toString();
           Questions.Reply reply = questions.ask(peer, TOPIC, question, TIMEOUT).join();
           return switch (reply.outcome()) {
             case ANSWERED -> parse(reply.text(), ReportPiece.class);

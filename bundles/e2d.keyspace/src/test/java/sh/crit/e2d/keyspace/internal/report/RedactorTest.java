@@ -65,6 +65,7 @@ class RedactorTest {
       /etc/e2d.yaml:7: token: my word has a space | /etc/e2d.yaml:7: #
       environment: mine is bad; rejected, and no configuration is active | environment: #; rejected, and no configuration is active
       lead, op3n-sesame and correct {horse | #, # and #
+      cluster mine-d3a3f0cf-d36b-4ca6-a9fe-06518e8a0484-1 | cluster #-d3a3f0cf-d36b-4ca6-a9fe-06518e8a0484-1
       AKIAIOSFODNN7EXAMPLE is unknown | # is unknown
       """)
   void hidesTheRest(String sentence, String expected) {
