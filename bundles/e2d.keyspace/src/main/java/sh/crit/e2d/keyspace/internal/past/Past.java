@@ -40,6 +40,15 @@ public interface Past {
      */
     long revision(String typed) throws E2dException;
 
+    /**
+     * Returns the last stored revision before the latest restore that lies below this revision; 0
+     * for none. Billions of unused revisions may follow it, so a search by growing steps should
+     * stop there.
+     */
+    default long beforeRestore(long revision) throws E2dException {
+      return 0;
+    }
+
     /** Returns when a revision was written. */
     WriteTime time(long revision) throws E2dException;
 

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Connects the parts of one reading. */
 record PastReading(PastSources sources, RevisionTimes times) implements Past.Reading {
@@ -32,6 +33,20 @@ record PastReading(PastSources sources, RevisionTimes times) implements Past.Rea
   @Override
   public long revision(String typed) throws E2dException {
     return times.revision(typed);
+  }
+
+  @Override
+  public long beforeRestore(long revision) throws E2dException {
+    List<StoredHistory.FullBackup> backups = sources.backups();
+    for (int i = backups.size() - 2; i >= 0; i--) {
+      if (backups.get(i).timeline() != backups.get(i + 1).timeline()) {
+        long end = sources.reach(backups.get(i).revision());
+        if (end < revision) {
+          return end;
+        }
+      }
+    }
+    return 0;
   }
 
   @Override

@@ -75,7 +75,8 @@ final class BackwardChanges {
   }
 
   private void read() throws E2dException {
-    long after = Math.max(0, unread - stretch);
+    long former = past.beforeRestore(unread);
+    long after = Math.max(former, unread - stretch);
     KeySample leased = new KeySample();
     bytes = 0;
     overflowed = false;
@@ -87,7 +88,7 @@ final class BackwardChanges {
       stretch = unread - first + 1;
       unread = first - 1;
     } else {
-      stretch *= 2;
+      stretch = after == former ? FIRST_STRETCH : 2 * stretch;
       unread = !gaps.isEmpty() && after <= past.oldest() ? 0 : after;
     }
   }

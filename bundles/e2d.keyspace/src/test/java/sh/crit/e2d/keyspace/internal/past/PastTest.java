@@ -228,6 +228,10 @@ class PastTest {
     assertEquals("CREATED /undone +1, CREATED /new +1", rows(history()));
     assertHas("the cluster was restored", history().gaps());
     assertEquals("CREATED /new +1, DELETED /undone -1", rows(diff(3, "")));
+    try (PastReading past = bench.open()) {
+      assertEquals(3, past.beforeRestore(past.latest()));
+      assertEquals(0, past.beforeRestore(3));
+    }
   }
 
   @Test
