@@ -118,7 +118,14 @@ final class DeletionDetector {
   }
 
   private void finishRevision() {
-    if (sum.count() >= DeletedKeys.MANY) {
+    Optional<KubernetesKey> objects =
+        sum.count() == 1
+            ? Optional.empty()
+            : KubernetesKey.ofPrefix(KeyPaths.bytes(KeyPaths.directory(sum.prefix())));
+    if (objects.filter(range -> !range.namespace().isEmpty()).isPresent()) {
+      // Deleting a namespace directly in etcd takes one range for each resource.
+      deletedStep(sum, objects, DeletionScope.of(objects.get()));
+    } else if (sum.count() >= DeletedKeys.MANY) {
       ranges.deleted(sum, pending.get(0), recent, this::keep);
       recent.subtract(sum);
     } else if (sum.count() > 1 && ranges.takeRest(sum)) {
@@ -131,7 +138,11 @@ final class DeletionDetector {
 
   private void deletedAlone(DeletedKeys key) {
     Optional<KubernetesKey> object = KubernetesKey.of(KeyPaths.bytes(key.prefix()));
-    List<DeletionScope> scopes = scopes(key.prefix(), object);
+    deletedStep(key, object, scopes(key.prefix(), object));
+  }
+
+  private void deletedStep(
+      DeletedKeys key, Optional<KubernetesKey> object, List<DeletionScope> scopes) {
     if (object.isEmpty() || !teardowns.take(object.get(), key, !scopes.isEmpty(), this::keep)) {
       gradual.deleted(key, scopes, recent, this::keep);
     }

@@ -97,7 +97,7 @@ final class GradualDeletions {
     }
   }
 
-  /** Takes one key with its scopes, the widest first. */
+  /** Takes one key, or a range of objects, with its scopes, the widest first. */
   void deleted(
       DeletedKeys key,
       List<DeletionScope> scopes,
@@ -108,7 +108,7 @@ final class GradualDeletions {
       Decline decline = count(key, scope, recent);
       for (DeletionScope other : wider) {
         if (decline.overlaps.size() < MOST_OVERLAPS || decline.overlaps.containsKey(other)) {
-          decline.overlaps.merge(other, 1L, Long::sum);
+          decline.overlaps.merge(other, key.count(), Long::sum);
         }
       }
       wider.add(decline.scope);
@@ -129,7 +129,7 @@ final class GradualDeletions {
       decline.keys = decline.keys.plus(key);
     }
     declines.put(decline.scope, decline);
-    decline.balance++;
+    decline.balance += key.count();
     decline.young += scope.isPrefix() && recent.in(KeyPaths.directory(key.prefix())) > 0 ? 1 : 0;
     long loss = decline.balance - Math.max(decline.backlog, decline.young);
     if (loss >= decline.loss) {

@@ -96,7 +96,7 @@ final class Teardowns {
         DeletionScope.of(object).stream().map(open::get).filter(Objects::nonNull).toList();
     for (Teardown teardown : affected) {
       teardown.keys = teardown.keys.plus(key);
-      teardown.lasting += lasting ? 1 : 0;
+      teardown.lasting += lasting ? key.count() : 0;
       if (DeletionScope.definedBy(object).equals(Optional.of(teardown.scope))) {
         teardown.certain = true;
         end(teardown.scope, ended);

@@ -195,6 +195,16 @@ class DeletionDetectorTest {
   }
 
   @Test
+  void aNamespaceThatIsDeletedInRangesIsOneEvent() {
+    deleteAtOnce("/registry/jobs/shop/#", 0, 20);
+    deleteAtOnce("/registry/pods/shop/#", 0, 300);
+    pass(15);
+    deleteAtOnce("/registry/secrets/shop/#", 0, 150);
+    write(SHOP, 0, "");
+    assertFound("471 --namespace shop --at 1");
+  }
+
+  @Test
   void anUnusedNamespaceIsNoEvent() {
     write(SHOP, 2, TERMINATING);
     delete("/registry/configmaps/shop/#", 0, 2);
