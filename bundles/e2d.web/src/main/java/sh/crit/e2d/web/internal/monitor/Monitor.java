@@ -205,6 +205,10 @@ public final class Monitor implements AutoCloseable {
     return watched ? WATCHED : unwatched;
   }
 
+  private boolean arePeersProven() {
+    return sources.gossip().filter(gossip -> gossip.state().secured()).isPresent();
+  }
+
   private boolean isAlertPending() {
     return alerter.isPending() || deletionAlerts.filter(DeletionAlerts::isPending).isPresent();
   }
@@ -230,7 +234,7 @@ public final class Monitor implements AutoCloseable {
         sources
             .snapshots()
             .map(service -> backups.summarize(service, cluster, watched, alerter.hasReceivers()));
-    boolean proven = sources.gossip().filter(gossip -> gossip.state().secured()).isPresent();
+    boolean proven = arePeersProven();
     List<Peer> trusted = proven ? others : List.of();
     trusted.forEach(peer -> peer.report().alerts().forEach(sent::hear));
     follow(new Diagnosis(cluster).headline(), trusted);
@@ -344,7 +348,8 @@ public final class Monitor implements AutoCloseable {
         summary.map(BackupWatch.Summary::late).orElse(""),
         summary.map(BackupWatch.Summary::proven).orElse(false),
         alerter.hasReceivers(),
-        sent.all(),
+        // An alert may name keys, and on plain gossip anybody can ask and nobody believes it.
+        arePeersProven() ? sent.all() : List.of(),
         summary.map(BackupWatch.Summary::reach).orElse(""),
         sources.appliance().map(Appliance::restores).orElse(List.of()).stream()
             .map(NodeReport.Restoring::of)

@@ -51,6 +51,7 @@ class MonitorTest implements Gossip, Questions {
   private final List<String> received = new CopyOnWriteArrayList<>();
   private final List<Responder> responders = new CopyOnWriteArrayList<>();
   private final AtomicBoolean outOfMemory = new AtomicBoolean();
+  private volatile boolean secured;
   private HttpServer alertmanager;
   private Monitor monitor;
 
@@ -130,6 +131,7 @@ class MonitorTest implements Gossip, Questions {
         {"time":%s,"node":"n1","kind":"order","text":"defrag","detail":"","outcome":"done"}
         """
             .formatted(now.toEpochMilli()));
+    secured = true;
     sources.deletions = List.of(FakeSources.deletion(7, 120, now, true));
     start(NodeReport.NONE);
 
@@ -189,7 +191,7 @@ class MonitorTest implements Gossip, Questions {
 
   @Override
   public State state() {
-    return new State(true, false, "");
+    return new State(true, secured, "");
   }
 
   @Override
