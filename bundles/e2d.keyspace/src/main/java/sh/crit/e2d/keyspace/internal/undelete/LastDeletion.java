@@ -2,6 +2,8 @@ package sh.crit.e2d.keyspace.internal.undelete;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.keyspace.internal.past.Past;
@@ -25,7 +27,7 @@ final class LastDeletion {
   /** Stands for a pause where the times of revisions are unknown. */
   private static final long PAUSE_REVISIONS = 1000;
 
-  private static final long STRIDE = 200;
+  private static final long LONGEST_STRIDE = 512;
 
   private final Past.Reading past;
   private final boolean withTransient;
@@ -39,8 +41,11 @@ final class LastDeletion {
   private long first;
   private long firstMarkOfContainer;
 
-  /** From this revision on, no pause is long enough to end the deletion. */
-  private long near = Long.MAX_VALUE;
+  /** For each pause, the oldest revision that is known to lie within it. */
+  private final Map<Duration, Long> near = new HashMap<>();
+
+  /** For each pause, the beginning before which it has been found. */
+  private final Map<Duration, Long> ended = new HashMap<>();
 
   private boolean guessed;
 
@@ -89,17 +94,23 @@ final class LastDeletion {
     return first == 0 || isWithin(revision, unsettled.isEmpty() ? PAUSE : GRACE);
   }
 
-  /** Times are costly to find, so it tries to settle many revisions with one. */
+  /** A time may have to be read from the store, so each answer settles many revisions. */
   private boolean isWithin(long revision, Duration pause) throws E2dException {
-    if (revision >= Math.min(first, near)) {
+    if (revision >= Math.min(first, near.getOrDefault(pause, first))) {
       return true;
     }
-    long further = Math.max(1, revision - STRIDE);
-    if (keys > STRIDE && isSoonBefore(further, PAUSE)) {
-      near = further;
-      return true;
+    if (ended.getOrDefault(pause, 0L) == first || !isSoonBefore(revision, pause)) {
+      ended.put(pause, first);
+      return false;
     }
-    return isSoonBefore(revision, pause);
+    long reach = revision;
+    for (long stride = 8;
+        stride <= LONGEST_STRIDE && reach > stride && isSoonBefore(reach - stride, pause);
+        stride *= 8) {
+      reach -= stride;
+    }
+    near.put(pause, reach);
+    return true;
   }
 
   private boolean isSoonBefore(long revision, Duration pause) throws E2dException {
