@@ -66,7 +66,7 @@ final class Redactor {
       Pattern.compile("(?<![\\w/»\\]])/(?!/)\\S+?(?=(?::\\d+)?[:;,\")]*+(?:\\s|$))");
 
   private final KnownSecrets secrets;
-  private final Set<String> openPaths = new HashSet<>(Set.of("/proc", "/sys/fs/cgroup"));
+  private final Set<String> openPaths = new HashSet<>(Set.of("/proc", "/sys/fs/cgroup", "/health"));
 
   private record Rule(Pattern pattern, String replacement) {
     Rule(String pattern, String replacement) {
