@@ -34,7 +34,7 @@ class CompletionTest {
 
   @Test
   void bashCompletesOrders(@TempDir Path directory) throws Exception {
-    assertEquals("restore resume restart remove recover", complete(directory, "e2d re"));
+    assertEquals("report restore resume restart remove recover", complete(directory, "e2d re"));
     assertEquals("--config --confirm", complete(directory, "e2d remove n1 --con"));
     assertEquals("--new", complete(directory, "e2d bootstrap --n"));
     assertEquals("--from", complete(directory, "e2d recover --f"));
