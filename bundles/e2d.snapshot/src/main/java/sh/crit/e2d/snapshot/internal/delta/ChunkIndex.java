@@ -33,6 +33,8 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
  * also finds the changes behind a damaged chunk. Used by one thread.
  */
 public final class ChunkIndex {
+  private static final int MOST_TIMED = 4;
+
   private final Catalog catalog;
   private final Listing listing;
   private final ChunkStore chunks;
@@ -43,7 +45,8 @@ public final class ChunkIndex {
   /** By their first revisions. Those of different chains may overlap. */
   private final List<Piece> pieces = new ArrayList<>();
 
-  private Times timed = new Times(0, new long[0]);
+  /** The times of the last few objects, because a search compares revisions of several. */
+  private final List<Times> timed = new ArrayList<>();
 
   private record Piece(Entry base, ChainFolder.Listed listed, long to) {
     long from() {
@@ -216,19 +219,26 @@ public final class ChunkIndex {
 
   /** See {@link StoredHistory.Reading#time}. */
   public Optional<Instant> time(long revision) throws E2dException {
-    while (!timed.has(revision)) {
+    while (knownTime(revision).isEmpty()) {
       List<Piece> way = way(revision - 1, revision);
       if (way.isEmpty()) {
         return Optional.empty();
       }
       readTimes(way.get(0));
     }
-    return Optional.of(timed.of(revision));
+    return knownTime(revision);
+  }
+
+  private Optional<Instant> knownTime(long revision) {
+    return timed.stream()
+        .filter(times -> times.has(revision))
+        .findFirst()
+        .map(times -> times.of(revision));
   }
 
   private void readTimes(Piece piece) throws E2dException {
     try {
-      timed =
+      Times times =
           Failures.rereadIfDamaged(
               () -> {
                 LongStream.Builder millis = LongStream.builder();
@@ -240,6 +250,10 @@ public final class ChunkIndex {
                 requireFit(piece, chunk, Optional.empty());
                 return new Times(piece.from(), millis.build().toArray());
               });
+      timed.add(times);
+      if (timed.size() > MOST_TIMED) {
+        timed.remove(0);
+      }
     } catch (E2dException e) {
       drop(piece, e);
     }
