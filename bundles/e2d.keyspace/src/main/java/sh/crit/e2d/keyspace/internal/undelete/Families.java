@@ -35,8 +35,12 @@ final class Families {
 
   private static final int NAMESPACES = SECRETS + 1;
 
-  /** Parts of families that are written after a pause. */
-  record Wave(Duration pause, Collection<List<Write>> families) {}
+  /**
+   * Parts of families that are written after a pause.
+   *
+   * @param endangered for the wave of absent namespaces, the objects that both own and are owned
+   */
+  record Wave(Duration pause, Collection<List<Write>> families, List<Write> endangered) {}
 
   private final List<Write> writes;
 
@@ -115,8 +119,17 @@ final class Families {
           .add(writes.get(i));
     }
     return waves.entrySet().stream()
-        .map(wave -> new Wave(pause(wave.getKey()), wave.getValue().values()))
+        .map(
+            wave ->
+                new Wave(
+                    pause(wave.getKey()),
+                    wave.getValue().values(),
+                    wave.getKey() == NAMESPACES ? endangered() : List.of()))
         .toList();
+  }
+
+  private List<Write> endangered() {
+    return owning.stream().filter(i -> depth[i] > 0).mapToObj(writes::get).toList();
   }
 
   /** An encrypted secret may have been adopted by a younger owner, so it follows the others. */

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
@@ -20,6 +21,7 @@ import sh.crit.e2d.spi.etcd.EtcdKeys;
 final class KeyWriter {
   private static final int MOST_CONFLICTS = 20;
   private static final int CONFLICTS_BEFORE_SPLIT = 3;
+  private static final int MOST_REPAIRS = 2;
   private static final int MOST_FAILURES = 10;
   private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
   private static final Duration QUIET = Duration.ofSeconds(3);
@@ -52,13 +54,7 @@ final class KeyWriter {
     WriteOrder order = new WriteOrder(survey, WriteOrder.PORTION_BYTES);
     for (List<Write> portion = order.next(); !portion.isEmpty(); portion = order.next()) {
       endDeletions(portion);
-      for (Families.Wave wave : Families.of(portion, survey.state())) {
-        LiveKeys.pause(back == 0 ? Duration.ZERO : wave.pause());
-        for (List<Write> family : wave.families()) {
-          add(family);
-        }
-        flush();
-      }
+      writeInWaves(portion, 1);
     }
     List<String> lines = new ArrayList<>();
     refused.tell(
@@ -78,6 +74,42 @@ final class KeyWriter {
             "others have deleted ",
             " meanwhile, which a new plan with --at " + survey.state().revision() + " includes");
     return lines;
+  }
+
+  private void writeInWaves(List<Write> writes, int slowness) throws E2dException {
+    List<Write> written = new ArrayList<>();
+    for (Families.Wave wave : Families.of(writes, survey.state())) {
+      LiveKeys.pause(back == 0 ? Duration.ZERO : wave.pause().multipliedBy(slowness));
+      repair(written, wave);
+      for (List<Write> family : wave.families()) {
+        add(family);
+        written.addAll(family);
+      }
+      flush();
+    }
+  }
+
+  /**
+   * A garbage collector that lags by more than a pause collects what has just come back. Nothing
+   * can take its place while the namespace is absent, so it is written again with longer pauses.
+   */
+  private void repair(List<Write> written, Families.Wave next) throws E2dException {
+    for (int i = 1; i <= MOST_REPAIRS && !absent(next.endangered()).isEmpty(); i++) {
+      progress.accept("Kubernetes has collected some objects as garbage; they are written again");
+      awaitQuiet();
+      List<Write> collected = absent(written);
+      back -= collected.size();
+      writeInWaves(collected, 3 * i);
+      LiveKeys.pause(next.pause());
+    }
+  }
+
+  private List<Write> absent(List<Write> writes) throws E2dException {
+    List<Long> modified = live.modified(writes.stream().map(write -> write.key().name()).toList());
+    return IntStream.range(0, writes.size())
+        .filter(i -> modified.get(i) == 0 && writes.get(i).key().lease() == 0)
+        .mapToObj(writes::get)
+        .toList();
   }
 
   /**
@@ -101,11 +133,15 @@ final class KeyWriter {
     back = before;
     if (ended) {
       progress.accept("waiting until Kubernetes has stopped deleting");
-      long earlier = -1;
-      for (long gone = missing().count(); gone > earlier; gone = missing().count()) {
-        earlier = gone;
-        LiveKeys.pause(QUIET);
-      }
+      awaitQuiet();
+    }
+  }
+
+  private void awaitQuiet() throws E2dException {
+    long earlier = -1;
+    for (long gone = missing().count(); gone > earlier; gone = missing().count()) {
+      earlier = gone;
+      LiveKeys.pause(QUIET);
     }
   }
 

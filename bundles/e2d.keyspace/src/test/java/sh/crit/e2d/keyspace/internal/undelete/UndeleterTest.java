@@ -345,6 +345,26 @@ class UndeleterTest {
   }
 
   @Test
+  void whatIsCollectedMeanwhileIsWrittenAgainBeforeItsNamespace() throws E2dException {
+    String namespace = "/registry/namespaces/lag";
+    String deployment = "/registry/deployments/lag/d";
+    String set = "/registry/replicasets/lag/r";
+    String pod = "/registry/pods/lag/p";
+    write(namespace + "=" + object("n"), deployment + "=" + object("d"));
+    write(set + "=" + owned("r", "Deployment", "d"), pod + "=" + owned("p", "ReplicaSet", "r"));
+    write(namespace + "=" + MARKED, pod, set, deployment, namespace);
+    progress =
+        line -> {
+          if (line.startsWith("brought back 2 of")) {
+            write(set);
+          }
+        };
+    assertSays("brought back 4 keys", confirm("--namespace=lag"));
+    assertEquals(owned("r", "Deployment", "d"), values(set));
+    assertTrue(modified(pod) < modified(set) && modified(set) < modified(namespace));
+  }
+
+  @Test
   void overwritingEndsADeletionAndOutwaitsItsController() throws E2dException {
     String namespace = "/registry/namespaces/stuck";
     String claim = "/registry/persistentvolumeclaims/stuck/c";
