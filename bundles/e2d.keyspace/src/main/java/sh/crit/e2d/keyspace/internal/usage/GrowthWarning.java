@@ -188,11 +188,13 @@ final class GrowthWarning {
         .max(Comparator.comparingDouble(Share::growthBytesPerSecond))
         .map(
             part ->
-                "; most is written to "
+                "; most was written to "
                     + name(part)
                     + ", "
-                    + size(60 * part.growthBytesPerSecond())
-                    + " a minute");
+                    + size(part.growthBytesPerSecond() * (double) view.watchedSeconds())
+                    + " in "
+                    + view.watchedSeconds()
+                    + " s");
   }
 
   private void word(String facts, Share subject, long inUse) {

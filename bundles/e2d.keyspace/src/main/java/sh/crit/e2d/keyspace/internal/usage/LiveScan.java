@@ -1,6 +1,7 @@
 package sh.crit.e2d.keyspace.internal.usage;
 
 import java.util.Arrays;
+import java.util.concurrent.locks.LockSupport;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
@@ -20,6 +21,17 @@ final class LiveScan {
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
   private static final long[] NO_SLOTS = {};
 
+  /**
+   * After about half a millisecond of work the scan rests, so that etcd never waits long for a
+   * core.
+   */
+  private static final long WORK_BYTES = 512 << 10;
+
+  private static final long REST_NANOS = 250_000;
+
+  /** A record is as much work as so many bytes of its value. */
+  private static final int RECORD_BYTES = 1024;
+
   private final Shard[] shards = new Shard[1 << SHARD_BITS];
   private final String prefix;
   private final long memory;
@@ -27,6 +39,7 @@ final class LiveScan {
   private int firstShard;
   private int endShard;
   private long used;
+  private long work;
 
   /** Takes each record with the prefix once. */
   interface Sink {
@@ -51,6 +64,11 @@ final class LiveScan {
   }
 
   private boolean take(KeyRecord record) {
+    work += RECORD_BYTES + record.size();
+    if (work > WORK_BYTES) {
+      work = 0;
+      LockSupport.parkNanos(REST_NANOS);
+    }
     String key = Prefixes.raw(record.key());
     if (!key.startsWith(prefix)) {
       return true;
