@@ -3,9 +3,11 @@
 import { age, byId, command, el, render } from "./dom.js";
 import { count, dateTime, day, timeOfDay } from "./format.js";
 
+/** The node sends the command between « and ». If it hides it, "e2d deletions" prints it. */
 function remedy(deletion) {
   if (!deletion.command) return el("p", { class: "muted" }, "The cluster has been restored since.");
-  return command(`copy-undelete-${deletion.index}`, deletion.command);
+  const line = deletion.command === "«hidden»" ? "e2d deletions" : deletion.command.slice(1, -1);
+  return command(`copy-undelete-${deletion.index}`, line);
 }
 
 function item(deletion) {

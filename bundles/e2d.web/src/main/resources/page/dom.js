@@ -106,10 +106,8 @@ export function bar(...parts) {
   );
 }
 
-/** A command with a button that copies it. The node quotes a command that names keys, or hides it. */
-export function command(id, quoted) {
-  if (quoted === "«hidden»") return el("p", { class: "muted" }, "The command is hidden, because it names keys.");
-  const line = quoted.replace(/^«(.*)»$/, "$1");
+/** A command with a button that copies it. */
+export function command(id, line) {
   const code = el("code", {}, line);
   const button = el(
     "button",

@@ -19,6 +19,7 @@ let dueAt = 0;
 let request;
 
 const size = (part) => part.live + part.old;
+const identity = (part) => part.id || part.prefix;
 
 function nameOf(part, { named, total }) {
   if (!named) return part.id ? `prefix ${part.id.slice(0, 4)}` : "a key";
@@ -36,9 +37,9 @@ function partsOf(place) {
   place.hues ??= new Map();
   const parts = described(place.level.parts, place.level).sort((a, b) => b.size - a.size);
   parts.forEach((part, index) => {
-    part.hue = place.hues.get(part.id) ?? `hue-${index % HUES}`;
+    part.hue = place.hues.get(identity(part)) ?? `hue-${index % HUES}`;
   });
-  place.hues = new Map(parts.filter((part) => part.id).map((part) => [part.id, part.hue]));
+  place.hues = new Map(parts.filter(identity).map((part) => [identity(part), part.hue]));
   return parts;
 }
 
@@ -76,8 +77,8 @@ function tile({ item: part, width, height, style }, total) {
     el("span", { class: "old", style: { height: `${(part.old / part.size) * 100}%` } }),
     width >= 44 && [
       height >= 28 && el("strong", {}, part.name),
-      height >= 48 && el("span", {}, bytes(part.size), width >= 140 && ` · ${percent(part, total)}`),
-      height >= 68 && part.id !== "" && el("small", {}, count(part.keys, "key")),
+      height >= 48 && width >= 76 && el("span", {}, bytes(part.size), width >= 150 && ` · ${percent(part, total)}`),
+      height >= 68 && width >= 92 && part.id !== "" && el("small", {}, count(part.keys, "key")),
     ],
   );
 }
@@ -116,7 +117,7 @@ function busyTable([parts, seconds]) {
 
 function drawTables(parts, { level, hues }) {
   const first = (rows) => (allRows ? rows : rows.slice(0, FIRST_ROWS));
-  const busy = described(level.busiest, level).map((part) => ({ ...part, hue: hues.get(part.id) }));
+  const busy = described(level.busiest, level).map((part) => ({ ...part, hue: hues.get(identity(part)) }));
   const namespaces = level.namespaces.map((part) => ({ ...part, name: part.namespace }));
   const largest = [...parts, ...others([level.rest])];
   render("largest", first(largest), (rows) => sizeTable("Largest", rows));

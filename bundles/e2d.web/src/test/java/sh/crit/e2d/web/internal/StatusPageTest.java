@@ -146,14 +146,15 @@ class StatusPageTest {
   @Test
   void anOpenPageLosesTheNamesWhenTheyAreHidden() throws IOException {
     lookAtTheKeys();
+    browser.element(".tile").click();
     service.close();
     service =
         WebConfigs.start(
             Map.of("port", config.get("port"), "keyNames", false), dir, sources, Optional.empty());
-    browser.element(".tile").click();
 
     browser.awaitText("#usage-total", "Names are hidden");
     browser.awaitText("#deletions", "namespace «hidden»");
+    assertEquals("e2d deletions", browser.text("#deletions code"));
     assertFalse(browser.driver.getPageSource().contains("shop"));
   }
 

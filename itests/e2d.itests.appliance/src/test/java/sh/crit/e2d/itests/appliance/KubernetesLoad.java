@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.appliance;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -31,7 +32,7 @@ final class KubernetesLoad {
     /** Each namespace has fewer objects than the one before it. */
     String key(int object) {
       int namespace = (int) (NAMESPACES.size() * Math.pow((double) object / objects, 2));
-      return "/registry/" + path + "/" + NAMESPACES.get(namespace) + "/app-" + object;
+      return "/registry/" + path + "/" + NAMESPACES.get(namespace) + "/app-" + (10_000 + object);
     }
   }
 
@@ -40,7 +41,7 @@ final class KubernetesLoad {
   }
 
   void create() {
-    NAMESPACES.forEach(name -> client.put("/registry/namespaces/" + name, name, 0));
+    NAMESPACES.forEach(name -> client.put("/registry/namespaces/" + name, "{}", 0));
     for (Resource resource : RESOURCES) {
       IntStream.range(0, resource.objects()).parallel().forEach(object -> put(resource, object));
       client.watch("/registry/" + resource.path() + "/", 0, changes -> {});
@@ -56,9 +57,18 @@ final class KubernetesLoad {
     }
   }
 
+  /** Kubernetes marks a namespace before it deletes its objects one by one. */
   void deleteNamespace(String name) {
-    RESOURCES.forEach(
-        resource -> client.deleteAll("/registry/" + resource.path() + "/" + name + "/"));
+    client.put(
+        "/registry/namespaces/" + name,
+        "{\"metadata\":{\"deletionTimestamp\":\"" + Instant.now() + "\"}}",
+        0);
+    for (Resource resource : RESOURCES) {
+      IntStream.range(0, resource.objects())
+          .mapToObj(resource::key)
+          .filter(key -> key.contains("/" + name + "/"))
+          .forEach(client::deleteAll);
+    }
     client.deleteAll("/registry/namespaces/" + name);
   }
 

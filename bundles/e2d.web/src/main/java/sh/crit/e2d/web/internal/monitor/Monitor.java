@@ -198,7 +198,7 @@ public final class Monitor implements AutoCloseable {
                   headline,
                   since.toEpochMilli(),
                   changes(),
-                  sources.deletions().map(Overview.Deletion::latest).orElse(List.of()),
+                  Overview.Deletion.latest(sources.recentDeletions()),
                   details.orElse(null))));
     }
     Duration unwatched = isUnsettled() || isAlertPending() ? UNSETTLED : AT_REST;

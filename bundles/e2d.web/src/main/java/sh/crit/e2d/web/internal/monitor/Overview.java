@@ -8,7 +8,6 @@ import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
@@ -36,8 +35,8 @@ record Overview(
       String scope, String name, long keys, String from, String to, boolean ended, String command) {
     private static final int SHOWN = 10;
 
-    static List<Deletion> latest(MassDeletions all) {
-      return all.recent().stream().limit(SHOWN).map(Deletion::of).toList();
+    static List<Deletion> latest(List<MassDeletionView> all) {
+      return all.stream().limit(SHOWN).map(Deletion::of).toList();
     }
 
     private static Deletion of(MassDeletionView view) {
