@@ -10,13 +10,17 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.MassDeletions;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
@@ -52,6 +56,11 @@ public final class DeletionWatch implements MassDeletions, RecordListener {
   private static final Duration SAVED_WHILE_BUSY = Duration.ofMinutes(1);
   private static final Duration SAVED_WHILE_IDLE = Duration.ofMinutes(10);
 
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile Appliance appliance;
+
   private final DatabaseRecords database;
   private final DeletionsFile file;
   private final DeletionsFile.Content state;
@@ -86,7 +95,18 @@ public final class DeletionWatch implements MassDeletions, RecordListener {
 
   @Override
   public List<MassDeletionView> recent() {
-    return views;
+    return recent(!views.isEmpty() && isStandby());
+  }
+
+  List<MassDeletionView> recent(boolean standby) {
+    return standby ? views.stream().map(MassDeletion::forPrimary).toList() : views;
+  }
+
+  private boolean isStandby() {
+    return Optional.ofNullable(appliance)
+        .flatMap(node -> node.status().standby())
+        .filter(part -> part.role() == StandbyView.Role.STANDBY)
+        .isPresent();
   }
 
   @Override

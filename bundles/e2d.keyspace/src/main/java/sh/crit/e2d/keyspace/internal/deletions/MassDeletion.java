@@ -38,4 +38,21 @@ record MassDeletion(DeletionScope scope, DeletedKeys keys) {
             to),
         undoable ? "e2d undelete " + scope.selection().arguments() + " --at " + before : "");
   }
+
+  /**
+   * A standby has its own revisions and sees deletions late, so its primary must find the state.
+   */
+  static MassDeletionView forPrimary(MassDeletionView own) {
+    return new MassDeletionView(
+        own.scope(),
+        own.name(),
+        own.keys(),
+        own.from(),
+        own.to(),
+        own.revisionBefore(),
+        own.lastRevision(),
+        own.ended(),
+        own.summary(),
+        own.command().replace(" --at " + own.revisionBefore(), ""));
+  }
 }

@@ -122,6 +122,10 @@ class DeletionWatchTest {
     now = now.plus(Duration.ofMinutes(5));
     look();
     assertCommands("e2d undelete --prefix /b/ --at 2", "");
+    assertEquals(
+        List.of("e2d undelete --prefix /b/", ""),
+        watch.recent(true).stream().map(MassDeletionView::command).toList(),
+        "the revisions of a standby mean nothing to its primary");
   }
 
   @Test
