@@ -3,6 +3,7 @@ package sh.crit.e2d.keyspace.internal.keys;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
@@ -127,6 +128,14 @@ public final class KeySelection {
   /** Whether a key is selected. */
   public boolean matches(Bytes key) {
     return matches(key.toArray());
+  }
+
+  /** What to tell an operator who has found nothing, and may have typed a prefix as a key. */
+  public Optional<String> hintIfEmpty() {
+    return equals(key(prefix))
+        ? Optional.of(
+            "only this exact key was looked for; the keys that begin with it need --prefix")
+        : Optional.empty();
   }
 
   /** The prefix that all selected keys have. */

@@ -117,6 +117,9 @@ final class ChangeList {
               "an answer holds at most %s changes, and %s MiB of keys and values"
                   .formatted(MOST_ROWS, MOST_BYTES >> 20));
     }
+    if (counts.isEmpty()) {
+      keys.hintIfEmpty().ifPresent(past.sources()::note);
+    }
     return new ChangesView(
         keys.description(),
         moments.get(from),

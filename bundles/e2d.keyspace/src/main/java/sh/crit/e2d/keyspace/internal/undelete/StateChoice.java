@@ -253,7 +253,11 @@ final class StateChoice {
             + " to "
             + past.latest()
             + hint
-            + ". Name a time with --at"
+            + order.selection().hintIfEmpty().map(more -> "; " + more).orElse("")
+            + (oldest > 1
+                ? ". An earlier deletion is outside the history, and needs an older backup"
+                : "")
+            + (oldest < past.latest() ? ". --at takes any state of the history" : "")
             + past.notes().stream().map(note -> "; " + note).collect(Collectors.joining()));
   }
 

@@ -149,6 +149,11 @@ class PastTest {
         "taken as revision 4, although revision 5 (2020-01-01T12:00:00Z to 12:00:06Z)",
         diff.notes());
 
+    try (PastReading past = bench.open()) {
+      var ofOneKey = new KeyHistory.Question("/", "", "", "", false, "4", "", false, limit);
+      assertHas("need --prefix", new HistoryQuery(past, ofOneKey).answer().notes());
+    }
+
     limit = 2;
     assertEquals("CHANGED /a -1 +2, DELETED /b -1", rows(diff(4, "now")));
     assertEquals("DELETED /same, CREATED /same +1", rows(history()));

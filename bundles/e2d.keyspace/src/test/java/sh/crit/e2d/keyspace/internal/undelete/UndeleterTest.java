@@ -292,6 +292,14 @@ class UndeleterTest {
   }
 
   @Test
+  void aRefusalTellsOfAForgottenPrefixAndOfACompaction() throws E2dException {
+    write("/gone/a=1", "/gone/a", "later=1");
+    assertRefused("need --prefix", "--key=/gone/");
+    etcd.call("kv/compaction", "{\"physical\":true,\"revision\":" + revision() + "}");
+    assertRefused("needs an older backup", "--prefix=/gone/");
+  }
+
+  @Test
   void allLeavesTheBookkeepingAlone() throws E2dException {
     write("all=1", "/_e2d/x=1", "compact_rev_key=1");
     long before = revision();
