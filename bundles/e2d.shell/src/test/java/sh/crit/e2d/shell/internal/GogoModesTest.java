@@ -265,6 +265,8 @@ class GogoModesTest {
       awaitShown("first-shell\r\n");
       client.keys("history\r");
       awaitShown(" first-shell\r\n  ");
+      client.keys("history -n\r");
+      awaitShown("[0m -n\r\n");
       client.keys("exit\r");
       assertEquals(0, exit.get(30, TimeUnit.SECONDS));
     }

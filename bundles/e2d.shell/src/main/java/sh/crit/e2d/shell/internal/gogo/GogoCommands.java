@@ -67,11 +67,20 @@ public final class GogoCommands {
     functions.put(
         Command.HISTORY.fullName(),
         (session, arguments) ->
-            arguments.isEmpty() && session.get(LINE_READER) != null
-                ? session.execute("gogo:history")
+            meansTypedLines(arguments) && session.get(LINE_READER) != null
+                ? ((Function) session.get("gogo:history")).execute(session, arguments)
                 : ofKeys.execute(session, arguments));
     functions.put("help", (session, arguments) -> help());
     return functions;
+  }
+
+  /** Whether these are arguments of Gogo's history: a flag that only it has, or line numbers. */
+  private static boolean meansTypedLines(List<Object> arguments) {
+    List<String> words = arguments.stream().map(String::valueOf).toList();
+    return words.stream().allMatch(word -> word.matches("-n|-?\\d+"))
+        || words.stream()
+            .takeWhile(word -> !word.equals("--"))
+            .anyMatch(word -> word.matches("--clear|--save|-(?!n$)[dnrfEiemsARWI]+"));
   }
 
   /**
