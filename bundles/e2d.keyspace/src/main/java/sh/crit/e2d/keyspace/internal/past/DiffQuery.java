@@ -9,7 +9,6 @@ import sh.crit.e2d.api.service.ChangesView;
 import sh.crit.e2d.api.service.ChangesView.Kind;
 import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
-import sh.crit.e2d.keyspace.internal.past.KeyState.Key;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
 
@@ -26,7 +25,7 @@ final class DiffQuery {
   private final ChangeList list;
 
   private interface Values {
-    Bytes of(Key key) throws E2dException;
+    Bytes of(KeyState.Key key) throws E2dException;
   }
 
   DiffQuery(PastReading past, KeyHistory.Question question) throws E2dException {
@@ -117,8 +116,8 @@ final class DiffQuery {
   private void join(KeyState before, KeyState.Cursor later, Values values, boolean whole)
       throws E2dException {
     KeyState.Cursor earlier = before.keys();
-    Optional<Key> old = earlier.next();
-    Optional<Key> next = later.next();
+    Optional<KeyState.Key> old = earlier.next();
+    Optional<KeyState.Key> next = later.next();
     while (old.isPresent() || next.isPresent()) {
       int order = order(old, next);
       if (order >= 0 && !LastChanges.isDeleted(next.orElseThrow())) {
@@ -140,13 +139,13 @@ final class DiffQuery {
     }
   }
 
-  private static int order(Optional<Key> one, Optional<Key> other) {
+  private static int order(Optional<KeyState.Key> one, Optional<KeyState.Key> other) {
     return one.isPresent() && other.isPresent()
         ? Arrays.compareUnsigned(one.get().name().toArray(), other.get().name().toArray())
         : Boolean.compare(one.isEmpty(), other.isEmpty());
   }
 
-  private void present(Optional<Key> old, KeyState before, Key key, Values values)
+  private void present(Optional<KeyState.Key> old, KeyState before, KeyState.Key key, Values values)
       throws E2dException {
     boolean same =
         old.isPresent()
@@ -166,7 +165,7 @@ final class DiffQuery {
     }
   }
 
-  private Optional<Bytes> shown(Optional<Key> key, Values values) throws E2dException {
+  private Optional<Bytes> shown(Optional<KeyState.Key> key, Values values) throws E2dException {
     return key.isPresent() && question.values() && !list.isFull()
         ? Optional.of(values.of(key.get()))
         : Optional.empty();

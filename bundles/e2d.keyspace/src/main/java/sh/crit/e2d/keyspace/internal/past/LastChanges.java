@@ -15,7 +15,6 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.keyspace.internal.past.KeyState.Key;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
@@ -60,7 +59,7 @@ final class LastChanges implements AutoCloseable {
     out = new DataOutputStream(new BufferedOutputStream(file, 64 << 10));
   }
 
-  static boolean isDeleted(Key key) {
+  static boolean isDeleted(KeyState.Key key) {
     return key.size() == DELETED;
   }
 
@@ -100,12 +99,13 @@ final class LastChanges implements AutoCloseable {
       Position at = placed.position();
       if (placed.change() instanceof Put put) {
         write(
-            new Key(
+            new KeyState.Key(
                 put.key(), put.created(), at.revision(), put.lease(), offset, put.value().size()),
             at.change());
         offset += put.value().size();
       } else {
-        write(new Key(placed.change().key(), 0, at.revision(), 0, 0, DELETED), at.change());
+        write(
+            new KeyState.Key(placed.change().key(), 0, at.revision(), 0, 0, DELETED), at.change());
       }
     }
     buffer.clear();
@@ -117,7 +117,7 @@ final class LastChanges implements AutoCloseable {
     return file.size();
   }
 
-  private void write(Key key, long change) throws IOException {
+  private void write(KeyState.Key key, long change) throws IOException {
     out.writeInt(key.name().size());
     key.name().writeTo(out);
     out.writeLong(key.created());
@@ -171,7 +171,7 @@ final class LastChanges implements AutoCloseable {
   }
 
   /** Reads the keys that pass a test. Deleted ones are tested too. */
-  KeyState.Cursor keys(Predicate<Key> wanted) {
+  KeyState.Cursor keys(Predicate<KeyState.Key> wanted) {
     RunReader run = new RunReader(runs.element());
     return () -> {
       try {
@@ -187,7 +187,7 @@ final class LastChanges implements AutoCloseable {
     };
   }
 
-  Bytes value(Key key) throws E2dException {
+  Bytes value(KeyState.Key key) throws E2dException {
     try {
       byte[] value = new byte[key.size()];
       new DataInputStream(file.from(key.offset())).readFully(value);
@@ -206,7 +206,7 @@ final class LastChanges implements AutoCloseable {
     private final DataInputStream in;
     private long left;
     private byte[] name;
-    private Key key;
+    private KeyState.Key key;
     private long change;
 
     RunReader(Run run) {
@@ -221,7 +221,7 @@ final class LastChanges implements AutoCloseable {
       left--;
       name = in.readNBytes(in.readInt());
       key =
-          new Key(
+          new KeyState.Key(
               Bytes.of(name),
               in.readLong(),
               in.readLong(),

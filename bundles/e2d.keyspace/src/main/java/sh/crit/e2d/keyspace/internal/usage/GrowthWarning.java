@@ -101,7 +101,8 @@ final class GrowthWarning {
   }
 
   private static boolean floods(WritePace.Period period, SpaceView space) {
-    double horizon = Math.max(WRITES_FILL_SECONDS, period.lasting() * NEW_KEYS_FILL_SECONDS);
+    double horizon =
+        Math.max((double) WRITES_FILL_SECONDS, period.lasting() * NEW_KEYS_FILL_SECONDS);
     return period.bytesPerSecond() * horizon > (double) (space.quota() - space.inUse())
         && period.bytesPerSecond() * QUOTA_FILLS_SECONDS > (double) space.quota();
   }
