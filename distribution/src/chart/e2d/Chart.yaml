@@ -1,0 +1,7 @@
+apiVersion: v2
+name: e2d
+description: An etcd cluster that forms, heals, backs up and restores itself
+type: application
+version: 0.1.0-SNAPSHOT
+appVersion: 0.1.0-SNAPSHOT
+keywords: [etcd]

@@ -1,0 +1,66 @@
+{{/* What the pods of the members and the pod of the test have in common. */}}
+{{- define "e2d.pod" -}}
+# Their variables could look like settings of e2d or etcd.
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with concat (.Values.image.pullSecrets | default list) ((.Values.global).imagePullSecrets | default list) }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- include "e2d.texts" . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
+{{- define "e2d.container" -}}
+{{- $image := .Values.image.repository -}}
+{{- if not (base $image | contains ":") -}}
+  {{- $image = printf "%s:%s" $image (include "e2d.text" (.Values.image.tag | default .Chart.AppVersion)) -}}
+{{- end -}}
+image: {{ quote $image }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
+{{- end -}}
+
+{{/* The entries of the authority's secret. */}}
+{{- define "e2d.authorityKeys" -}}
+{{- if .Values.tls.existingSecret -}}
+{{ toYaml .Values.tls.existingSecretKeys }}
+{{- else if .Values.tls.certManager.enabled -}}
+{cert: tls.crt, key: tls.key}
+{{- else -}}
+{cert: ca.crt, key: ca.key}
+{{- end -}}
+{{- end -}}
+
+{{- define "e2d.authorityVolume" -}}
+{{- $keys := include "e2d.authorityKeys" . | fromYaml -}}
+- name: ca
+  secret:
+    secretName: {{ include "e2d.authoritySecret" . | quote }}
+    # 0440
+    defaultMode: 288
+    items:
+      - {key: {{ quote $keys.cert }}, path: ca.crt}
+      - {key: {{ quote $keys.key }}, path: ca.key}
+{{- end -}}
+
+{{- define "e2d.affinity" -}}
+{{- $members := dict "matchLabels" (include "e2d.selector" . | fromYaml) -}}
+{{- $machine := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $members -}}
+{{- $zone := dict "topologyKey" "topology.kubernetes.io/zone" "labelSelector" $members -}}
+{{- $preferred := list (dict "weight" 100 "podAffinityTerm" $zone) -}}
+{{- $apart := dict -}}
+{{- if eq .Values.antiAffinity "required" -}}
+  {{- $_ := set $apart "requiredDuringSchedulingIgnoredDuringExecution" (list $machine) -}}
+{{- else -}}
+  {{- $preferred = append $preferred (dict "weight" 100 "podAffinityTerm" $machine) -}}
+{{- end -}}
+{{- $_ := set $apart "preferredDuringSchedulingIgnoredDuringExecution" $preferred -}}
+{{ set (.Values.affinity | default dict | deepCopy) "podAntiAffinity" ((.Values.affinity).podAntiAffinity | default $apart) | toYaml }}
+{{- end -}}

@@ -1,0 +1,56 @@
+{{/* Takes a list of the context and the URL of a store. The text never repeats the URL, which might hold a password. */}}
+{{- define "e2d.storeProblem" -}}
+{{- $v := (first .).Values -}}
+{{- $url := last . -}}
+{{- $mounted := and $v.backup.existingClaim (hasPrefix "file:///backups/" $url) -}}
+{{- range $v.extraVolumeMounts -}}
+  {{- $mounted = or $mounted (hasPrefix (printf "file://%s/" (toString .mountPath | clean)) $url) -}}
+{{- end -}}
+{{- if not (regexMatch `^[a-z][a-z0-9+.-]*://\S*$` $url) -}}
+  is not a URL; write one like s3://BUCKET/etcd.snapshot
+{{- else if regexMatch `://[^/]*@|\?` $url -}}
+  contains credentials or a query; credentials belong in backup.credentials
+{{- else if hasPrefix "file:" $url -}}
+  {{- if not $mounted -}}
+  is on no shared volume; set backup.existingClaim, and write file:///backups/etcd/etcd.snapshot
+  {{- end -}}
+{{- else if regexMatch `^[^:]*://(/|$)|^https://[^./]+\.(blob\.core|digitaloceanspaces)\.[^/]*/?$` $url -}}
+  has no bucket; write a URL like s3://BUCKET/etcd.snapshot
+{{- else if and (not $v.backup.plugin) (not (regexMatch `^(s3|gs|swift)://|^https://[^/]+\.(blob\.core\.|digitaloceanspaces\.com)` $url)) -}}
+  names no store that comes with e2d; write s3://, gs://, swift://, file://, or the https:// URL of Azure or Spaces. Another S3 server belongs in backup.s3.endpoint, and a plugin's store needs backup.plugin=true
+{{- end -}}
+{{- end -}}
+
+{{/* Members with different authorities cannot talk to each other, and a new authority cannot read the old backups. */}}
+{{- define "e2d.authorityProblem" -}}
+{{- $tls := .Values.tls -}}
+{{- $name := include "e2d.authoritySecret" . -}}
+{{- $keys := include "e2d.authorityKeys" . | fromYaml -}}
+{{- $secret := lookup "v1" "Secret" .Release.Namespace $name -}}
+{{- $key := dig "data" $keys.key "" $secret | b64dec | trim -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "e2d.name" .) -}}
+{{- $former := "" -}}
+{{- range dig "spec" "template" "spec" "volumes" (list) $set -}}
+  {{- if and (eq .name "ca") .secret }}{{ $former = .secret.secretName }}{{ end -}}
+{{- end -}}
+{{- $formerData := and $former (lookup "v1" "Secret" .Release.Namespace $former).data | default dict -}}
+{{- $shared := false -}}
+{{- range $formerData -}}
+  {{- $shared = or $shared (and $key . (or (contains $key (b64dec .)) (contains (b64dec . | trim) $key))) -}}
+{{- end -}}
+{{- if not $tls.enabled -}}
+  {{- if $former -}}
+  tls.enabled cannot be turned off in a cluster that has TLS; for clients without TLS, set tls.plainClients
+  {{- end -}}
+{{- else if and $secret (not (and $key (dig "data" $keys.cert "" $secret))) -}}
+  the secret {{ $name }} lacks {{ $keys.cert }} or {{ $keys.key }}; tls.existingSecret and tls.existingSecretKeys must name the certificate and the key of an authority
+{{- else if and $formerData (not $shared) -}}
+  tls.existingSecret or tls.certManager.enabled would replace the cluster's authority, because the secret {{ $name }} does not hold the key that is in {{ $former }}; copy that key into it first
+{{- else if and (not $secret) (not $tls.existingSecret) -}}
+  {{- if eq $former $name | and (not $tls.certManager.enabled) -}}
+  the secret {{ $name }} with the cluster's authority is gone; create it again from your copy or from /etc/e2d/pki in a pod, or name a copy in tls.existingSecret
+  {{- else if and .Values.standby.follow .Values.backup.encryption -}}
+  standby.follow with backup.encryption needs the primary's authority in tls.existingSecret
+  {{- end -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,58 @@
+{{- /*
+The authority that the chart makes, and the certificates of its clients. The authority decrypts the backups, so nothing may
+replace it. The secrets are immutable, so that the API server refuses the new keys of a tool that renders without lookup.
+*/ -}}
+{{- if and .Values.tls.enabled (not .Values.tls.certManager.enabled) -}}
+{{- $name := include "e2d.name" . -}}
+{{- $days := 3650 -}}
+{{- $authority := dict -}}
+{{- if not .Values.tls.existingSecret -}}
+{{- $found := lookup "v1" "Secret" .Release.Namespace (include "e2d.authoritySecret" .) -}}
+{{- $authority = $found.data -}}
+{{- if not $found -}}
+  {{- $made := genCAWithKey (print $name " authority") $days (genPrivateKey "ecdsa") -}}
+  {{- $authority = dict "ca.crt" (b64enc $made.Cert) "ca.key" (b64enc $made.Key) -}}
+{{- end -}}
+{{- /* A secret that somebody else has created under this name is used, and stays theirs. */ -}}
+{{- if or (not $found) (include "e2d.owns" (list . $found)) }}
+---
+# Argo CD and `helm template` make another authority each time. Give them tls.existingSecret or tls.certManager.enabled.
+apiVersion: v1
+kind: Secret
+{{ include "e2d.metadata" (list . (include "e2d.authoritySecret" .)) }}
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+immutable: true
+data: {{- toYaml $authority | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{- range $client := .Values.tls.clients }}
+{{- $secret := printf "%s-%s-tls" $name $client }}
+{{- $found := lookup "v1" "Secret" $.Release.Namespace $secret }}
+{{- $data := dict }}
+{{- if include "e2d.owns" (list $ $found) }}
+  {{- $data = $found.data }}
+{{- else if and $authority (not $found) }}
+  {{- /* Nothing renews this certificate. So it does not end before the chart's authority, of whose end the nodes warn. */}}
+  {{- $signer := buildCustomCert (get $authority "ca.crt") (get $authority "ca.key") }}
+  {{- $made := genSignedCertWithKey $client nil nil $days $signer (genPrivateKey "ecdsa") }}
+  {{- $data = dict "ca.crt" (get $authority "ca.crt") "tls.crt" (b64enc $made.Cert) "tls.key" (b64enc $made.Key) }}
+{{- end }}
+{{- with $data }}
+---
+apiVersion: v1
+kind: Secret
+{{ include "e2d.metadata" (list $ $secret) }}
+type: kubernetes.io/tls
+immutable: true
+data: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* Takes a list of the context and an object. It is empty unless the object belongs to this release. */ -}}
+{{- define "e2d.owns" -}}
+{{ if eq (last . | dig "metadata" "annotations" "meta.helm.sh/release-name" "") (first .).Release.Name }}true{{ end }}
+{{- end }}

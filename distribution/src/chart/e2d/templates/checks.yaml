@@ -1,0 +1,76 @@
+{{- /* This file renders nothing. It refuses values that the schema cannot judge, and names all of them at once. */ -}}
+{{- $v := .Values -}}
+{{- $config := $v.config | default dict -}}
+{{- $problems := list -}}
+
+{{- if not $v.image.repository -}}
+  {{- $problems = append $problems "image.repository is not set; set it to the name of the image that you have pushed" -}}
+{{- end -}}
+
+{{- /* Each line has a value and its name, and then the same for what it needs. */ -}}
+{{- $authority := "an authority, which tls.enabled=false leaves out" -}}
+{{- range list
+      (list $v.backup.encryption "backup.encryption" $v.tls.enabled $authority)
+      (list $v.tls.existingSecret "tls.existingSecret" $v.tls.enabled "tls.enabled")
+      (list $v.tls.certManager.enabled "tls.certManager.enabled" $v.tls.enabled "tls.enabled")
+      (list $config.tls "config.tls" $v.tls.enabled $authority)
+      (list ($config.listen).page "config.listen.page" $v.tls.enabled $authority)
+      (list $v.backup.encryption "backup.encryption" $v.backup.url "backup.url")
+      (list $v.backup.s3 "backup.s3" $v.backup.url "backup.url, such as s3://BUCKET/etcd.snapshot")
+      (list $v.backup.credentials "backup.credentials" $v.backup.url "backup.url")
+      (list $v.backup.existingSecret "backup.existingSecret" $v.backup.url "backup.url")
+      (list $v.backup.existingClaim "backup.existingClaim" $v.backup.url "backup.url, such as file:///backups/etcd/etcd.snapshot")
+      (list $config.snapshot "config.snapshot" $v.backup.url "backup.url")
+      (list $config.bundle "config.bundle" $v.backup.url "backup.url")
+      (list $v.standby.follow "standby.follow" (and $v.backup.url (ne (toString $v.backup.url) (toString $v.standby.follow))) "another store of its own in backup.url")
+      (list $v.metrics.rules.enabled "metrics.rules.enabled" $v.metrics.serviceMonitor.enabled "metrics.serviceMonitor.enabled")
+      (list $v.metrics.dashboard.enabled "metrics.dashboard.enabled" $v.metrics.serviceMonitor.enabled "metrics.serviceMonitor.enabled")
+      (list (not $v.serviceAccount.create) "serviceAccount.create=false" $v.serviceAccount.name "serviceAccount.name") -}}
+  {{- if and (index . 0) (not (index . 2)) -}}
+    {{- $problems = append $problems (printf "%s needs %s" (index . 1) (index . 3)) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- range list
+      (list $v.image.tag "image.tag" (base $v.image.repository | contains ":") "a tag in image.repository")
+      (list $v.tls.existingSecret "tls.existingSecret" $v.tls.certManager.enabled "tls.certManager.enabled")
+      (list $v.auth.rootPassword "auth.rootPassword" $v.auth.existingSecret "auth.existingSecret")
+      (list ($config.etcd).user "config.etcd.user" (include "e2d.rootSecret" .) "a root password in auth")
+      (list $v.backup.credentials "backup.credentials" $v.backup.existingSecret "backup.existingSecret") -}}
+  {{- if and (index . 0) (index . 2) -}}
+    {{- $problems = append $problems (printf "%s and %s exclude each other; remove one of them" (index . 1) (index . 3)) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- range $key, $instead := dict
+      "name" "" "dataDir" "" "host" "clusterDomain" "cluster.size" "size" "follow" "standby.follow"
+      "listen.client" "service.port" "listen.peer" "" "listen.gossip" "" "listen.web" ""
+      "tls.caCert" "tls.existingSecret" "tls.caKey" "tls.existingSecret" "tls.serverNames" "tls.serverNames"
+      "tls.plainClients" "tls.plainClients" "etcd.rootPasswordFile" "auth.existingSecret"
+      "snapshot.file" "backup.url" "snapshot.interval" "backup.interval" "snapshot.encryption" "backup.encryption"
+      "snapshot.s3" "backup.s3" -}}
+  {{- $path := splitList "." $key -}}
+  {{- if hasKey (rest $path | empty | ternary $config (get $config (first $path)) | default dict) (last $path) -}}
+    {{- $advice := empty $instead | ternary "remove it" (printf "use the value %s instead" $instead) -}}
+    {{- $problems = append $problems (printf "config.%s is set by the chart; %s" $key $advice) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- $ownFlags := list "name" "(data|wal)-dir" "(listen|advertise)-(client|peer)-urls" "initial-(cluster|advertise).*"
+      "(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)" "logger" "log-outputs" "strict-reconfig-check"
+      "pre-vote" "unsafe-no-fsync" "force-new-cluster" "discovery(-srv)?" "proxy" "config-file" -}}
+{{- range $flag, $_ := ($config.etcd).flags -}}
+  {{- if regexMatch (printf "^-*(etcd-)?(%s)$" (join "|" $ownFlags)) (lower $flag | replace "_" "-") -}}
+    {{- $problems = append $problems (printf "config.etcd.flags.%s is a flag that e2d controls; remove it" $flag) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- range $value, $url := dict "backup.url" $v.backup.url "standby.follow" $v.standby.follow "config.bundle.url" ($config.bundle).url -}}
+  {{- if $url -}}
+    {{- with include "e2d.storeProblem" (list $ $url) }}{{ $problems = append $problems (print $value " " .) }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+
+{{- with include "e2d.authorityProblem" . }}{{ $problems = append $problems . }}{{ end -}}
+
+{{- with $problems }}{{ print "these values cannot work:\n- " (join "\n- " .) | fail }}{{ end -}}

@@ -1,0 +1,29 @@
+{{- /*
+Running nodes follow this file, also those whose pods are yet to be replaced. So a key that needs something of the new pod, such
+as a secret, is set in the pod's environment instead.
+*/ -}}
+{{- $config := dict
+      "apiVersion" "e2d.crit.sh/v1beta1"
+      "dataDir" "/var/lib/e2d/data"
+      "cluster" (dict "size" .Values.size)
+      "listen" (dict "web" "0.0.0.0:7981") -}}
+{{- if not (.Values.config).discovery -}}
+  {{- $_ := set $config "discovery" (dict "type" "kubernetes/pods" "matches" (dict "service" (include "e2d.peers" .))) -}}
+{{- end -}}
+{{- if .Values.tls.enabled -}}
+  {{- $_ := set $config "tls" (dict "caCert" "/etc/e2d/pki/ca.crt" "caKey" "/etc/e2d/pki/ca.key") -}}
+{{- end -}}
+{{- if .Values.backup.url -}}
+  {{- $_ := set $config "snapshot" (set (pick .Values.backup "interval" "encryption") "file" .Values.backup.url) -}}
+  {{- with .Values.backup.s3 }}{{ $_ := set $config.snapshot "s3" . }}{{ end -}}
+{{- end -}}
+{{- with .Values.standby.follow }}{{ $_ := set $config "follow" . }}{{ end -}}
+{{- if .Values.metrics.serviceMonitor.enabled -}}
+  {{- $_ := set $config "etcd" (dict "flags" (dict "listen-metrics-urls" "http://0.0.0.0:2381")) -}}
+{{- end -}}
+apiVersion: v1
+kind: ConfigMap
+{{ include "e2d.metadata" (list . (include "e2d.name" .)) }}
+data:
+  e2d.yaml: |
+    {{- mergeOverwrite (.Values.config | default dict | deepCopy) $config | toYaml | nindent 4 }}

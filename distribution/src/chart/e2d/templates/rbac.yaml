@@ -1,0 +1,23 @@
+{{- $name := include "e2d.name" . -}}
+{{- if .Values.serviceAccount.create -}}
+apiVersion: v1
+kind: ServiceAccount
+{{ include "e2d.metadata" (list . (include "e2d.serviceAccount" .)) }}
+  {{- with .Values.serviceAccount.annotations }}
+  annotations: {{- include "e2d.texts" . | nindent 4 }}
+  {{- end }}
+---
+{{- end }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+{{ include "e2d.metadata" (list . $name) }}
+rules:
+  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: [""], resources: [services], resourceNames: [{{ include "e2d.peers" . }}], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+{{ include "e2d.metadata" (list . $name) }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $name }}}
+subjects:
+  - {kind: ServiceAccount, name: {{ include "e2d.serviceAccount" . | quote }}}
