@@ -108,7 +108,10 @@
             <phase>package</phase>
             <goals><goal>single</goal></goals>
             <configuration>
-              <descriptors><descriptor>src/assembly/packed.xml</descriptor></descriptors>
+              <descriptors>
+                <descriptor>src/assembly/packed.xml</descriptor>
+                <descriptor>src/assembly/chart.xml</descriptor>
+              </descriptors>
               <!-- Whoever builds it: root unpacks it as its own, and plugins/ of others is not trusted. -->
               <overrideUid>0</overrideUid>
               <overrideGid>0</overrideGid>
