@@ -27,6 +27,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.http.Reply;
+import sh.crit.e2d.testkit.cloud.RealApiServer;
 
 /**
  * The manifests of the manual in a real API server, which checks them against its schemas and the
@@ -84,7 +85,7 @@ class RealKubernetesTest {
 
   @Test
   void aMisspeltFieldWouldBeRefused() throws Exception {
-    String wrong = documents().get(documents().size() - 1).replace("minReadySeconds", "minReady");
+    String wrong = documents().get(documents().size() - 1).replace("serviceName", "service");
 
     Reply reply = server.send("POST", collection(wrong), wrong);
 

@@ -1,4 +1,4 @@
-package sh.crit.e2d.cloud.kubernetes.internal;
+package sh.crit.e2d.testkit.cloud;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -23,25 +23,25 @@ import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.net.TestPki;
 
 /** A kube-apiserver with its etcd on loopback, without controllers and kubelets. */
-final class RealApiServer implements AutoCloseable {
+public final class RealApiServer implements AutoCloseable {
   private static final String ADMIN = UUID.randomUUID().toString();
 
-  final int port = FreePorts.next();
-  final Path caCert;
+  public final int port = FreePorts.next();
+  public final Path caCert;
   private final HttpApi http = new HttpApi("test");
   private final RealEtcd etcd;
   private final Process process;
   private final Path log;
 
   /** The program on PATH. */
-  static Optional<Path> program() {
+  public static Optional<Path> program() {
     return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
         .map(directory -> Path.of(directory, "kube-apiserver"))
         .filter(Files::isExecutable)
         .findFirst();
   }
 
-  RealApiServer(Path dir) throws Exception {
+  public RealApiServer(Path dir) throws Exception {
     TestPki pki = new TestPki(dir);
     pki.issue("api", TestPki.Form.SEC1_EC);
     caCert = pki.caCert;
@@ -70,7 +70,7 @@ final class RealApiServer implements AutoCloseable {
             .start();
   }
 
-  void awaitReady() throws IOException {
+  public void awaitReady() throws IOException {
     await()
         .atMost(Duration.ofMinutes(3))
         .ignoreException(E2dException.class)
@@ -78,8 +78,21 @@ final class RealApiServer implements AutoCloseable {
     assertTrue(process.isAlive(), Files.readString(log));
   }
 
+  /** Returns the text of a kubeconfig for the administrator. */
+  public String kubeconfig() {
+    return """
+        apiVersion: v1
+        kind: Config
+        clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
+        users: [{name: admin, user: {token: "%s"}}]
+        contexts: [{name: test, context: {cluster: test, user: admin}}]
+        current-context: test
+        """
+        .formatted(port, caCert, ADMIN);
+  }
+
   /** Asks as an administrator; the body is YAML or JSON, and must have only known fields. */
-  Reply send(String method, String path, String body) throws E2dException {
+  public Reply send(String method, String path, String body) throws E2dException {
     String url = "https://127.0.0.1:" + port + path + "?fieldValidation=Strict";
     String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/yaml";
     return http.ask(
@@ -92,7 +105,7 @@ final class RealApiServer implements AutoCloseable {
   }
 
   /** The same for what must succeed without a warning. */
-  JsonObject must(String method, String path, String body) throws E2dException {
+  public JsonObject must(String method, String path, String body) throws E2dException {
     Reply reply = send(method, path, body);
     assertTrue(reply.ok(), path + ": " + reply.body());
     assertEquals(Optional.empty(), reply.header("Warning"), path);
