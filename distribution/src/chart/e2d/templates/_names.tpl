@@ -49,7 +49,7 @@ app.kubernetes.io/instance: {{ include "e2d.name" . | quote }}
 {{/* Takes a list of the context, the object's name and, optionally, further labels. */}}
 {{- define "e2d.metadata" -}}
 {{- $top := first . -}}
-{{- $labels := merge (dict) (index (append . (dict)) 2 | default dict) (include "e2d.selector" $top | fromYaml) $top.Values.commonLabels -}}
+{{- $labels := merge (dict) (index (append . (dict)) 2 | default dict) (include "e2d.selector" $top | fromYaml) ($top.Values.commonLabels | default dict) -}}
 metadata:
   name: {{ index . 1 | quote }}
   namespace: {{ $top.Release.Namespace | quote }}

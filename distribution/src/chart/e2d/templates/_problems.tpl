@@ -10,6 +10,8 @@
   is not a URL; write one like s3://BUCKET/etcd.snapshot
 {{- else if regexMatch `://[^/]*@|\?` $url -}}
   contains credentials or a query; credentials belong in backup.credentials
+{{- else if regexMatch `://[^/]*/(.*/)?(\.[^/]*|[^/]*[^A-Za-z0-9_./-][^/]*)$` $url -}}
+  ends in a name that backups cannot have; use letters, digits, '.', '_' and '-', and no '.' first
 {{- else if hasPrefix "file:" $url -}}
   {{- if not $mounted -}}
   is on no shared volume; set backup.existingClaim, and write file:///backups/etcd/etcd.snapshot
@@ -42,15 +44,30 @@
   {{- if $former -}}
   tls.enabled cannot be turned off in a cluster that has TLS; for clients without TLS, set tls.plainClients
   {{- end -}}
+{{- else if and (not $former) (dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" $set | eq "e2d") (not ((.Values.config).tls).allowPlaintext) -}}
+  tls.enabled cannot be turned on in one step; upgrade with config.tls.allowPlaintext=true first, as "Change a running cluster to TLS" in the manual explains
 {{- else if and $secret (not (and $key (dig "data" $keys.cert "" $secret))) -}}
   the secret {{ $name }} lacks {{ $keys.cert }} or {{ $keys.key }}; tls.existingSecret and tls.existingSecretKeys must name the certificate and the key of an authority
 {{- else if and $formerData (not $shared) -}}
   tls.existingSecret or tls.certManager.enabled would replace the cluster's authority, because the secret {{ $name }} does not hold the key that is in {{ $former }}; copy that key into it first
 {{- else if and (not $secret) (not $tls.existingSecret) -}}
-  {{- if eq $former $name | and (not $tls.certManager.enabled) -}}
-  the secret {{ $name }} with the cluster's authority is gone; create it again from your copy or from /etc/e2d/pki in a pod, or name a copy in tls.existingSecret
+  {{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" (include "e2d.name" .)) -}}
+  {{- if and $former (not $tls.certManager.enabled) -}}
+  the secret {{ $former }} with the cluster's authority is gone; create it again from your copy or from /etc/e2d/pki in a pod, or name a copy in tls.existingSecret
+  {{- else if and (not $set) (dig "metadata" "labels" "app.kubernetes.io/name" "" $claim | eq "e2d") -}}
+  the claim {{ $claim.metadata.name }} is left from an earlier cluster, but the secret {{ $name }} is not; name that cluster's authority in tls.existingSecret, or install under another name
   {{- else if and .Values.standby.follow .Values.backup.encryption -}}
   standby.follow with backup.encryption needs the primary's authority in tls.existingSecret
   {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* The milliseconds of a duration that the schema has accepted, or 0 for anything else. */}}
+{{- define "e2d.millis" -}}
+{{- $units := dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000 "d" 86400000 -}}
+{{- $sum := 0 -}}
+{{- range regexFindAll "[0-9.]+[a-z]+" (toString .) -1 -}}
+  {{- $sum = mulf (regexFind "[0-9.]+" .) (get $units (regexFind "[a-z]+" .)) | add $sum -}}
+{{- end -}}
+{{ $sum }}
 {{- end -}}

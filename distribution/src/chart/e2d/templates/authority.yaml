@@ -5,27 +5,28 @@ replace it. The secrets are immutable, so that the API server refuses the new ke
 {{- if and .Values.tls.enabled (not .Values.tls.certManager.enabled) -}}
 {{- $name := include "e2d.name" . -}}
 {{- $days := 3650 -}}
-{{- $authority := dict -}}
-{{- if not .Values.tls.existingSecret -}}
-{{- $found := lookup "v1" "Secret" .Release.Namespace (include "e2d.authoritySecret" .) -}}
-{{- $authority = $found.data -}}
-{{- if not $found -}}
+{{- $own := not .Values.tls.existingSecret -}}
+{{- $found := lookup "v1" "Secret" .Release.Namespace (print $name "-ca") -}}
+{{- $authority := $found.data -}}
+{{- if and $own (not $found) -}}
   {{- $made := genCAWithKey (print $name " authority") $days (genPrivateKey "ecdsa") -}}
   {{- $authority = dict "ca.crt" (b64enc $made.Cert) "ca.key" (b64enc $made.Key) -}}
 {{- end -}}
-{{- /* A secret that somebody else has created under this name is used, and stays theirs. */ -}}
-{{- if or (not $found) (include "e2d.owns" (list . $found)) }}
+{{- /*
+A secret that somebody else has created under this name is used, and stays theirs. The chart's own stays in the release even
+when it is no longer used, because Helm 3 could not roll back to it otherwise.
+*/ -}}
+{{- if or (and $own (not $found)) (include "e2d.owns" (list . $found)) }}
 ---
 # Argo CD and `helm template` make another authority each time. Give them tls.existingSecret or tls.certManager.enabled.
 apiVersion: v1
 kind: Secret
-{{ include "e2d.metadata" (list . (include "e2d.authoritySecret" .)) }}
+{{ include "e2d.metadata" (list . (print $name "-ca")) }}
   annotations:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
 immutable: true
 data: {{- toYaml $authority | nindent 2 }}
-{{- end }}
 {{- end }}
 
 {{- range $client := .Values.tls.clients }}
@@ -34,7 +35,7 @@ data: {{- toYaml $authority | nindent 2 }}
 {{- $data := dict }}
 {{- if include "e2d.owns" (list $ $found) }}
   {{- $data = $found.data }}
-{{- else if and $authority (not $found) }}
+{{- else if and $own (not $found) }}
   {{- /* Nothing renews this certificate. So it does not end before the chart's authority, of whose end the nodes warn. */}}
   {{- $signer := buildCustomCert (get $authority "ca.crt") (get $authority "ca.key") }}
   {{- $made := genSignedCertWithKey $client nil nil $days $signer (genPrivateKey "ecdsa") }}

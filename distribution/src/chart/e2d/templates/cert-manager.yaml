@@ -38,7 +38,7 @@ spec:
   commonName: {{ quote . }}
   secretName: {{ $name }}-{{ . }}-tls
   usages: [digital signature, client auth]
-  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
+  privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
   issuerRef: {kind: Issuer, name: {{ quote $name }}}
 {{- end }}
 {{- end }}

@@ -71,6 +71,31 @@
   {{- end -}}
 {{- end -}}
 
+{{- $snapshot := $config.snapshot | default dict -}}
+{{- $cluster := $config.cluster | default dict -}}
+{{- range $section, $values := dict "backup" $v.backup "config.cluster" $cluster "config.snapshot" $snapshot "config.bundle" $config.bundle -}}
+  {{- range $key, $value := $values -}}
+    {{- $millis := regexMatch "(?i)interval|timeout" $key | ternary $value "" | include "e2d.millis" | int64 -}}
+    {{- if and $millis (or (lt $millis 100) (gt $millis (mul 8760 3600000))) -}}
+      {{- $problems = append $problems (printf "%s.%s must be between 100ms and 8760h" $section $key) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- with $snapshot.deltaInterval -}}
+  {{- $limit := toString $v.backup.interval | replace "auto" "1h1ms" | include "e2d.millis" | int64 -}}
+  {{- if ge (include "e2d.millis" . | int64) $limit -}}
+    {{- $problems = append $problems "config.snapshot.deltaInterval must be less than backup.interval, and at most 1h if that is auto" -}}
+  {{- end -}}
+{{- end -}}
+{{- with $cluster.healthCheckTimeout -}}
+  {{- if lt (include "e2d.millis" . | int64) (include "e2d.millis" $cluster.healthCheckInterval | int64) -}}
+    {{- $problems = append $problems "config.cluster.healthCheckTimeout must not be less than config.cluster.healthCheckInterval" -}}
+  {{- end -}}
+{{- end -}}
+{{- if and (eq (toString $snapshot.format) "e2d") (or $snapshot.compressEncrypted (eq (toString $snapshot.compression) "zstd")) -}}
+  {{- $problems = append $problems "config.snapshot.format=e2d allows neither zstd nor compressEncrypted" -}}
+{{- end -}}
+
 {{- with include "e2d.authorityProblem" . }}{{ $problems = append $problems . }}{{ end -}}
 
 {{- with $problems }}{{ print "these values cannot work:\n- " (join "\n- " .) | fail }}{{ end -}}

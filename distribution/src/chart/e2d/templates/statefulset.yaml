@@ -20,7 +20,7 @@ spec:
     matchLabels: {{- include "e2d.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "e2d.texts" (merge (include "e2d.selector" . | fromYaml) .Values.podLabels .Values.commonLabels) | nindent 8 }}
+      labels: {{- include "e2d.texts" (merge (include "e2d.selector" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict)) | nindent 8 }}
       {{- with $annotations }}
       annotations: {{- include "e2d.texts" . | nindent 8 }}
       {{- end }}
