@@ -61,6 +61,8 @@ listen:
 #  serverKey: /etc/e2d/pki/server.key
 #  peerCert: /etc/e2d/pki/peer.crt
 #  peerKey: /etc/e2d/pki/peer.key
+  # With true, etcd also serves clients without TLS.
+#  plainClients: false
   # Only while a cluster that was founded without certificates is changed to TLS.
 #  allowPlaintext: false
 

@@ -253,6 +253,14 @@ public final class Keys {
               "The node adds these names or addresses, such as a load balancer's, to the"
                   + " server certificate that it makes.");
 
+  public static final Key<Boolean> PLAIN_CLIENTS =
+      key("tls.plainClients", "E2D_PLAIN_CLIENTS", Syntax.BOOLEAN)
+          .byDefault("false")
+          .effect(Effect.RESTART)
+          .means(
+              "With `true`, etcd also serves [clients without"
+                  + " TLS](security.md#clients-without-tls). Members and gossip keep it.");
+
   public static final Key<Boolean> ALLOW_PLAINTEXT =
       key("tls.allowPlaintext", "E2D_ALLOW_PLAINTEXT", Syntax.BOOLEAN)
           .byDefault("false")

@@ -96,6 +96,16 @@ class OwnCertificatesTest {
   }
 
   @Test
+  void plainClientsLeaveMembersAndGossipSecured() {
+    Configuration read =
+        Loading.loaded(yaml(""), Map.of("E2D_PLAIN_CLIENTS", "true")).configuration();
+    assertFalse(read.network().client().tls());
+    assertTrue(read.certificates().serverCert().isPresent());
+    assertTrue(read.network().peer().tls());
+    assertEquals(false, read.toPids().get("sh.crit.e2d.gossip").get("plaintext"));
+  }
+
+  @Test
   void allowsPlaintextOnlyWithCertificates() {
     String alone = "apiVersion: e2d.crit.sh/v1beta1\ntls: {allowPlaintext: true}\n";
     assertTrue(

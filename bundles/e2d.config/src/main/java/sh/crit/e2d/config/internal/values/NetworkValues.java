@@ -127,16 +127,18 @@ public final class NetworkValues {
   }
 
   public static Listener client(ValueParser values, Key<?> key) {
-    return values.network().ofEtcd(values.network().client, Keys.SERVER_CERT);
+    NetworkValues network = values.network();
+    boolean tls = network.requiresTls(Keys.SERVER_CERT) && !values.get(Keys.PLAIN_CLIENTS);
+    return network.listener(network.client, network.host, tls);
   }
 
   public static Listener peer(ValueParser values, Key<?> key) {
-    return values.network().ofEtcd(values.network().peer, Keys.PEER_CERT);
+    NetworkValues network = values.network();
+    return network.listener(network.peer, network.host, network.requiresTls(Keys.PEER_CERT));
   }
 
-  private Listener ofEtcd(Address address, Key<Optional<Path>> certificate) {
-    boolean tls = values.get(certificate).isPresent() && !values.get(Keys.ALLOW_PLAINTEXT);
-    return listener(address, host, tls);
+  private boolean requiresTls(Key<Optional<Path>> certificate) {
+    return values.get(certificate).isPresent() && !values.get(Keys.ALLOW_PLAINTEXT);
   }
 
   public static Listener gossip(ValueParser values, Key<?> key) {

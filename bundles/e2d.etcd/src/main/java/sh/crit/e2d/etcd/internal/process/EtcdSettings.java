@@ -182,13 +182,17 @@ record EtcdSettings(
             .filter(ListenUrl::isOpen)
             .map(url -> new HostPort(url.host(), url.port()).toString())
             .collect(Collectors.joining(" and "));
+    String advice =
+        server.present() && listenPeer.https()
+            ? " unless etcd asks for a password: remove tls.plainClients when all clients have certificates"
+            : ": set caCert and caKey, or listen on 127.0.0.1";
     return open.isEmpty()
         ? List.of()
         : List.of(
             "etcd listens without TLS on "
                 + open
-                + ", so whoever reaches that can read and change all data: set caCert and caKey, or"
-                + " listen on 127.0.0.1");
+                + ", so whoever reaches that can read and change all data"
+                + advice);
   }
 
   private static Optional<Path> path(String key, String value) throws E2dException {
