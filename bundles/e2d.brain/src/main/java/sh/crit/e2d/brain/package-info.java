@@ -4,7 +4,7 @@
  * carrying it out.
  */
 @Export
-@Version("2.0.0")
+@Version("2.1.0")
 package sh.crit.e2d.brain;
 
 import org.osgi.annotation.bundle.Export;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.BackupState;
@@ -34,6 +35,7 @@ final class SickCluster {
   ClusterSpec spec = ClusterSpec.of(3, "e2d", Duration.ofMinutes(30), Duration.ofMinutes(5));
   boolean quorum = true;
   boolean hasLearner;
+  IntFunction<String> hosts = id -> "n" + id;
   Decision last;
   private long leader = 2;
   private long term = 1;
@@ -79,7 +81,7 @@ final class SickCluster {
               url(id, 2380),
               url(id, 2379),
               new HostPort("n" + id, 7980),
-              3,
+              spec.requiredClusterSize(),
               "e2d",
               id > 3 ? NodeStatus.WAITING : NodeStatus.RUNNING,
               "",
@@ -97,8 +99,8 @@ final class SickCluster {
     }
   }
 
-  private static String url(int id, int port) {
-    return "http://n" + id + ":" + port;
+  private String url(int id, int port) {
+    return "http://" + hosts.apply(id) + ":" + port;
   }
 
   private List<Member> members() {

@@ -3,6 +3,7 @@ package sh.crit.e2d.brain.internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
@@ -20,6 +21,10 @@ import sh.crit.e2d.brain.Step;
  * size needs for a quorum.
  */
 final class MemberCleanup {
+  /** The peer URL of a StatefulSet's pod: its numbered name, a service and a namespace. */
+  private static final Pattern POD =
+      Pattern.compile("https?://[^.]+-[0-9]\\.[^.]+\\.[^.]+\\.svc[.:].*");
+
   private MemberCleanup() {}
 
   /** The next change. Empty on all other nodes, and when nothing is to be done. */
@@ -147,10 +152,32 @@ final class MemberCleanup {
     if (!undecided.isEmpty()) {
       return Optional.of(builder.wait(NodeStatus.RUNNING, why, undecided));
     }
+    Optional<Member> heir = heirOfSurplusPod(cluster, context.size());
+    if (heir.isPresent()) {
+      return Optional.of(
+          builder.step(NodeStatus.RUNNING, why, new Step.MoveLeader(cluster, heir.get())));
+    }
     return cluster.members().stream()
         .filter(m -> m.id() != cluster.leaderId())
         .max(Comparator.comparing(Member::learner).thenComparing(m -> m.peerUrls().get(0)))
         .map(m -> builder.step(NodeStatus.RUNNING, why, new Step.RemoveMember(cluster, m, false)));
+  }
+
+  /**
+   * A StatefulSet keeps the pods with the lowest numbers. A leader that is not among them hands
+   * over, because it would remove a member that stays in place of its own.
+   */
+  private static Optional<Member> heirOfSurplusPod(ClusterReading cluster, int size) {
+    List<Member> kept =
+        cluster.members().stream()
+            .filter(m -> !m.learner())
+            .sorted(Comparator.comparing(m -> m.peerUrls().get(0)))
+            .limit(size)
+            .toList();
+    return cluster
+        .member(cluster.leaderId())
+        .filter(leader -> !kept.contains(leader) && POD.matcher(leader.peerUrls().get(0)).matches())
+        .map(leader -> kept.get(0));
   }
 
   private static boolean agrees(RuleContext context, NodeInfo node) {

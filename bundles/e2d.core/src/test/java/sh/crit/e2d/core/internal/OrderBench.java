@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.DataDescriptor;
@@ -34,6 +35,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.OrderService;
 import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.order.PodWatch;
 import sh.crit.e2d.core.internal.order.SpaceMaintenance;
 import sh.crit.e2d.core.internal.service.ApplianceService;
 import sh.crit.e2d.core.internal.state.StateStore;
@@ -43,6 +45,7 @@ import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.order.Undeletions;
+import sh.crit.e2d.spi.pods.Orchestrator;
 import sh.crit.e2d.spi.standby.StandbyOrders;
 
 /** Node n1 of a cluster of three, with an engine that never acts by itself. */
@@ -54,6 +57,7 @@ public final class OrderBench {
   public final List<PeerSighting> sightings = new ArrayList<>();
   public NodeState state = NodeState.NEW;
   public DataDescriptor onDisk = DataDescriptor.absent();
+  public String name = "n1";
   public boolean unused;
   public boolean running;
   public boolean securedGossip = true;
@@ -80,6 +84,8 @@ public final class OrderBench {
   public final BenchQuestions questions = new BenchQuestions();
   public final List<String> progress = new ArrayList<>();
 
+  public Optional<Orchestrator> orchestrator = Optional.empty();
+  public final PodWatch pods = new PodWatch(() -> orchestrator, Map::of, scheduler::nanos);
   private final LocalEtcd process = new LocalEtcd();
   private Engine latest;
 
@@ -203,12 +209,12 @@ public final class OrderBench {
 
   /** The service for orders, after the engine has observed everything. */
   public OrderService orders() {
-    return new OrderService(parts(), engine(), scheduler);
+    return new OrderService(parts(), engine(), scheduler, pods);
   }
 
   /** The orders with those that other bundles plan. */
   public OrderService orders(StandbyOrders standby, Undeletions undeletions) {
-    return new OrderService(parts(), engine(), standby, () -> Optional.of(undeletions));
+    return new OrderService(parts(), engine(), standby, () -> Optional.of(undeletions), pods);
   }
 
   /** The reconciler of the configuration, after the engine has observed everything. */
@@ -241,7 +247,7 @@ public final class OrderBench {
   private EngineConfig config() {
     Duration minute = Duration.ofMinutes(1);
     return new EngineConfig(
-        "n1",
+        name,
         "i1",
         "m1",
         Observations.PEER_URL.replaceFirst("^http:", scheme),

@@ -3,58 +3,186 @@ package sh.crit.e2d.cloud.kubernetes.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
+import com.google.gson.annotations.SerializedName;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 import sh.crit.e2d.spi.http.HttpApi;
+import sh.crit.e2d.spi.http.Reply;
 
 /**
  * The API server as a pod reaches it. The files of the service account are read for each request,
  * because the kubelet replaces them.
  */
 final class KubernetesApi implements AutoCloseable {
-  static final String OPERATION = "discovery.kubernetes";
+  static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+  static final String CORE = "/api/v1";
 
+  private static final String OPERATION = "discovery.kubernetes";
   private static final String HOST = "KUBERNETES_SERVICE_HOST";
-  private static final String REMEDY =
-      "bind the pod's service account to a role that may list pods and get the service";
+  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
   private static final Gson GSON = new Gson();
 
   private final HttpApi http = new HttpApi(OPERATION);
   private final Map<String, String> environment;
   private final Path account;
+  private final String remedy;
 
   private record Refused(String message) {}
 
-  KubernetesApi(Map<String, String> environment, Path account) {
+  record Page(Continued metadata, List<Pod> items) {
+    Page {
+      Objects.requireNonNull(metadata);
+      items = List.copyOf(items);
+    }
+  }
+
+  record Continued(@SerializedName("continue") String next) {}
+
+  record Pod(Metadata metadata, PodSpec spec, PodStatus status) {
+    Pod {
+      Objects.requireNonNull(metadata);
+      Objects.requireNonNull(spec);
+      Objects.requireNonNull(status);
+    }
+  }
+
+  record Metadata(
+      String name,
+      String uid,
+      long generation,
+      Map<String, String> labels,
+      String deletionTimestamp) {
+    Metadata {
+      labels = Objects.requireNonNullElse(labels, Map.of());
+    }
+  }
+
+  record PodSpec(String hostname, String subdomain) {}
+
+  record PodStatus(
+      String phase,
+      @SerializedName("podIP") String address,
+      List<PodCondition> conditions,
+      List<ContainerStatus> containerStatuses) {
+    PodStatus {
+      conditions = Objects.requireNonNullElse(conditions, List.of());
+      containerStatuses = Objects.requireNonNullElse(containerStatuses, List.of());
+    }
+
+    boolean isReady() {
+      return conditions.contains(new PodCondition("Ready", "True"));
+    }
+
+    boolean isRunning() {
+      return "Running".equals(phase)
+          && containerStatuses.stream()
+              .allMatch(c -> c.state() != null && c.state().containsKey("running"));
+    }
+  }
+
+  record ContainerStatus(Map<String, Object> state) {}
+
+  record PodCondition(String type, String status) {}
+
+  /** The rights are those that the caller needs, for the message of a denial. */
+  KubernetesApi(Map<String, String> environment, Path account, String rights) {
     this.environment = Map.copyOf(environment);
     this.account = account;
+    this.remedy = "bind the pod's service account to a role that may " + rights;
   }
 
-  /** The namespace of this pod. */
+  static PeerSearch search(Query query) {
+    return new PeerSearch(query, OPERATION, "Kubernetes");
+  }
+
+  /** A match that names an object. */
+  static Optional<String> name(PeerSearch search, String key) throws E2dException {
+    Optional<String> name = search.match(key);
+    if (name.isPresent() && !NAME.matcher(name.get()).matches()) {
+      throw search.wrong(key, "must be the name alone, of small letters, digits and hyphens");
+    }
+    return name;
+  }
+
+  static String selector(Map<String, String> labels) {
+    return labels.entrySet().stream()
+        .map(label -> label.getKey() + "=" + label.getValue())
+        .collect(Collectors.joining(","));
+  }
+
+  /** The configured namespace, or else that of this pod. */
   String namespace(PeerSearch search) throws E2dException {
-    return read("namespace", search);
+    Optional<String> given = name(search, "namespace");
+    return given.isPresent() ? given.get() : read("namespace", search);
   }
 
-  /** Reads something of a namespace; {@code path} begins with a slash. */
-  <T> T get(String namespace, String path, Class<T> type, PeerSearch search) throws E2dException {
-    String url = server(search) + "/api/v1/namespaces/" + HttpApi.encoded(namespace) + path;
+  List<Pod> pods(String selector, PeerSearch search) throws E2dException {
+    String first = "/pods?limit=100&labelSelector=" + HttpApi.encoded(selector);
+    List<Pod> pods = new ArrayList<>();
+    // All pages are of one moment; the server answers 410 if it no longer has that.
+    String next = "";
+    do {
+      String path = first + (next.isEmpty() ? "" : "&continue=" + HttpApi.encoded(next));
+      Page page = get(CORE, path, Page.class, search);
+      pods.addAll(page.items());
+      next = Objects.requireNonNullElse(page.metadata().next(), "");
+    } while (!next.isEmpty());
+    return pods;
+  }
+
+  /** Reads something of the namespace; {@code group} and {@code path} begin with a slash. */
+  <T> T get(String group, String path, Class<T> type, PeerSearch search) throws E2dException {
+    Reply reply = http.ask(request(group, path, search).build(), search.left());
+    return search.read(reply, body -> GSON.fromJson(body, type), KubernetesApi::reason, remedy);
+  }
+
+  /** Posts an object of the core group. The purpose follows "refuses" in a message. */
+  void create(String path, Map<String, ?> object, String purpose, PeerSearch search)
+      throws E2dException {
     HttpRequest request =
-        HttpApi.authorized(url, account.resolve("token").toString(), read("token", search))
-            .header("Accept", "application/json")
+        request(CORE, path, search)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(object)))
             .build();
+    Reply reply = http.ask(request, search.left());
+    // A pod with two disruption budgets gets a 500, which is as certain as any other refusal.
+    if (!reply.ok()) {
+      String why = reply.read(KubernetesApi::reason).map(Reply::line).orElse("no reason");
+      String said = "refuses " + purpose + " (" + reply.status() + ", " + why + ")";
+      throw switch (reply.status()) {
+        case 401, 403 -> search.failure(ErrorCode.BAD_CONFIGURATION, said + "; " + remedy);
+        case 502, 503, 504 -> search.failure(ErrorCode.UNREACHABLE, said);
+        default -> search.failure(ErrorCode.REFUSED_FOR_NOW, said);
+      };
+    }
+  }
+
+  private static String reason(String body) {
+    return GSON.fromJson(body, Refused.class).message();
+  }
+
+  private HttpRequest.Builder request(String group, String path, PeerSearch search)
+      throws E2dException {
+    String namespace = HttpApi.encoded(namespace(search));
+    String url = server(search) + group + "/namespaces/" + namespace + path;
+    String token = read("token", search);
     http.trust(account.resolve("ca.crt"));
-    return search.read(
-        http.ask(request, search.left()),
-        body -> GSON.fromJson(body, type),
-        body -> GSON.fromJson(body, Refused.class).message(),
-        REMEDY);
+    return HttpApi.authorized(url, account.resolve("token").toString(), token)
+        .header("Accept", "application/json");
   }
 
   private String server(PeerSearch search) throws E2dException {

@@ -42,18 +42,25 @@ public final class OrderService {
   private final SpaceMaintenance space;
   private final Optional<StandbyOrders> standby;
   private final UndeleteOrder undelete;
+  private final PodUpdates updates;
 
   public OrderService(
       EngineParts parts,
       Engine engine,
       StandbyOrders standby,
-      Supplier<Optional<Undeletions>> undeletions) {
-    this(parts, engine, OrderWait.REAL, Optional.of(standby), undeletions);
+      Supplier<Optional<Undeletions>> undeletions,
+      PodWatch pods) {
+    this(parts, engine, OrderWait.REAL, Optional.of(standby), undeletions, pods);
   }
 
   /** With another way to wait and without standbys, for simulators. */
   public OrderService(EngineParts parts, Engine engine, OrderWait wait) {
-    this(parts, engine, wait, Optional.empty(), Optional::empty);
+    this(parts, engine, wait, PodWatch.none());
+  }
+
+  /** The same for a node that may be a pod. */
+  public OrderService(EngineParts parts, Engine engine, OrderWait wait, PodWatch pods) {
+    this(parts, engine, wait, Optional.empty(), Optional::empty, pods);
   }
 
   private OrderService(
@@ -61,14 +68,16 @@ public final class OrderService {
       Engine engine,
       OrderWait wait,
       Optional<StandbyOrders> standby,
-      Supplier<Optional<Undeletions>> undeletions) {
+      Supplier<Optional<Undeletions>> undeletions,
+      PodWatch pods) {
     this.standby = standby;
     NodeControl control = new NodeControl(parts, engine, wait);
     this.log = new OrderLog(parts.scheduler()::wallClock);
     this.backup = new PreOrderBackup(parts.preChangeBackup(), control);
     this.node = new NodeOrders(control);
     this.members = new MemberOrders(control);
-    this.turn = new RestartTurn(control, parts.questions());
+    this.turn = new RestartTurn(control, parts.questions(), pods);
+    this.updates = new PodUpdates(parts, control, turn, pods);
     RollingChange rolling = new RollingChange(parts, control, turn);
     this.etcd = new EtcdOrders(parts, control, rolling);
     OnlineDefragmentation online = new OnlineDefragmentation(control, rolling, turn);
@@ -85,10 +94,16 @@ public final class OrderService {
     return space;
   }
 
+  /** What replaces outdated pods. It takes turns with the orders too. */
+  public PodUpdates updates() {
+    return updates;
+  }
+
   /** Ends a defragmentation, so that the node can stop soon, and answers other nodes no more. */
   public void close() {
     defrag.close();
     turn.close();
+    updates.close();
     defragmentation.close();
   }
 

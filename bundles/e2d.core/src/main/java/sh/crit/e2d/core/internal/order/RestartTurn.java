@@ -2,6 +2,7 @@ package sh.crit.e2d.core.internal.order;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -23,11 +24,13 @@ final class RestartTurn implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final NodeControl control;
+  private final PodWatch pods;
   private final AtomicBoolean taken = new AtomicBoolean();
   private final Gossip.Subscription answering;
   private volatile boolean closed;
 
-  RestartTurn(NodeControl control, Questions questions) {
+  RestartTurn(NodeControl control, Questions questions, PodWatch pods) {
+    this.pods = pods;
     this.control = control;
     this.answering = questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> taken.toString());
   }
@@ -61,6 +64,11 @@ final class RestartTurn implements AutoCloseable {
           throw refused(node.name() + " may be restarting its etcd, and " + reply.text());
         }
       }
+    }
+    // This comes last, because a node gives up its turn only after it has evicted a pod.
+    Optional<String> threat = pods.threatTo(others);
+    if (threat.isPresent()) {
+      throw refused(threat.get());
     }
   }
 

@@ -6,6 +6,7 @@ import static sh.crit.e2d.spi.notice.Loop.LASTING;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -23,6 +24,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.ThreadScheduler;
 import sh.crit.e2d.core.internal.order.OrderService;
+import sh.crit.e2d.core.internal.order.PodWatch;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
 import sh.crit.e2d.core.internal.restore.StoreRestorer;
 import sh.crit.e2d.core.internal.service.ApplianceService;
@@ -44,6 +46,7 @@ final class CoreAssembly implements AutoCloseable {
   private final LostFiles lost;
   private final StoreRestorer restorer;
   private final Engine engine;
+  private final PodWatch pods;
   private final OrderService orders;
   private final ApplianceService appliance;
   private volatile CoreConfig config;
@@ -67,7 +70,8 @@ final class CoreAssembly implements AutoCloseable {
     selectDiscovery();
     EngineParts parts = engineParts(store);
     engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
-    orders = new OrderService(parts, engine, standby, services.undeletions());
+    pods = new PodWatch(services.orchestrator(), this::matches, scheduler::nanos);
+    orders = new OrderService(parts, engine, standby, services.undeletions(), pods);
     appliance =
         new ApplianceService(
             parts,
@@ -126,6 +130,8 @@ final class CoreAssembly implements AutoCloseable {
         appliance::followConfiguration);
     scheduler.repeat(
         "the care of space", Duration.ofSeconds(15), LASTING, appliance::lookAfterSpace);
+    scheduler.repeat(
+        "the update of pods", Duration.ofSeconds(2), LASTING, orders.updates()::follow);
   }
 
   /** Passes a changed configuration to the running parts. */
@@ -139,10 +145,11 @@ final class CoreAssembly implements AutoCloseable {
   }
 
   private void selectDiscovery() {
-    providers.select(
-        config.discoveryType(),
-        ProviderDiscovery.matches(config.discoveryMatches()),
-        EngineConfig.gossip(config).port());
+    providers.select(config.discoveryType(), matches(), EngineConfig.gossip(config).port());
+  }
+
+  private Map<String, String> matches() {
+    return ProviderDiscovery.matches(config.discoveryMatches());
   }
 
   /** Addresses of this node and of all nodes heard. */
@@ -162,6 +169,7 @@ final class CoreAssembly implements AutoCloseable {
             Loop.problems().stream(),
             lost.warnings().stream(),
             providers.warnings().stream(),
+            pods.warnings().stream(),
             standby.view().map(StandbyView::problem).filter(line -> !line.isEmpty()).stream(),
             services.warnings().get().stream().flatMap(source -> source.warnings().stream()))
         .flatMap(each -> each)

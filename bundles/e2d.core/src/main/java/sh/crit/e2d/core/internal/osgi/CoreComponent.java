@@ -44,6 +44,7 @@ import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.order.Undeletions;
+import sh.crit.e2d.spi.pods.Orchestrator;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.standby.Standbys;
 import sh.crit.e2d.spi.vitals.VitalsSource;
@@ -86,6 +87,11 @@ public final class CoreComponent implements Appliance {
       policyOption = ReferencePolicyOption.GREEDY)
   private volatile Undeletions undeletions;
 
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  private volatile Orchestrator orchestrator;
+
   /** Starts the engine. */
   @Activate
   public CoreComponent(
@@ -114,6 +120,7 @@ public final class CoreComponent implements Appliance {
             () -> Optional.ofNullable(snapshots),
             () -> Optional.ofNullable(certificates),
             () -> Optional.ofNullable(undeletions),
+            () -> Optional.ofNullable(orchestrator),
             () -> warnings,
             () -> Optional.ofNullable(vitals).map(VitalsSource::vitals).orElse(Vitals.NONE));
     core = new CoreAssembly(services, config);

@@ -16,6 +16,7 @@ import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.order.Undeletions;
+import sh.crit.e2d.spi.pods.Orchestrator;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.standby.Standbys;
 import sh.crit.e2d.spi.vitals.VitalsSource;
@@ -40,6 +41,7 @@ record CoreServices(
     Supplier<Optional<Snapshots>> snapshots,
     Supplier<Optional<NodeCertificates>> certificates,
     Supplier<Optional<Undeletions>> undeletions,
+    Supplier<Optional<Orchestrator>> orchestrator,
     Supplier<List<WarningSource>> warnings,
     VitalsSource vitals) {
 

@@ -102,7 +102,8 @@ public final class ApplianceService implements Appliance {
             () -> Stream.concat(space.warnings().stream(), warnings.get().stream()).toList(),
             backups,
             certificates,
-            reconciler);
+            reconciler,
+            orders.updates());
     this.health = new HealthReport(parts, () -> engine.config().clientUrl(), lostFiles, backups);
     this.discovery = discovery;
     this.snapshots = snapshots;
@@ -252,7 +253,7 @@ public final class ApplianceService implements Appliance {
         next.situation().number(),
         next.step().map(Step::describe).orElse(""),
         next.reason(),
-        Stream.of(next.waitingFor(), reconciler.waiting(), space.plan())
+        Stream.of(next.waitingFor(), reconciler.waiting(), orders.updates().waiting(), space.plan())
             .flatMap(List::stream)
             .toList(),
         next.refused(),
@@ -319,6 +320,7 @@ public final class ApplianceService implements Appliance {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    orders.updates().beforeStop();
     parts.process().stop(STOP_TIMEOUT);
   }
 }

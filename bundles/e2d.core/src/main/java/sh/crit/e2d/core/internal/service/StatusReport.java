@@ -25,6 +25,7 @@ import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
+import sh.crit.e2d.core.internal.order.PodUpdates;
 import sh.crit.e2d.spi.gossip.Gossip;
 
 /** Builds the one-screen status from the engine's last observation. */
@@ -35,6 +36,7 @@ final class StatusReport {
   private final BackupReport backups;
   private final Supplier<List<CertificateView>> certificates;
   private final ConfigReconciler reconciler;
+  private final PodUpdates updates;
 
   StatusReport(
       EngineParts parts,
@@ -42,7 +44,9 @@ final class StatusReport {
       Supplier<List<String>> notices,
       BackupReport backups,
       Supplier<List<CertificateView>> certificates,
-      ConfigReconciler reconciler) {
+      ConfigReconciler reconciler,
+      PodUpdates updates) {
+    this.updates = updates;
     this.reconciler = reconciler;
     this.parts = parts;
     this.engine = engine;
@@ -73,6 +77,7 @@ final class StatusReport {
     Decision decision = snapshot.decision();
     List<String> waitingFor = new ArrayList<>(decision.waitingFor());
     waitingFor.addAll(reconciler.waiting());
+    waitingFor.addAll(updates.waiting());
     AdminStates adminStates = adminStates(snapshot);
     return new StatusView(
         snapshot.seen().self().name(),

@@ -1,0 +1,247 @@
+package sh.crit.e2d.brain;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.PodSet;
+import sh.crit.e2d.api.model.PodSet.Pod;
+
+/**
+ * Decides how the cluster follows its StatefulSet: which outdated pod is replaced next, and which
+ * member is removed because the set has shrunk. Every node decides by the same rules, so that an
+ * update does not depend on a node that it has broken.
+ *
+ * @param self the name of the node that decides
+ * @param stopping whether that node is shutting down, and so will not join again
+ * @param unchanged for how long each pod has been seen as it is now
+ * @param cluster empty without a quorum
+ * @param nodes the nodes that are heard, including this one, by their names
+ * @param answering the names of the members whose etcd answers, with or without a quorum
+ * @param serving those of them that answer a read through the quorum, so that they have caught up
+ * @param paused the nodes that were paused when they were last heard
+ */
+public record Rollout(
+    String self,
+    boolean stopping,
+    PodSet set,
+    Map<Pod, Duration> unchanged,
+    Optional<ClusterReading> cluster,
+    Map<String, Peer> nodes,
+    Set<String> answering,
+    Set<String> serving,
+    List<String> paused) {
+
+  /** Lets a Service take up a new pod, and exposes one that fails right after its start. */
+  private static final Duration SETTLING = Duration.ofSeconds(10);
+
+  /** For a node that runs but does not serve, because it may be starting or catching up. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /**
+   * What a node says.
+   *
+   * @param restoring whether it takes part in a restore
+   * @param unreached the members that it does not reach by their names
+   */
+  public record Peer(boolean etcdRunning, boolean restoring, List<String> unreached) {}
+
+  /** What is to be done. */
+  public sealed interface Move {}
+
+  /** Nothing can be done yet, for the reason in this line. */
+  public record Defer(String line) implements Move {}
+
+  /** Evicts a pod, which Kubernetes then makes anew. */
+  public record Replace(Pod pod) implements Move {}
+
+  /** Removes the member of a pod that is not wanted any more. */
+  public record Retire(Member member) implements Move {}
+
+  /** The next move; empty if the cluster is as the set wants it. */
+  public Optional<Move> next() {
+    List<Member> surplus = members().filter(m -> set.isSurplus(podOf(m))).toList();
+    if (surplus.isEmpty()) {
+      return update();
+    }
+    Move shrinking = shrink(surplus);
+    // A broken pod may be what the removal waits for.
+    return shrinking instanceof Defer
+        ? update().filter(Replace.class::isInstance).or(() -> Optional.of(shrinking))
+        : Optional.of(shrinking);
+  }
+
+  /** The name of a member's pod. One that never started has it only in its peer URL. */
+  public static String podOf(Member member) {
+    return member.name().isEmpty()
+        ? member.peerUrls().get(0).replaceFirst("^[a-z]+://([^.:]*).*", "$1")
+        : member.name();
+  }
+
+  /** The voters that serve, and whose pods are wanted. */
+  public List<Member> staying() {
+    return voters().filter(m -> !set.isSurplus(podOf(m)) && serving.contains(podOf(m))).toList();
+  }
+
+  /**
+   * Members that are down go first, so no removal leaves a smaller share of working voters than the
+   * last one does. A member that serves is left to its own node, which would otherwise join again.
+   */
+  private Move shrink(List<Member> surplus) {
+    String removal =
+        "the removal of " + String.join(", ", surplus.stream().map(Rollout::podOf).toList()) + ": ";
+    if (paused.contains(self)) {
+      return new Defer(removal + "this node is paused; e2d resume lets it go on");
+    }
+    long remaining = voters().filter(m -> !surplus.contains(m)).count();
+    if (staying().size() < ClusterSpec.quorum(remaining)) {
+      return new Defer(removal + "too few of the remaining members serve for a quorum");
+    }
+    return Stream.concat(
+            surplus.stream().filter(m -> !serving.contains(podOf(m)) && !leads(podOf(m))),
+            surplus.stream().filter(m -> stopping && podOf(m).equals(self)))
+        .findFirst()
+        .<Move>map(Retire::new)
+        .orElse(new Defer(removal + "each leaves when its pod stops"));
+  }
+
+  /** Broken pods come first and the leader last; otherwise the highest number begins. */
+  private Optional<Move> update() {
+    List<Pod> outdated =
+        wantedPods()
+            .filter(pod -> pod.outdated() && !pod.terminating() && !stopping)
+            .sorted(
+                Comparator.comparing((Pod pod) -> !isDown(pod))
+                    .thenComparing(Pod::ready)
+                    .thenComparing(pod -> leads(pod.name()))
+                    .thenComparing(Pod::name, Comparator.reverseOrder()))
+            .toList();
+    return outdated.stream()
+        .filter(pod -> pod.equals(outdated.get(0)) || isDown(pod))
+        .filter(pod -> obstacle(pod).isEmpty())
+        .findFirst()
+        .<Move>map(Replace::new)
+        .or(() -> outdated.stream().findFirst().map(this::defer));
+  }
+
+  private Move defer(Pod pod) {
+    return new Defer("the update of pod " + pod.name() + ": " + obstacle(pod).orElseThrow());
+  }
+
+  /** Whether stopping this pod takes nothing from a quorum, or from the chance to regain one. */
+  private boolean isDown(Pod pod) {
+    // If a node is not heard, it may be this one that is cut off.
+    boolean runs =
+        nodes.containsKey(pod.name()) ? nodes.get(pod.name()).etcdRunning() : pod.running();
+    return !pod.ready()
+        && (cluster.isPresent()
+            ? !serving.contains(pod.name()) && !leads(pod.name())
+            : !runs && !answering.contains(pod.name()));
+  }
+
+  private Optional<String> obstacle(Pod pod) {
+    Optional<String> pausing = set.wanted().stream().filter(paused::contains).findFirst();
+    if (pausing.isPresent()) {
+      return Optional.of(pausing.get() + " is paused; e2d resume there lets the update go on");
+    }
+    if (nodes.values().stream().anyMatch(Peer::restoring)) {
+      return Optional.of("a restore is in progress");
+    }
+    if (cluster.isPresent() ? !serving.contains(self) : wantedPods().anyMatch(Pod::ready)) {
+      return Optional.of("this node's member does not serve, so the other nodes decide");
+    }
+    return (isDown(pod) ? whileItMayRecover(pod) : whileNeeded(pod)).or(this::whileUnproven);
+  }
+
+  private Optional<String> whileItMayRecover(Pod pod) {
+    Duration time = nodes.containsKey(pod.name()) ? PATIENCE : SETTLING;
+    return hasLasted(pod, time)
+        ? Optional.empty()
+        : Optional.of("it is not ready, and has " + time.toSeconds() + " s to recover");
+  }
+
+  /** A template gets a second pod only when it has worked in one. */
+  private Optional<String> whileUnproven() {
+    boolean proven =
+        wantedPods()
+            .filter(pod -> !pod.outdated())
+            .anyMatch(pod -> cluster.isPresent() ? pod.ready() : nodes.containsKey(pod.name()));
+    return set.wanted().stream()
+        .filter(name -> set.pod(name).filter(p -> p.outdated() && !p.terminating()).isEmpty())
+        .findFirst()
+        .filter(name -> !proven)
+        .map(name -> "the new pod " + name + " does not work yet");
+  }
+
+  private Optional<String> whileNeeded(Pod pod) {
+    if (cluster.isEmpty()) {
+      return Optional.of("the cluster has no quorum");
+    }
+    return Stream.concat(set.wanted().stream(), members().map(Rollout::podOf))
+        .filter(name -> !name.equals(pod.name()))
+        .distinct()
+        .flatMap(name -> flaw(name, pod).map(flaw -> name + " " + flaw).stream())
+        .findFirst()
+        .or(
+            () ->
+                Optional.of("one of two voters is no quorum").filter(any -> voters().count() == 2));
+  }
+
+  /** Why the cluster cannot rely on the named node while the pod is away. */
+  private Optional<String> flaw(String name, Pod away) {
+    Optional<Pod> pod = set.pod(name);
+    if (pod.isEmpty() || pod.get().terminating() || set.isSurplus(name)) {
+      return Optional.of(pod.isEmpty() ? "has no pod" : "is terminating");
+    }
+    if (voters().noneMatch(m -> podOf(m).equals(name))) {
+      return Optional.of("is not a voter yet");
+    }
+    if (!serving.contains(name)) {
+      return Optional.of(answering.contains(name) ? "is catching up" : "does not answer");
+    }
+    // Pods that serve but fail a wrong probe must not wait for each other.
+    if (!pod.get().ready() && away.ready()) {
+      return Optional.of("is not ready");
+    }
+    if (!nodes.containsKey(name)) {
+      return Optional.of("has an e2d that does not answer");
+    }
+    return nodes.get(name).unreached().stream()
+        .filter(other -> !other.equals(away.name()))
+        .findFirst()
+        .map(other -> "does not reach " + other + ", whose former address may still be in DNS")
+        .or(
+            () ->
+                Optional.of("must stay as it is for " + SETTLING.toSeconds() + " s")
+                    .filter(any -> !hasLasted(pod.get(), SETTLING)));
+  }
+
+  private boolean hasLasted(Pod pod, Duration time) {
+    return unchanged.getOrDefault(pod, Duration.ZERO).compareTo(time) >= 0;
+  }
+
+  /** Whether the member of this pod is the leader. */
+  public boolean leads(String pod) {
+    return cluster
+        .flatMap(c -> c.member(c.leaderId()))
+        .filter(m -> podOf(m).equals(pod))
+        .isPresent();
+  }
+
+  private Stream<Pod> wantedPods() {
+    return set.wanted().stream().flatMap(name -> set.pod(name).stream());
+  }
+
+  private Stream<Member> members() {
+    return cluster.stream().flatMap(c -> c.members().stream());
+  }
+
+  private Stream<Member> voters() {
+    return members().filter(m -> !m.learner());
+  }
+}

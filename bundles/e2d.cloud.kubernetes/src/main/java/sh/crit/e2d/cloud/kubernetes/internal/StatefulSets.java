@@ -1,0 +1,128 @@
+package sh.crit.e2d.cloud.kubernetes.internal;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.PodSet;
+import sh.crit.e2d.cloud.kubernetes.internal.KubernetesApi.Metadata;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+import sh.crit.e2d.spi.discovery.PeerSearch;
+import sh.crit.e2d.spi.pods.Orchestrator;
+
+/** The StatefulSet that the match {@code statefulSet} names, and the eviction of its pods. */
+@Component
+public final class StatefulSets implements Orchestrator {
+  private static final String MATCH = "statefulSet";
+  private static final String RIGHTS = "list pods, get the StatefulSet and create pods/eviction";
+
+  private final KubernetesApi api;
+
+  record StatefulSet(Metadata metadata, SetSpec spec, SetStatus status) {
+    StatefulSet {
+      Objects.requireNonNull(metadata);
+      Objects.requireNonNull(spec);
+      Objects.requireNonNull(status);
+    }
+  }
+
+  record SetSpec(Integer replicas, Selector selector, Strategy updateStrategy, Ordinals ordinals) {
+    SetSpec {
+      Objects.requireNonNull(replicas);
+      Objects.requireNonNull(selector);
+      Objects.requireNonNull(updateStrategy);
+    }
+  }
+
+  record Selector(Map<String, String> matchLabels) {
+    Selector {
+      matchLabels = Objects.requireNonNullElse(matchLabels, Map.of());
+    }
+  }
+
+  record Strategy(String type) {}
+
+  record Ordinals(int start) {}
+
+  record SetStatus(long observedGeneration, String updateRevision) {}
+
+  /** With the service account of the pod. */
+  @Activate
+  public StatefulSets() {
+    this(System.getenv(), KubernetesApi.ACCOUNT);
+  }
+
+  StatefulSets(Map<String, String> environment, Path account) {
+    this.api = new KubernetesApi(environment, account, RIGHTS);
+  }
+
+  @Deactivate
+  void stop() {
+    api.close();
+  }
+
+  @Override
+  public Optional<PodSet> read(Query query) throws E2dException {
+    PeerSearch search = KubernetesApi.search(query);
+    Optional<String> name = KubernetesApi.name(search, MATCH);
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    StatefulSet set =
+        api.get("/apis/apps/v1", "/statefulsets/" + name.get(), StatefulSet.class, search);
+    if (set.metadata().deletionTimestamp() != null) {
+      return Optional.empty();
+    }
+    if (set.spec().ordinals() != null && set.spec().ordinals().start() != 0) {
+      throw search.wrong(MATCH, "the pods of " + name.get() + " must be numbered from 0");
+    }
+    List<PodSet.Pod> pods =
+        api.pods(KubernetesApi.selector(set.spec().selector().matchLabels()), search).stream()
+            .filter(pod -> pod.metadata().name().matches(name.get() + "-[0-9]+"))
+            .map(
+                pod ->
+                    new PodSet.Pod(
+                        pod.metadata().name(),
+                        pod.metadata().uid(),
+                        isOutdated(pod.metadata(), set),
+                        pod.status().isRunning(),
+                        pod.status().isReady(),
+                        pod.metadata().deletionTimestamp() != null))
+            .toList();
+    return Optional.of(new PodSet(name.get(), set.spec().replicas(), pods));
+  }
+
+  /**
+   * With another strategy, the controller replaces the pods. Until it has seen the latest change,
+   * the revision in the status may be one that was just taken back.
+   */
+  private static boolean isOutdated(Metadata pod, StatefulSet set) {
+    String wanted = set.status().updateRevision();
+    return "OnDelete".equals(set.spec().updateStrategy().type())
+        && set.status().observedGeneration() == set.metadata().generation()
+        && wanted != null
+        && !wanted.equals(pod.labels().get("controller-revision-hash"));
+  }
+
+  @Override
+  public void evict(Query query, PodSet.Pod pod) throws E2dException {
+    api.create(
+        "/pods/" + pod.name() + "/eviction",
+        Map.of(
+            "apiVersion",
+            "policy/v1",
+            "kind",
+            "Eviction",
+            "metadata",
+            Map.of("name", pod.name()),
+            "deleteOptions",
+            Map.of("preconditions", Map.of("uid", pod.uid()))),
+        "to evict " + pod.name(),
+        KubernetesApi.search(query));
+  }
+}
