@@ -98,4 +98,6 @@
 
 {{- with include "e2d.authorityProblem" . }}{{ $problems = append $problems . }}{{ end -}}
 
+{{- with include "e2d.sizeProblem" . }}{{ $problems = append $problems . }}{{ end -}}
+
 {{- with $problems }}{{ print "these values cannot work:\n- " (join "\n- " .) | fail }}{{ end -}}

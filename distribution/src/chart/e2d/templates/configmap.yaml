@@ -8,7 +8,7 @@ as a secret, is set in the pod's environment instead.
       "cluster" (dict "size" .Values.size)
       "listen" (dict "web" "0.0.0.0:7981") -}}
 {{- if not (.Values.config).discovery -}}
-  {{- $_ := set $config "discovery" (dict "type" "kubernetes/pods" "matches" (dict "service" (include "e2d.peers" .))) -}}
+  {{- $_ := set $config "discovery" (dict "type" "kubernetes/pods" "matches" (dict "service" (include "e2d.peers" .) "statefulSet" (include "e2d.name" .))) -}}
 {{- end -}}
 {{- if .Values.tls.enabled -}}
   {{- $_ := set $config "tls" (dict "caCert" "/etc/e2d/pki/ca.crt" "caKey" "/etc/e2d/pki/ca.key") -}}

@@ -3,5 +3,7 @@ kind: PodDisruptionBudget
 {{ include "e2d.metadata" (list . (include "e2d.name" .)) }}
 spec:
   maxUnavailable: 1
+  # Otherwise two broken pods would keep each other from being replaced.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "e2d.selector" . | nindent 6 }}

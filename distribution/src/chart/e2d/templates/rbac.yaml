@@ -14,6 +14,16 @@ kind: Role
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [list]}
   - {apiGroups: [""], resources: [services], resourceNames: [{{ include "e2d.peers" . }}], verbs: [get]}
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ quote $name }}], verbs: [get]}
+  {{- if gt (int .Values.size) 1 }}
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    resourceNames:
+      {{- range until (int .Values.size) }}
+      - {{ $name }}-{{ . }}
+      {{- end }}
+    verbs: [create]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

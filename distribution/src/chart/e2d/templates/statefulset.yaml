@@ -14,8 +14,14 @@ spec:
   serviceName: {{ include "e2d.peers" . }}
   # No pod is ready without the others.
   podManagementPolicy: Parallel
+  {{- if eq (int .Values.size) 1 }}
+  # If an update breaks the only pod, no node is left to replace it.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  {{- else }}
   # Kubernetes would stop a healthy pod while another is down, so the nodes replace outdated pods themselves.
-  updateStrategy: {type: OnDelete}
+  # The null removes a default that an existing set may have.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  {{- end }}
   selector:
     matchLabels: {{- include "e2d.selector" . | nindent 6 }}
   template:
