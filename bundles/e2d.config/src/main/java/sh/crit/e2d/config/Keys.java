@@ -261,6 +261,13 @@ public final class Keys {
               "With `true`, etcd also serves [clients without"
                   + " TLS](security.md#clients-without-tls). Members and gossip keep it.");
 
+  public static final Key<Map<String, String>> CLIENTS =
+      key("tls.clients", "E2D_CLIENTS", new Syntax<>(PAIRS, CertificateValues::clients))
+          .property("clients", Pid.CERTIFICATES)
+          .means(
+              "The node makes these [certificates for clients](security.md#clients-on-a-node) and"
+                  + " keeps them renewed. Each entry is a common name with the certificate's file.");
+
   public static final Key<Boolean> ALLOW_PLAINTEXT =
       key("tls.allowPlaintext", "E2D_ALLOW_PLAINTEXT", Syntax.BOOLEAN)
           .byDefault("false")

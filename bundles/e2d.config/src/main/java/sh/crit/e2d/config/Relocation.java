@@ -215,6 +215,11 @@ public final class Relocation {
   }
 
   private void certificates(Draft draft, List<String> notes) {
+    if (old.has(Keys.CLIENTS)) {
+      draft.remove(Keys.CLIENTS);
+      notes.add(
+          "tls.clients is left out, because it names files of the former machine; set it again for the clients on this one");
+    }
     if (PAIRS.stream().noneMatch(old::has)) {
       return;
     }

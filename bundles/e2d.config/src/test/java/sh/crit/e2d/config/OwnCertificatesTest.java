@@ -131,6 +131,41 @@ class OwnCertificatesTest {
   }
 
   @Test
+  void takesClientsWhoseCertificatesItKeeps() {
+    Map<String, String> clients = Map.of("E2D_CLIENTS", "007=/pki/a.crt,system:api=/pki/b.pem");
+    Object given =
+        Loading.loaded(yaml(""), clients)
+            .configuration()
+            .toPids()
+            .get("sh.crit.e2d.certificates")
+            .get("clients");
+
+    assertEquals(List.of("007=/pki/a.crt", "system:api=/pki/b.pem"), List.of((Object[]) given));
+    assertTrue(
+        Loading.problems(yaml("certLife: 0\n"), clients)
+            .toString()
+            .contains("needs a node that issues"));
+    Map.of(
+            "a/b=/a.crt",
+            "is not a name",
+            "e2d-server=/a.crt",
+            "the nodes log in",
+            "a=/pki",
+            "ends in .crt",
+            "a=a.crt",
+            "is relative",
+            "a=/a.crt,b=/a.pem",
+            "another certificate",
+            "a=" + dataDir + "/e2d/pki/peer.crt",
+            "another certificate")
+        .forEach(
+            (wrong, words) -> {
+              String problems = Loading.problems(yaml(""), Map.of("E2D_CLIENTS", wrong)).toString();
+              assertTrue(problems.contains(words), wrong + problems);
+            });
+  }
+
+  @Test
   void refusesALifeThatIsTooShort() {
     assertTrue(
         Loading.problems(yaml("certLife: 30s\n"), Map.of())

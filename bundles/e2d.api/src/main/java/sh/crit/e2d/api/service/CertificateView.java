@@ -3,7 +3,8 @@ package sh.crit.e2d.api.service;
 /**
  * A certificate that the node uses.
  *
- * @param use {@code ca}, {@code server} or {@code peer}
+ * @param use {@code ca}, {@code server}, {@code peer}, or {@code client NAME} for one that the node
+ *     keeps renewed for a client
  * @param file its file
  * @param subject its subject, empty if it cannot be read
  * @param notAfter when it expires, ISO-8601 in UTC, empty if it cannot be read
@@ -18,4 +19,12 @@ public record CertificateView(
     String notAfter,
     String renewal,
     String problem,
-    boolean usable) {}
+    boolean usable) {
+  /** How the use of a client's certificate begins. */
+  public static final String CLIENT = "client ";
+
+  /** Whether the node can serve without it. */
+  public boolean isForClient() {
+    return use.startsWith(CLIENT);
+  }
+}

@@ -2,6 +2,7 @@ package sh.crit.e2d.client.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -10,9 +11,11 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import sh.crit.e2d.client.tls.PemText.Block;
 
 /**
@@ -24,6 +27,8 @@ import sh.crit.e2d.client.tls.PemText.Block;
  */
 public final class PemFile {
   private static final int LINE = 64;
+  private static final Pattern PLAIN_CERTIFICATE =
+      Pattern.compile("-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\s]+)-----END CERTIFICATE-----");
 
   private final Path file;
   private final byte[] content;
@@ -42,7 +47,16 @@ public final class PemFile {
    * @throws GeneralSecurityException if it ends within a block, is too large, or is a key store
    */
   public static PemFile read(Path file) throws IOException, GeneralSecurityException {
-    byte[] content = PemText.read(file);
+    return of(file, PemText.read(file));
+  }
+
+  /**
+   * Parses what was read elsewhere.
+   *
+   * @param file its name in messages
+   * @throws GeneralSecurityException as {@link #read}
+   */
+  public static PemFile of(Path file, byte[] content) throws GeneralSecurityException {
     List<Block> blocks = PemText.blocks(file, content);
     if (blocks.stream().anyMatch(block -> block.label().equals(DerKind.PKCS12))) {
       throw new GeneralSecurityException(
@@ -210,6 +224,50 @@ public final class PemFile {
     StringBuilder text = new StringBuilder();
     for (X509Certificate each : certificates) {
       text.append(block(DerKind.CERTIFICATE, each.getEncoded()));
+    }
+    return text.toString();
+  }
+
+  /**
+   * The content with another certificate in the place of the first of {@link #chain}. DER stays
+   * DER, and PEM keeps all its other bytes. Rarer forms become {@link #textWith plain PEM}.
+   */
+  public byte[] contentWith(X509Certificate renewed) throws GeneralSecurityException {
+    byte[] old = chain().get(0).getEncoded();
+    if (Arrays.equals(content, old)) {
+      return renewed.getEncoded();
+    }
+    String wanted = Base64.getEncoder().encodeToString(old);
+    String text = new String(content, StandardCharsets.ISO_8859_1);
+    String fresh =
+        text(List.of(renewed)).strip().replace("\n", text.contains("\r\n") ? "\r\n" : "\n");
+    String replaced =
+        PLAIN_CERTIFICATE
+            .matcher(text)
+            .replaceAll(
+                found ->
+                    found.group(1).replaceAll("\\s", "").equals(wanted) ? fresh : found.group());
+    return (replaced.equals(text) ? textWith(renewed) : replaced)
+        .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** All blocks as plain PEM, with another certificate in the place of the first of the chain. */
+  public String textWith(X509Certificate renewed) throws GeneralSecurityException {
+    List<X509Certificate> chain = chain();
+    chain.set(0, renewed);
+    StringBuilder text = new StringBuilder(text(chain));
+    for (Block other : blocks) {
+      if (other.isEncrypted()) {
+        // Its headers are needed to decrypt it.
+        text.append(
+            "-----BEGIN %1$s-----%2$s-----END %1$s-----\n".formatted(other.label(), other.text()));
+      } else if (!other.isCertificate() && !other.label().equals(DerKind.PKCS7)) {
+        try {
+          text.append(block(other.label(), other.bytes()));
+        } catch (IllegalArgumentException e) {
+          throw PrivateKeys.damaged(file, e);
+        }
+      }
     }
     return text.toString();
   }

@@ -3,13 +3,22 @@ package sh.crit.e2d.crypto.internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.spec.ECPoint;
+import java.security.spec.ECPublicKeySpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
+import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -45,6 +54,25 @@ public final class PrivateKeyFile {
     } catch (IOException | GeneralSecurityException e) {
       throw failure(file, e);
     }
+  }
+
+  /** Returns the public key of the first private key; empty unless that is for ECDSA or RSA. */
+  public static Optional<PublicKey> publicKey(Path file)
+      throws IOException, GeneralSecurityException {
+    PrivateKey key = PemFile.read(file).privateKey();
+    KeyFactory factory = KeyFactory.getInstance(key.getAlgorithm());
+    if (key instanceof RSAPrivateCrtKey rsa) {
+      return Optional.of(
+          factory.generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent())));
+    } else if (key instanceof ECPrivateKey curve) {
+      ECPrivateKeyParameters secret =
+          (ECPrivateKeyParameters) PrivateKeyFactory.createKey(key.getEncoded());
+      var product = secret.getParameters().getG().multiply(secret.getD()).normalize();
+      ECPoint point =
+          new ECPoint(product.getXCoord().toBigInteger(), product.getYCoord().toBigInteger());
+      return Optional.of(factory.generatePublic(new ECPublicKeySpec(point, curve.getParams())));
+    }
+    return Optional.empty();
   }
 
   private static List<AsymmetricKeyParameter> read(Path file, int most) throws E2dException {

@@ -98,7 +98,9 @@ public final class Discloser {
 
   private void addPair(Key<?> key, String part, String value, String origin) {
     String name = key.fullName() + "." + part;
-    boolean open = key.equals(Keys.ETCD_FLAGS) && OPEN_FLAG.matcher(part + "=" + value).matches();
+    boolean open =
+        key.equals(Keys.CLIENTS)
+            || (key.equals(Keys.ETCD_FLAGS) && OPEN_FLAG.matcher(part + "=" + value).matches());
     shown.add(new Disclosure.Shown(name, open ? value : KeyNames.HIDDEN, origin));
     if (!open) {
       withheld.put(name, value);

@@ -68,6 +68,9 @@ public final class Exporter {
         .get(Keys.BUNDLE_PASSPHRASE_FILE)
         .ifPresent(path -> draft.set(Keys.BUNDLE_PASSPHRASE_FILE, text(path)));
     inForce.get(Keys.SNAPSHOT_FILE).ifPresent(url -> draft.set(Keys.SNAPSHOT_FILE, text(url)));
+    if (draft.has(Keys.CLIENTS)) {
+      draft.set(Keys.CLIENTS, pairs(inForce.get(Keys.CLIENTS)));
+    }
     if (draft.has(Keys.DISCOVERY_MATCHES)) {
       draft.set(Keys.DISCOVERY_MATCHES, pairs(inForce.get(Keys.DISCOVERY_MATCHES)));
     }

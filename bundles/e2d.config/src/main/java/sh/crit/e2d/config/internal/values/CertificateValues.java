@@ -4,12 +4,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.GivenValue;
+import sh.crit.e2d.spi.crypto.CertificateIssuer;
 import sh.crit.e2d.spi.crypto.OwnHosts;
 
 /** Determines the certificates that the node uses, and whether it issues them itself. */
@@ -39,6 +46,55 @@ public final class CertificateValues {
       }
     }
     return names.stream().map(GivenValue.Scalar::text).toList();
+  }
+
+  /** The absolute file of each client's certificate, by the client's name. */
+  public static Map<String, String> clients(ValueParser values, Key<?> key) {
+    Map<String, String> files = new TreeMap<>();
+    for (GivenValue.Pair client :
+        values.draft().pairs(key).map(GivenValue.Pairs::pairs).orElse(List.of())) {
+      GivenValue.Scalar name = new GivenValue.Scalar(client.name(), client.value().origin());
+      CertificateIssuer.problemOfName(name.text())
+          .ifPresent(problem -> values.refuse(key, name, problem));
+      try {
+        files.put(name.text(), clientFile(values, client.value(), files.values()));
+      } catch (IllegalArgumentException e) {
+        values.refuse(key, client.value(), e.getMessage());
+      }
+    }
+    if (!files.isEmpty() && !issues(values)) {
+      values.refuse(
+          key,
+          "needs a node that issues certificates; set tls.caCert and tls.caKey, and a tls.certLife other than 0");
+    }
+    return Collections.unmodifiableMap(files);
+  }
+
+  private static String clientFile(
+      ValueParser values, GivenValue.Scalar written, Collection<String> others) {
+    PathValues.warnOfVariable(values, written);
+    String file = PathValues.absolute(written).toString();
+    if (!file.endsWith(".crt") && !file.endsWith(".pem")) {
+      throw new IllegalArgumentException(
+          "is not the file of a certificate; write a path that ends in .crt or .pem");
+    }
+    String stem = file.substring(0, file.lastIndexOf('.'));
+    Stream<String> ofNode =
+        Stream.of(
+                Keys.CA_CERT,
+                Keys.CA_KEY,
+                Keys.SERVER_CERT,
+                Keys.SERVER_KEY,
+                Keys.PEER_CERT,
+                Keys.PEER_KEY)
+            .flatMap(each -> values.get(each).stream())
+            .map(Path::toString);
+    if (Stream.concat(ofNode, others.stream())
+        .anyMatch(Set.of(stem + ".crt", stem + ".pem", stem + ".key")::contains)) {
+      throw new IllegalArgumentException(
+          "or its key belongs to another certificate; give each client files of its own");
+    }
+    return file;
   }
 
   public static Duration life(ValueParser values, Key<?> key) {

@@ -68,7 +68,8 @@ final class HealthReport {
     checks.add(alarms());
     checks.add(loops());
     checks.add(ailments(status));
-    certificates(status.certificates()).ifPresent(checks::add);
+    certificates(status.certificates().stream().filter(each -> !each.isForClient()).toList())
+        .ifPresent(checks::add);
     backups.health().ifPresent(checks::add);
     String sickness =
         status.ownAilment().filter(own -> own.cause().impairs()).map(Ailment::summary).orElse("");

@@ -5,6 +5,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.crypto.internal.PrivateKeyFile;
 
@@ -17,6 +18,19 @@ record Authorities(Path file, List<X509Certificate> certificates) {
    */
   static Authorities read(Path file) throws E2dException {
     return new Authorities(file, CertificatePair.readChain(file));
+  }
+
+  /** Returns the CA that has signed the first certificate, itself or through the further ones. */
+  Optional<X509Certificate> signerOf(List<X509Certificate> chain) {
+    X509Certificate first = chain.get(0);
+    boolean continues =
+        chain.size() > 1
+            && chain.get(1).getBasicConstraints() >= 0
+            && Authority.isSigner(chain.get(1), first);
+    return certificates.stream()
+        .filter(each -> Authority.isSigner(each, first))
+        .findFirst()
+        .or(() -> continues ? signerOf(chain.subList(1, chain.size())) : Optional.empty());
   }
 
   /** Returns the CA that expires last. */

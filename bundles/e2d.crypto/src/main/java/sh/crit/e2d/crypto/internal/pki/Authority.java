@@ -16,12 +16,16 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
 import java.util.HexFormat;
+import java.util.List;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.Extensions;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
@@ -75,10 +79,67 @@ record Authority(X509Certificate certificate, PrivateKey key) {
   X509Certificate issue(
       CertificateProfile leaf, PublicKey of, Collection<String> hosts, Instant now, Duration life)
       throws E2dException {
+    X500Name name = X500Name.getInstance(NodeCertificates.subject(leaf.file()).getEncoded());
+    if (!leaf.hasHosts()) {
+      return issueToClient(name, of, now, life);
+    }
+    X509v3CertificateBuilder builder = leaf(name, of, now, life);
+    add(builder, Extension.extendedKeyUsage, false, new ExtendedKeyUsage(leaf.purposes()));
+    add(builder, Extension.subjectAlternativeName, false, Hosts.names(hosts));
+    return signed(builder, key);
+  }
+
+  X509Certificate issueToClient(X500Name name, PublicKey of, Instant now, Duration life) {
+    X509v3CertificateBuilder builder = leaf(name, of, now, life);
+    add(
+        builder,
+        Extension.extendedKeyUsage,
+        false,
+        new ExtendedKeyUsage(CertificateProfile.CLIENT.purposes()));
+    barFromPeerPort(builder);
+    return signed(builder, key);
+  }
+
+  /** Issues a certificate with the key, subject, names and usages of another. */
+  X509Certificate renew(X509Certificate old, Instant now, Duration life) {
+    X509v3CertificateBuilder builder = leaf(Subjects.of(old), old.getPublicKey(), now, life);
+    Extensions had =
+        org.bouncycastle.asn1.x509.Certificate.getInstance(NewFile.encoded(old))
+            .getTBSCertificate()
+            .getExtensions();
+    for (ASN1ObjectIdentifier type :
+        List.of(Extension.extendedKeyUsage, Extension.subjectAlternativeName)) {
+      Extension kept = Extensions.getExtension(had, type);
+      if (kept != null) {
+        add(builder, type, kept.isCritical(), kept.getParsedValue());
+      }
+    }
+    if (!builder.hasExtension(Extension.subjectAlternativeName)) {
+      barFromPeerPort(builder);
+    }
+    return signed(builder, key);
+  }
+
+  /**
+   * Names an address from which nobody connects. etcd's peer port compares the caller's address
+   * with those in its certificate, but admits a certificate without any. The client port does not
+   * compare. Under an authority with name constraints, the address could make the certificate
+   * invalid.
+   */
+  private void barFromPeerPort(X509v3CertificateBuilder builder) {
+    if (certificate.getExtensionValue(Extension.nameConstraints.getId()) == null) {
+      add(
+          builder,
+          Extension.subjectAlternativeName,
+          false,
+          new GeneralNames(new GeneralName(GeneralName.iPAddress, "0.0.0.0")));
+    }
+  }
+
+  private X509v3CertificateBuilder leaf(X500Name name, PublicKey of, Instant now, Duration life) {
     Instant end = now.plus(life);
     Instant last = certificate.getNotAfter().toInstant();
-    X500Name issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
-    X500Name name = X500Name.getInstance(NodeCertificates.subject(leaf.file()).getEncoded());
+    X500Name issuer = Subjects.of(certificate);
     X509v3CertificateBuilder builder =
         builder(issuer, name, now, end.isAfter(last) ? last : end, of);
     add(builder, Extension.basicConstraints, true, new BasicConstraints(false));
@@ -88,16 +149,16 @@ record Authority(X509Certificate certificate, PrivateKey key) {
         Extension.keyUsage,
         true,
         new KeyUsage(of.getAlgorithm().equals("RSA") ? usage | KeyUsage.keyEncipherment : usage));
-    add(builder, Extension.extendedKeyUsage, false, new ExtendedKeyUsage(leaf.purposes()));
     add(builder, Extension.authorityKeyIdentifier, false, authorityKeyId());
-    if (leaf.hasHosts()) {
-      add(builder, Extension.subjectAlternativeName, false, Hosts.names(hosts));
-    }
-    return signed(builder, key);
+    return builder;
   }
 
   /** Whether it has signed a certificate; dates are ignored. */
   boolean signed(X509Certificate other) {
+    return isSigner(certificate, other);
+  }
+
+  static boolean isSigner(X509Certificate certificate, X509Certificate other) {
     try {
       other.verify(certificate.getPublicKey());
       return true;

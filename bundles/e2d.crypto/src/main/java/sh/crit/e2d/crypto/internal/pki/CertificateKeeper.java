@@ -1,7 +1,5 @@
 package sh.crit.e2d.crypto.internal.pki;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -15,7 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.files.Permissions;
 
 /**
  * Issues and renews the certificates of a node, if they are its own, and reports the state of all.
@@ -43,7 +40,7 @@ final class CertificateKeeper {
 
   private final Path caCert;
   private final Optional<Path> caKey;
-  private final List<IssuedLeaf> leaves;
+  private final List<KeptCertificate> leaves;
   private final Predicate<X509Certificate> trusted;
   private final Clock clock;
   private volatile List<CertificateView> state = List.of();
@@ -57,7 +54,7 @@ final class CertificateKeeper {
   CertificateKeeper(
       Path caCert,
       Optional<Path> caKey,
-      List<IssuedLeaf> leaves,
+      List<KeptCertificate> leaves,
       Predicate<X509Certificate> trusted,
       Clock clock) {
     this.caCert = caCert;
@@ -89,7 +86,7 @@ final class CertificateKeeper {
     } catch (E2dException e) {
       found.add(broken("ca", caCert, e));
     }
-    for (IssuedLeaf leaf : leaves) {
+    for (KeptCertificate leaf : leaves) {
       found.add(update(leaf, authority, caProblem, now));
     }
     state = List.copyOf(found);
@@ -97,8 +94,8 @@ final class CertificateKeeper {
   }
 
   private CertificateView update(
-      IssuedLeaf leaf, Optional<Authority> authority, String caProblem, Instant now) {
-    String use = leaf.leaf().file();
+      KeptCertificate leaf, Optional<Authority> authority, String caProblem, Instant now) {
+    String use = leaf.use();
     Path file = leaf.pair().certificate();
     try {
       Optional<X509Certificate> found = leaf.find();
@@ -120,7 +117,7 @@ final class CertificateKeeper {
 
   /** A certificate that cannot be renewed is used until its end. */
   private CertificateView issued(
-      IssuedLeaf leaf, Optional<X509Certificate> found, Authority authority, Instant now)
+      KeptCertificate leaf, Optional<X509Certificate> found, Authority authority, Instant now)
       throws E2dException {
     if (found.isEmpty()) {
       X509Certificate made = made(leaf, authority, now);
@@ -132,7 +129,7 @@ final class CertificateKeeper {
     }
     Optional<String> flaw = leaf.flaw(there, authority, now);
     if (flaw.isEmpty()) {
-      return view(leaf, there, authority, "", now);
+      return view(leaf, there, authority, leaf.obstacle(), now);
     }
     try {
       X509Certificate renewed = leaf.renew(there, authority, now);
@@ -145,23 +142,15 @@ final class CertificateKeeper {
     }
   }
 
-  private static X509Certificate made(IssuedLeaf leaf, Authority authority, Instant now)
+  private static X509Certificate made(KeptCertificate leaf, Authority authority, Instant now)
       throws E2dException {
-    Path directory = leaf.pair().certificate().getParent();
-    try {
-      if (leaf.exclusive()) {
-        Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
-      }
-    } catch (IOException e) {
-      throw NewFile.unusable(directory, "cannot be created: " + NewFile.reason(e), e);
-    }
     X509Certificate made = leaf.make(authority, now);
     log("issued a certificate", leaf, "there was none", made);
     return made;
   }
 
   private static void log(
-      String event, IssuedLeaf leaf, String reason, X509Certificate certificate) {
+      String event, KeptCertificate leaf, String reason, X509Certificate certificate) {
     LOG.atInfo()
         .addKeyValue("file", leaf.pair().certificate())
         .addKeyValue("reason", reason)
@@ -170,11 +159,11 @@ final class CertificateKeeper {
   }
 
   private static CertificateView view(
-      IssuedLeaf leaf, X509Certificate now, Authority authority, String problem, Instant at) {
+      KeptCertificate leaf, X509Certificate now, Authority authority, String problem, Instant at) {
     String renewal = leaf.renewal(now, authority.certificate()).map(Instant::toString).orElse("");
     Instant end = now.getNotAfter().toInstant();
     return new CertificateView(
-        leaf.leaf().file(),
+        leaf.use(),
         leaf.pair().certificate().toString(),
         now.getSubjectX500Principal().getName(),
         end.toString(),

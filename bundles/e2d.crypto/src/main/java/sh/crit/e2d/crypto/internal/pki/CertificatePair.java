@@ -92,10 +92,15 @@ record CertificatePair(Path certificate, Path key) {
     try {
       return PemFile.read(file).chain();
     } catch (IOException | GeneralSecurityException e) {
-      ErrorCode code =
-          e instanceof IOException ? ErrorCode.STORAGE_UNUSABLE : ErrorCode.BAD_CONFIGURATION;
-      throw new E2dException(code, "certs.read", file.toString(), e.getMessage(), e);
+      throw unreadable(file, e);
     }
+  }
+
+  /** Converts a failure of {@link PemFile}, whose message names the file. */
+  static E2dException unreadable(Path file, Exception e) {
+    ErrorCode code =
+        e instanceof IOException ? ErrorCode.STORAGE_UNUSABLE : ErrorCode.BAD_CONFIGURATION;
+    return new E2dException(code, "certs.read", file.toString(), e.getMessage(), e);
   }
 
   /** Whether a private and a public key belong together, which a test signature shows. */

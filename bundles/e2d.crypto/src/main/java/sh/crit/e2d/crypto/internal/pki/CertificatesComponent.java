@@ -88,6 +88,9 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
     @AttributeDefinition(description = "More names and addresses for the client port")
     String[] serverNames() default {};
 
+    @AttributeDefinition(description = "Certificates of clients to keep renewed, each as name=file")
+    String[] clients() default {};
+
     @AttributeDefinition(description = "Validity of issued certificates; 0: none are issued")
     long lifeMillis();
   }
@@ -120,9 +123,9 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
         : part.compareTo(MAX_INTERVAL) > 0 ? MAX_INTERVAL : part;
   }
 
-  private static List<IssuedLeaf> leaves(Config config, Duration life) {
+  private static List<KeptCertificate> leaves(Config config, Duration life) {
     Path own = new NodeFiles(Path.of(config.dataDir())).pki();
-    List<IssuedLeaf> leaves = new ArrayList<>();
+    List<KeptCertificate> leaves = new ArrayList<>();
     for (CertificateProfile leaf : List.of(CertificateProfile.SERVER, CertificateProfile.PEER)) {
       String certificate =
           leaf == CertificateProfile.SERVER ? config.serverCert() : config.peerCert();
@@ -137,6 +140,10 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
         leaves.add(new IssuedLeaf(leaf, pair, exclusive, hosts, life));
       }
     }
+    for (String client : config.clients()) {
+      String[] parts = client.split("=", 2);
+      leaves.add(new KeptClient(parts[0], Path.of(parts[1]), Path.of(config.caCert()), life));
+    }
     return leaves;
   }
 
@@ -148,7 +155,7 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
   @Override
   public void await() throws E2dException {
     for (CertificateView each : keeper.update()) {
-      if (!each.usable()) {
+      if (!each.usable() && !each.isForClient()) {
         throw new E2dException(
             ErrorCode.BAD_CONFIGURATION, "certificates.await", each.file(), line(each));
       }
@@ -172,7 +179,7 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
   private static String line(CertificateView view) {
     String problem = view.problem().isEmpty() ? "is not valid" : view.problem();
     return view.use()
-        + "Cert: "
+        + (view.isForClient() ? " in tls.clients: " : "Cert: ")
         + (problem.contains(view.file()) ? problem : view.file() + " " + problem);
   }
 }

@@ -1,8 +1,10 @@
 package sh.crit.e2d.crypto.internal.pki;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.bouncycastle.util.IPAddress;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.files.Permissions;
 import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.crypto.OwnHosts;
@@ -36,10 +39,8 @@ record IssuedLeaf(
     CertificatePair pair,
     boolean exclusive,
     Set<String> hosts,
-    Duration life) {
-  /** A certificate is renewed in the last third of its life. */
-  private static final int PARTS = 3;
-
+    Duration life)
+    implements KeptCertificate {
   private static final int DNS = 2;
   private static final int IP = 7;
 
@@ -49,7 +50,8 @@ record IssuedLeaf(
    *
    * @throws E2dException if one of the files is missing and the other does not come from e2d
    */
-  Optional<X509Certificate> find() throws E2dException {
+  @Override
+  public Optional<X509Certificate> find() throws E2dException {
     if (Files.notExists(pair.key()) && Files.exists(pair.certificate())) {
       X509Certificate lonely = pair.readCertificate();
       if (isOurs(lonely)) {
@@ -60,38 +62,37 @@ record IssuedLeaf(
   }
 
   /** Whether e2d has issued a certificate for this purpose, itself or by {@code certs init}. */
-  boolean isOurs(X509Certificate certificate) {
+  @Override
+  public boolean isOurs(X509Certificate certificate) {
     return certificate.getSubjectX500Principal().equals(NodeCertificates.subject(leaf.file()));
   }
 
-  /** Returns when a certificate is renewed; empty if a new one would not be valid longer. */
-  Optional<Instant> renewal(X509Certificate certificate, X509Certificate authority) {
-    Instant end = certificate.getNotAfter().toInstant();
-    return authority.getNotAfter().toInstant().isAfter(end)
-        ? Optional.of(end.minus(life.dividedBy(PARTS)))
-        : Optional.empty();
+  @Override
+  public String use() {
+    return leaf.file();
   }
 
-  /** Returns why a certificate must be replaced now; empty if it need not. */
-  Optional<String> flaw(X509Certificate certificate, Authority authority, Instant now) {
-    if (!authority.signed(certificate)) {
-      return Optional.of("it was issued by another CA");
-    }
-    Instant begin = certificate.getNotBefore().toInstant();
-    // If the clock is before the start of the CA, a new certificate would not be valid either.
-    if (now.isBefore(begin) && !now.isBefore(authority.certificate().getNotBefore().toInstant())) {
-      return Optional.of("it is not valid before " + begin);
-    }
-    if (renewal(certificate, authority.certificate()).filter(at -> !now.isBefore(at)).isPresent()) {
-      return Optional.of("it expires " + certificate.getNotAfter().toInstant());
-    }
+  @Override
+  public Optional<String> flaw(X509Certificate certificate, Authority authority, Instant now) {
+    return KeptCertificate.super.flaw(certificate, authority, now).or(() -> lack(certificate));
+  }
+
+  private Optional<String> lack(X509Certificate certificate) {
     Set<String> missing = exclusive ? everywhere() : normal(hosts);
     missing.removeAll(hostsOf(certificate));
     return missing.isEmpty() ? Optional.empty() : Optional.of("it lacks " + missing);
   }
 
-  /** Creates a missing certificate and its key. */
-  X509Certificate make(Authority authority, Instant now) throws E2dException {
+  @Override
+  public X509Certificate make(Authority authority, Instant now) throws E2dException {
+    Path directory = pair.certificate().getParent();
+    try {
+      if (exclusive) {
+        Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
+      }
+    } catch (IOException e) {
+      throw NewFile.unusable(directory, "cannot be created: " + NewFile.reason(e), e);
+    }
     KeyPair keys = CertificateInit.keys(KeyType.ECDSA);
     X509Certificate made = authority.issue(leaf, keys.getPublic(), everywhere(), now, life);
     // The key is written last: a certificate without a key is replaced at the next start.
@@ -100,8 +101,9 @@ record IssuedLeaf(
     return made;
   }
 
-  /** Replaces a certificate by one for the same key. */
-  X509Certificate renew(X509Certificate old, Authority authority, Instant now) throws E2dException {
+  @Override
+  public X509Certificate renew(X509Certificate old, Authority authority, Instant now)
+      throws E2dException {
     Set<String> names = exclusive ? everywhere() : normal(hosts);
     if (!exclusive) {
       names.addAll(hostsOf(old));

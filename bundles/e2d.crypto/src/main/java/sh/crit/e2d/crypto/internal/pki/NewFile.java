@@ -36,10 +36,14 @@ final class NewFile {
     write(file, "CERTIFICATE", encoded, EVERYBODY, true);
   }
 
+  static Path draftOf(Path file) {
+    return file.resolveSibling("." + file.getFileName() + "-" + UUID.randomUUID());
+  }
+
   private static void write(
       Path file, String type, byte[] encoded, String permissions, boolean replace)
       throws E2dException {
-    Path draft = file.resolveSibling("." + file.getFileName() + "-" + UUID.randomUUID());
+    Path draft = draftOf(file);
     try {
       DurableFile.create(draft, PemFile.block(type, encoded).getBytes(StandardCharsets.US_ASCII));
       Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(permissions));

@@ -53,7 +53,7 @@ final class NodePki extends Clock {
     return new IssuedLeaf(leaf, CertificatePair.in(own, leaf.file()), true, Set.of(hosts), LIFE);
   }
 
-  CertificateKeeper keeper(IssuedLeaf... leaves) {
+  CertificateKeeper keeper(KeptCertificate... leaves) {
     return new CertificateKeeper(
         ca.resolve("ca.crt"),
         Optional.of(ca.resolve("ca.key")),

@@ -1,0 +1,62 @@
+package sh.crit.e2d.crypto.internal.pki;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+
+/** A certificate that this node makes if it is missing, and renews. */
+interface KeptCertificate {
+  /** A certificate is renewed in the last third of its life. */
+  int PARTS = 3;
+
+  /** Its purpose, as the status names it. */
+  String use();
+
+  CertificatePair pair();
+
+  /** How long a new certificate is valid. */
+  Duration life();
+
+  /** Reads the certificate; empty if it has to be made. */
+  Optional<X509Certificate> find() throws E2dException;
+
+  /** Whether this node may replace a certificate that it has found. */
+  boolean isOurs(X509Certificate certificate);
+
+  /** Creates a missing certificate and its key. */
+  X509Certificate make(Authority authority, Instant now) throws E2dException;
+
+  /** Replaces a certificate by one for the same key. */
+  X509Certificate renew(X509Certificate old, Authority authority, Instant now) throws E2dException;
+
+  /** Returns what will make the next renewal fail; empty if nothing is known. */
+  default String obstacle() {
+    return "";
+  }
+
+  /** Returns when a certificate is renewed; empty if a new one would not be valid longer. */
+  default Optional<Instant> renewal(X509Certificate certificate, X509Certificate authority) {
+    Instant end = certificate.getNotAfter().toInstant();
+    return authority.getNotAfter().toInstant().isAfter(end)
+        ? Optional.of(end.minus(life().dividedBy(PARTS)))
+        : Optional.empty();
+  }
+
+  /** Returns why a certificate must be replaced now; empty if it need not. */
+  default Optional<String> flaw(X509Certificate certificate, Authority authority, Instant now) {
+    if (!authority.signed(certificate)) {
+      return Optional.of("it was issued by another CA");
+    }
+    Instant begin = certificate.getNotBefore().toInstant();
+    // If the clock is before the start of the CA, a new certificate would not be valid either.
+    if (now.isBefore(begin) && !now.isBefore(authority.certificate().getNotBefore().toInstant())) {
+      return Optional.of("it is not valid before " + begin);
+    }
+    if (renewal(certificate, authority.certificate()).filter(at -> !now.isBefore(at)).isPresent()) {
+      return Optional.of("it expires " + certificate.getNotAfter().toInstant());
+    }
+    return Optional.empty();
+  }
+}

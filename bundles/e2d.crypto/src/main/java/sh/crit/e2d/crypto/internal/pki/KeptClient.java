@@ -1,0 +1,146 @@
+package sh.crit.e2d.crypto.internal.pki;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.crypto.internal.PrivateKeyFile;
+import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.spi.crypto.CertificateFiles;
+
+/**
+ * The certificate of a client on this machine, which the configuration names. One thread at a time.
+ */
+final class KeptClient implements KeptCertificate {
+  private final String name;
+  private final CertificatePair pair;
+  private final Path caCert;
+  private final Duration life;
+  private List<Object> rehearsed = List.of();
+
+  KeptClient(String name, Path file, Path caCert, Duration life) {
+    this.name = name;
+    this.pair =
+        new CertificatePair(file, Path.of(file.toString().replaceFirst("\\.\\w+$", "") + ".key"));
+    this.caCert = caCert;
+    this.life = life;
+  }
+
+  @Override
+  public String use() {
+    return CertificateView.CLIENT + name;
+  }
+
+  @Override
+  public CertificatePair pair() {
+    return pair;
+  }
+
+  @Override
+  public Duration life() {
+    return life;
+  }
+
+  /** The key is not needed, so it may belong to the client's user alone. */
+  @Override
+  public Optional<X509Certificate> find() throws E2dException {
+    if (Files.notExists(pair.certificate(), LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.empty();
+    }
+    X509Certificate found = pair.readCertificate();
+    if (!Subjects.isClient(found)) {
+      throw CertificatePair.bad(
+          pair.certificate(), "belongs to a node or an authority; name another file");
+    }
+    return Optional.of(found);
+  }
+
+  @Override
+  public boolean isOurs(X509Certificate certificate) {
+    return true;
+  }
+
+  /** The key is written first, and a key that is there already is used. */
+  @Override
+  public X509Certificate make(Authority authority, Instant now) throws E2dException {
+    makeDirectory(pair.certificate().getParent());
+    if (Files.notExists(pair.key(), LinkOption.NOFOLLOW_LINKS)) {
+      NewFile.key(
+          pair.key(),
+          CertificateInit.keys(CertificateFiles.KeyType.ECDSA).getPrivate().getEncoded());
+    }
+    X509Certificate made = authority.issueToClient(Subjects.ofClient(name), publicKey(), now, life);
+    NewFile.certificate(pair.certificate(), NewFile.encoded(made));
+    return made;
+  }
+
+  private void makeDirectory(Path directory) throws E2dException {
+    Path existing = directory;
+    while (!Files.exists(existing)) {
+      existing = existing.getParent();
+    }
+    try {
+      RenewedFile.requireWritable(existing);
+      if (!existing.equals(directory)) {
+        Files.createDirectories(directory);
+      }
+    } catch (IOException e) {
+      throw NewFile.unusable(pair.certificate(), "cannot be made: " + FileErrors.reason(e), e);
+    }
+  }
+
+  private PublicKey publicKey() throws E2dException {
+    try {
+      return PrivateKeyFile.publicKey(pair.key())
+          .orElseThrow(
+              () ->
+                  CertificatePair.bad(
+                      pair.key(), "is neither for ECDSA nor for RSA; move it away"));
+    } catch (IOException | GeneralSecurityException e) {
+      throw CertificatePair.unreadable(pair.key(), e);
+    }
+  }
+
+  /** Whoever can write the file must not get a subject of their own choice signed. */
+  @Override
+  public X509Certificate renew(X509Certificate old, Authority authority, Instant now)
+      throws E2dException {
+    X509Certificate made;
+    if (Authorities.read(caCert).signerOf(List.of(old)).isPresent()) {
+      made = authority.renew(old, now, life);
+    } else if (Subjects.of(old).equals(Subjects.ofClient(name))) {
+      made = authority.issueToClient(Subjects.ofClient(name), old.getPublicKey(), now, life);
+    } else {
+      throw CertificatePair.bad(
+          pair.certificate(),
+          "is not from an authority in "
+              + caCert
+              + "; move it away, or run e2d certs renew --adopt on it");
+    }
+    RenewedFile.replace(pair.certificate(), made);
+    return made;
+  }
+
+  @Override
+  public String obstacle() {
+    try {
+      List<Object> now = RenewedFile.circumstances(pair.certificate());
+      if (!now.equals(rehearsed)) {
+        RenewedFile.rehearse(pair.certificate());
+        rehearsed = now;
+      }
+      return "";
+    } catch (E2dException e) {
+      return e.getMessage();
+    }
+  }
+}

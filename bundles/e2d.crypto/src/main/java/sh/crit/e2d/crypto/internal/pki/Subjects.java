@@ -1,0 +1,50 @@
+package sh.crit.e2d.crypto.internal.pki;
+
+import java.security.cert.X509Certificate;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import sh.crit.e2d.spi.crypto.NodeCertificates;
+
+/** Whom certificates name. */
+final class Subjects {
+  private static final int LONGEST_NAME = 64;
+
+  private Subjects() {}
+
+  static X500Name of(X509Certificate certificate) {
+    return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+  }
+
+  /** The name is never parsed, so it cannot add attributes. */
+  static X500Name ofClient(String name) {
+    return new X500NameBuilder()
+        .addRDN(BCStyle.O, "e2d")
+        .addRDN(BCStyle.CN, new DERUTF8String(name))
+        .build();
+  }
+
+  /** The last common name, which is the one that etcd takes, made printable; empty for none. */
+  static String commonName(X509Certificate certificate) {
+    return Stream.of(of(certificate).getRDNs())
+        .flatMap(part -> Stream.of(part.getTypesAndValues()))
+        .filter(each -> each.getType().equals(BCStyle.CN))
+        .map(each -> each.getValue() instanceof ASN1String text ? printable(text.getString()) : "")
+        .reduce("", (earlier, later) -> later);
+  }
+
+  static String printable(String name) {
+    return name.substring(0, Math.min(name.length(), LONGEST_NAME)).replaceAll("\\p{C}", "?");
+  }
+
+  /** Whether a certificate is neither an authority's nor one that e2d has issued to a node. */
+  static boolean isClient(X509Certificate certificate) {
+    return certificate.getBasicConstraints() < 0
+        && Stream.of("server", "peer")
+            .map(NodeCertificates::subject)
+            .noneMatch(certificate.getSubjectX500Principal()::equals);
+  }
+}
