@@ -57,6 +57,13 @@ public record Observation(
     return Optional.of(cluster.problem()).filter(problem -> problem.contains(USER_KEY));
   }
 
+  /** Whether the local etcd has refused the password, which only a voter with a quorum does. */
+  public boolean isPasswordRefusedHere() {
+    return lockout()
+        .filter(why -> why.contains(self.clientUrl() + ": ") && why.contains("invalid user ID"))
+        .isPresent();
+  }
+
   /**
    * The local etcd.
    *

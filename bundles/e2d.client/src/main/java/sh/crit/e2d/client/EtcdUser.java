@@ -6,12 +6,16 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.Deadline;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -43,10 +47,23 @@ public final class EtcdUser implements ClientInterceptor {
   private static final long AFTER_REFUSAL = TimeUnit.SECONDS.toNanos(10);
 
   private final String name;
-  private final String password;
+  private final Supplier<String> password;
   private volatile String token = "";
-  private StatusRuntimeException refusal;
-  private long refusedNanos;
+  private volatile String accepted = "";
+
+  /** Each member has its own, because a refusal also shows that this member has a quorum. */
+  private final Map<String, Refusal> refusals = new HashMap<>();
+
+  private static final class Refusal {
+    final long nanos = System.nanoTime();
+    final String password;
+    final StatusRuntimeException answer;
+
+    Refusal(String password, StatusRuntimeException answer) {
+      this.password = password;
+      this.answer = answer;
+    }
+  }
 
   /**
    * Creates it; nobody logs in yet.
@@ -54,6 +71,11 @@ public final class EtcdUser implements ClientInterceptor {
    * @param name empty for none; then etcd may take the name in the client's certificate
    */
   public EtcdUser(String name, String password) {
+    this(name, () -> password);
+  }
+
+  /** Creates one whose password may change. While etcd refuses a new one, the former is used. */
+  public EtcdUser(String name, Supplier<String> password) {
     this.name = name;
     this.password = password;
   }
@@ -117,17 +139,36 @@ public final class EtcdUser implements ClientInterceptor {
     if (!token.equals(used)) {
       return;
     }
-    if (refusal != null && System.nanoTime() - refusedNanos < AFTER_REFUSAL) {
-      throw refusal;
+    String wanted = password.get();
+    long began = System.nanoTime();
+    refusals.values().removeIf(r -> began - r.nanos >= AFTER_REFUSAL || !r.password.equals(wanted));
+    Refusal refusal = refusals.get(channel.authority());
+    if (refusal != null) {
+      throw refusal.answer;
     }
-    refusal = null;
+    Deadline end = Deadline.after(nanos, TimeUnit.NANOSECONDS);
+    Optional<StatusRuntimeException> refused = offer(channel, wanted, end);
+    if (refused.isPresent() && usesOtherThan(wanted)) {
+      refused = offer(channel, accepted, end);
+    }
+    if (refused.isPresent()) {
+      accepted = "";
+      refusals.put(channel.authority(), new Refusal(wanted, refused.get()));
+      throw refused.get();
+    }
+  }
+
+  /** Gets a token, or returns the answer that the password is wrong. */
+  private Optional<StatusRuntimeException> offer(Channel channel, String offered, Deadline end) {
     try {
       token =
           AuthGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)
+              .withDeadline(end)
               .authenticate(
-                  AuthenticateRequest.newBuilder().setName(name).setPassword(password).build())
+                  AuthenticateRequest.newBuilder().setName(name).setPassword(offered).build())
               .getToken();
+      accepted = offered;
+      return Optional.empty();
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
         // The member has just answered, but only a quorum can give a token.
@@ -137,11 +178,16 @@ public final class EtcdUser implements ClientInterceptor {
             .asRuntimeException();
       }
       if (e.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
-        refusal = e;
-        refusedNanos = System.nanoTime();
+        return Optional.of(e);
       }
       throw e;
     }
+  }
+
+  /** Whether the last login has succeeded with another password than this one. */
+  public boolean usesOtherThan(String wanted) {
+    String last = accepted;
+    return !last.isEmpty() && !last.equals(wanted);
   }
 
   @Override

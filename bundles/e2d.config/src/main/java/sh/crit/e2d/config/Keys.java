@@ -315,6 +315,16 @@ public final class Keys {
           .property("password", Pid.ETCD, Pid.DB)
           .means("This is the password of `etcd.user`.");
 
+  public static final Key<Optional<Path>> ROOT_PASSWORD_FILE =
+      key(
+              "etcd.rootPasswordFile",
+              "E2D_ETCD_ROOT_PASSWORD_FILE",
+              new Syntax<>(TEXT, PathValues::passwordFile))
+          .property("rootPasswordFile", Pid.ETCD, Pid.DB)
+          .means(
+              "This file holds the [password of etcd's user `root`](security.md#a-root-password)."
+                  + " The node enables authentication with it, and logs in as `root`.");
+
   public static final Key<String> DISCOVERY_TYPE =
       key("discovery.type", "E2D_DISCOVERY_TYPE", new Syntax<>(TEXT, DiscoveryValues::readType))
           .byDefault("static")

@@ -46,6 +46,21 @@ class FileSourceTest {
   }
 
   @Test
+  void aRootPasswordIsOneLineAndTheOnlyLogin() throws IOException {
+    Path file = Files.writeString(directory.resolve("e2d.yaml"), "etcd: {rootPasswordFile: pw}\n");
+    assertTrue(problem(file).contains("pw is unusable: No such file"), problem(file));
+    for (String text : List.of("", "\n", "hush\nhush", "hush".repeat(19))) {
+      Files.writeString(directory.resolve("pw"), text);
+      assertTrue(problem(file).contains("must hold one line"), problem(file));
+      assertFalse(problem(file).contains("hush"));
+    }
+    Files.writeString(directory.resolve("pw"), "hush\r\n");
+    assertEquals(List.of(), warnings(file));
+    Files.writeString(file, "etcd: {rootPasswordFile: pw, user: a, password: b}\n");
+    assertTrue(problem(file).contains("remove etcd.user"), problem(file));
+  }
+
+  @Test
   void warnsOfAPasswordThatEveryUserCanRead() throws IOException {
     Path file =
         Files.writeString(directory.resolve("e2d.yaml"), "etcd: {user: e2d, password: secret}\n");

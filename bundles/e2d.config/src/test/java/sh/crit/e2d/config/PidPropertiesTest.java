@@ -83,6 +83,7 @@ class PidPropertiesTest {
                 "peerKey",
                 "user",
                 "password",
+                "rootPasswordFile",
                 "certificatesIssued"),
             "sh.crit.e2d.gossip",
             Set.of(
@@ -94,7 +95,7 @@ class PidPropertiesTest {
             "sh.crit.e2d.plugins",
             Set.of("signers"),
             "sh.crit.e2d.db",
-            Set.of("endpoints", "caCert", "cert", "key", "user", "password"),
+            Set.of("endpoints", "caCert", "cert", "key", "user", "password", "rootPasswordFile"),
             "sh.crit.e2d.storage.s3",
             Set.of(
                 "endpoint", "spacesEndpoint", "region", "pathStyle", "roleArn", "roleSessionName"),

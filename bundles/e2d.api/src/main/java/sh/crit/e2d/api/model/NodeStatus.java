@@ -21,5 +21,9 @@ public enum NodeStatus {
   /** Refuses to act because of a contradiction; the operator must decide. */
   REFUSED,
   /** Shutting down. */
-  STOPPING
+  STOPPING;
+
+  /** The reason of a node that is {@link #DEGRADED} although clients can use its etcd. */
+  public static final String PASSWORD_REFUSED =
+      "etcd serves its clients, but refuses this node's password, so the node changes nothing";
 }

@@ -160,7 +160,9 @@ final class EtcdRunningRules {
       return new DecisionBuilder(context, Situation.NO_QUORUM)
           .wait(
               NodeStatus.DEGRADED,
-              "etcd does not let this node see the cluster, so it changes nothing",
+              context.seen().isPasswordRefusedHere()
+                  ? NodeStatus.PASSWORD_REFUSED
+                  : "etcd does not let this node see the cluster, so it changes nothing",
               List.of("a user of etcd: " + context.lockout().get()));
     }
     return Recovery.decide(context)

@@ -209,6 +209,12 @@ final class StoppedMemberRules {
   }
 
   private static Decision minority(RuleContext context, DataMembers dataMembers) {
+    if (context.lockout().isPresent()) {
+      return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
+          .wait(
+              "etcd does not let this node see the cluster, so it changes nothing",
+              "a user of etcd: " + context.lockout().get());
+    }
     String cluster = HexId.format(context.data().clusterId());
     return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
         .wait(

@@ -53,6 +53,9 @@ public @interface EtcdConfig {
   @AttributeDefinition(description = "its password", type = AttributeType.PASSWORD)
   String password() default "";
 
+  @AttributeDefinition(description = "a file with the password of root, in place of the user")
+  String rootPasswordFile() default "";
+
   @AttributeDefinition(description = "Whether the node creates these files; etcd waits for them")
   boolean certificatesIssued() default false;
 }

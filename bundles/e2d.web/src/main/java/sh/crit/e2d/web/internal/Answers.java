@@ -96,14 +96,19 @@ final class Answers {
             .flatMap(StatusView::ownAilment)
             .filter(own -> own.cause() == Ailment.Cause.DATA_DIFFERS)
             .map(Ailment::summary);
-    boolean ready =
-        wrongData.isEmpty() && status.filter(s -> s.state() == NodeStatus.RUNNING).isPresent();
+    boolean ready = wrongData.isEmpty() && status.filter(Answers::serves).isPresent();
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("ready", ready);
     answer.put("state", status.map(s -> s.state().name()).orElse(NodeStatus.STARTING.name()));
     answer.put("reason", wrongData.or(() -> status.map(StatusView::reason)).orElse(NOT_READY));
     answer.put("waitingFor", status.map(StatusView::waitingFor).orElse(List.of()));
     return Answer.json(ready, answer);
+  }
+
+  /** A changed password locks out all nodes at once, and must not take etcd from its clients. */
+  private static boolean serves(StatusView status) {
+    return status.state() == NodeStatus.RUNNING
+        || status.reason().equals(NodeStatus.PASSWORD_REFUSED);
   }
 
   private Answer metrics() {

@@ -30,6 +30,8 @@ public final class Exporter {
           "peer.crt",
           Keys.PEER_KEY,
           "peer.key",
+          Keys.ROOT_PASSWORD_FILE,
+          "root-password.key",
           Keys.PLUGINS_SIGNERS,
           "plugins.pem");
 

@@ -1,5 +1,6 @@
 package sh.crit.e2d.config.internal.values;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -9,6 +10,8 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
+import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.files.PasswordFile;
 
 /** Reads the keys that name files and directories. */
 public final class PathValues {
@@ -34,6 +37,21 @@ public final class PathValues {
     Optional<Path> path = path(values, key);
     path.ifPresent(
         file -> warnOfUnreadable(values, values.draft().scalar(key).orElseThrow(), file));
+    return path;
+  }
+
+  /** A file that holds a password now, because a new cluster is never ready without it. */
+  public static Optional<Path> passwordFile(ValueParser values, Key<?> key) {
+    Optional<Path> path = path(values, key);
+    if (path.isPresent()) {
+      try {
+        String unused = PasswordFile.read(path.get());
+      } catch (IOException e) {
+        values.refuse(
+            key,
+            path.get() + " is unusable: " + FileErrors.reason(e) + "; write the password into it");
+      }
+    }
     return path;
   }
 

@@ -24,6 +24,11 @@ final class RequiredKeys {
     needs(Keys.PEER_CERT, Keys.CA_CERT, "the CA that signed this certificate");
     needs(Keys.ETCD_USER, Keys.ETCD_PASSWORD, "the password of this user");
     needs(Keys.ETCD_PASSWORD, Keys.ETCD_USER, "the user of this password");
+    if (values.given(Keys.ROOT_PASSWORD_FILE) && values.given(Keys.ETCD_USER)) {
+      values.refuse(
+          Keys.ROOT_PASSWORD_FILE,
+          "lets the node log in as root; remove etcd.user and etcd.password");
+    }
     needs(
         Keys.BUNDLE_URL, Keys.BUNDLE_PASSPHRASE_FILE, "a file with the passphrase of the bundles");
   }

@@ -100,11 +100,14 @@ final class AnyMember {
 
   /** A failure that a member reported says more than unreachable members. */
   private static E2dException moreSpecific(E2dException before, E2dException now) {
-    return before == null || rank(now.code()) > rank(before.code()) ? now : before;
+    return before == null || rank(now) > rank(before) ? now : before;
   }
 
-  private static int rank(ErrorCode code) {
-    return switch (code) {
+  private static int rank(E2dException failure) {
+    if (failure.getMessage().contains(EtcdErrors.WRONG_PASSWORD)) {
+      return 4;
+    }
+    return switch (failure.code()) {
       case NO_QUORUM -> 3;
       case REFUSED_FOR_NOW -> 2;
       case UNREACHABLE -> 0;

@@ -35,6 +35,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
   private final ChannelPool channels;
   private final AnyMember any;
   private final long quota;
+  private final Optional<RootUser> root;
 
   /**
    * Connects to nobody yet. The node presents the certificate of its own etcd's client port, the
@@ -42,13 +43,23 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
    */
   public EtcdClient(EtcdConfig config) {
     this(
+        config,
+        Optional.of(text(config.rootPasswordFile()))
+            .filter(file -> !file.isEmpty())
+            .map(file -> new RootUser(Path.of(file), text(config.advertiseClientUrl()))));
+  }
+
+  private EtcdClient(EtcdConfig config, Optional<RootUser> root) {
+    this(
         new PemFiles(text(config.caCert()), text(config.serverCert()), text(config.serverKey())),
-        new EtcdUser(text(config.user()), config.password()),
+        root.map(RootUser::user)
+            .orElseGet(() -> new EtcdUser(text(config.user()), config.password())),
         text(config.serverCert()).isEmpty()
             ? List.of()
             : List.of(otherScheme(text(config.advertiseClientUrl()))),
         OwnListener.of(text(config.advertiseClientUrl()), text(config.listenClientUrl())),
-        quota(config.flags()));
+        quota(config.flags()),
+        root);
   }
 
   /**
@@ -76,6 +87,17 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
       List<String> otherwise,
       Optional<OwnListener> listener,
       long quota) {
+    this(pem, user, otherwise, listener, quota, Optional.empty());
+  }
+
+  EtcdClient(
+      PemFiles pem,
+      EtcdUser user,
+      List<String> otherwise,
+      Optional<OwnListener> listener,
+      long quota,
+      Optional<RootUser> root) {
+    this.root = root;
     this.channels = new ChannelPool(pem, user, listener);
     this.any = new AnyMember(channels, otherwise);
     this.quota = quota;
@@ -151,7 +173,17 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
 
   @Override
   public ClusterReading read(List<String> endpoints, Duration deadline) throws E2dException {
-    return any.member("etcd.read", endpoints, deadline, true, EtcdClient::reading);
+    ClusterReading reading =
+        any.member("etcd.read", endpoints, deadline, true, EtcdClient::reading);
+    if (root.isPresent()) {
+      root.get().protect(reading, channels);
+    }
+    return reading;
+  }
+
+  /** Returns what is wrong with the file of the root password. */
+  List<String> warnings() {
+    return root.map(RootUser::warnings).orElse(List.of());
   }
 
   @Override

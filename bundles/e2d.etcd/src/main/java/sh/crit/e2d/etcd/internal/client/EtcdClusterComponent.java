@@ -21,6 +21,7 @@ import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.notice.WarningSource;
 
 /** Registers the services that talk to members, over one set of connections. */
 @Component(configurationPid = "sh.crit.e2d.etcd", configurationPolicy = ConfigurationPolicy.REQUIRE)
@@ -33,6 +34,7 @@ public final class EtcdClusterComponent {
   public EtcdClusterComponent(BundleContext context, EtcdConfig config) {
     client = new EtcdClient(config);
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
+    WarningSource warnings = client::warnings;
     services =
         List.of(
             context.registerService(EtcdContent.class, client.content(), null),
@@ -43,6 +45,7 @@ public final class EtcdClusterComponent {
             context.registerService(EtcdStatistics.class, client.statistics(), null),
             context.registerService(EtcdStandby.class, client.standby(Duration.ofSeconds(3)), null),
             context.registerService(EtcdKeys.class, client.keys(config.flags()), null),
+            context.registerService(WarningSource.class, warnings, null),
             context.registerService(EtcdLock.class, client.lock(), null),
             context.registerService(EtcdCluster.class, client, null));
   }

@@ -21,7 +21,10 @@ import sh.crit.e2d.client.GrpcStatusText;
 public final class EtcdErrors {
   private static final String NO_USER =
       "etcd's authentication is enabled, and this node has no user with the role root: set"
-          + " etcd.user and etcd.password";
+          + " etcd.user and etcd.password, or etcd.rootPasswordFile";
+
+  /** etcd checks a password only after a read through its quorum. */
+  static final String WRONG_PASSWORD = "invalid user ID or password";
 
   private record Meaning(String words, ErrorCode code) {}
 
@@ -70,10 +73,14 @@ public final class EtcdErrors {
   /** etcd's answers to who may not manage a cluster with authentication, and what helps. */
   private static final Map<String, String> AUTHENTICATION =
       Map.of(
-          "user name is empty", NO_USER,
-          "user name not found", NO_USER,
-          "etcdserver: permission denied", NO_USER,
-          "invalid user ID or password", "correct etcd.user and etcd.password");
+          "user name is empty",
+          NO_USER,
+          "user name not found",
+          NO_USER,
+          "etcdserver: permission denied",
+          NO_USER,
+          WRONG_PASSWORD,
+          "correct etcd.user and etcd.password, or the password in etcd.rootPasswordFile");
 
   private EtcdErrors() {}
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -116,6 +117,60 @@ class AuthenticationTest {
     assertRefused(client("", ""), "set etcd.user and etcd.password");
     assertRefused(client("guest", "secret"), "this node has no user with the role root");
     assertRefused(client("root", "guessed"), "correct etcd.user and etcd.password");
+  }
+
+  private EtcdClient rootClient(Path file) {
+    RootUser root = new RootUser(file, etcd.clientUrl);
+    return new EtcdClient(
+        PemFiles.NONE, root.user(), List.of(), Optional.empty(), 0, Optional.of(root));
+  }
+
+  @Test
+  void theFirstReadingEnablesAuthenticationWithOrWithoutAUserRoot() throws Exception {
+    etcd.etcdctl("auth", "disable", ROOT);
+    for (String password : List.of("of an existing user", "of a new user ")) {
+      try (EtcdClient client = rootClient(Files.writeString(dir.resolve("pw"), password + "\n"));
+          EtcdClient stranger = client("", "")) {
+        client.read(List.of(etcd.clientUrl), TIME);
+        assertThrows(E2dException.class, () -> stranger.read(List.of(etcd.clientUrl), TIME));
+      }
+      etcd.etcdctl("auth", "disable", "--user=root:" + password);
+      etcd.etcdctl("user", "delete", "root");
+    }
+  }
+
+  @Test
+  void theFileAndEtcdMayChangeTheirPasswordsInAnyOrder() throws Exception {
+    List<String> endpoints = List.of(etcd.clientUrl);
+    Path file = Files.writeString(dir.resolve("pw"), "wrong");
+    try (EtcdClient client = rootClient(file)) {
+      E2dException refusal = assertThrows(E2dException.class, () -> client.read(endpoints, TIME));
+      assertTrue(refusal.getMessage().contains("etcd.rootPasswordFile"), refusal.getMessage());
+      Files.writeString(file, "secret");
+      client.read(endpoints, TIME);
+      assertEquals(List.of(), client.warnings());
+
+      Files.writeString(file, "next");
+      changePassword("secret");
+      client.read(endpoints, TIME);
+      assertTrue(client.warnings().get(0).contains("etcd still has the former password"));
+      changePassword("next");
+      client.read(endpoints, TIME);
+      assertEquals(List.of(), client.warnings());
+
+      Files.delete(file);
+      client.read(endpoints, TIME);
+      assertTrue(client.warnings().get(0).contains("No such file"));
+    }
+  }
+
+  /** This also ends all tokens. */
+  private void changePassword(String password) {
+    etcd.etcdctl("auth", "disable", ROOT);
+    etcd.etcdctl("user", "delete", "root");
+    etcd.etcdctl("user", "add", "root:" + password);
+    etcd.etcdctl("user", "grant-role", "root", "root");
+    etcd.etcdctl("auth", "enable");
   }
 
   private void assertRefused(EtcdClient client, String remedy) {

@@ -1,5 +1,8 @@
 package sh.crit.e2d.db.service.internal.osgi;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,12 +57,23 @@ public final class DbComponent implements E2db {
   /** The connection to the node's own cluster, from the configuration. */
   public static E2dbConfig settings(DbConfig config) {
     E2dbConfig plain = E2dbConfig.of(config.endpoints()).withNamespace(config.namespace());
-    E2dbConfig settings =
-        config.user().isEmpty() ? plain : plain.withUser(config.user(), config.password());
+    E2dbConfig settings = withUser(plain, config);
     return config.caCert().isEmpty()
         ? settings
         : settings.withTls(
             new Tls(Path.of(config.caCert()), file(config.cert()), file(config.key())));
+  }
+
+  private static E2dbConfig withUser(E2dbConfig plain, DbConfig config) {
+    if (config.rootPasswordFile().isEmpty()) {
+      return config.user().isEmpty() ? plain : plain.withUser(config.user(), config.password());
+    }
+    try {
+      String line = Files.readString(Path.of(config.rootPasswordFile()));
+      return plain.withUser("root", line.lines().findFirst().orElse(""));
+    } catch (IOException e) {
+      throw new UncheckedIOException(config.rootPasswordFile() + " cannot be read", e);
+    }
   }
 
   private static Optional<Path> file(String path) {

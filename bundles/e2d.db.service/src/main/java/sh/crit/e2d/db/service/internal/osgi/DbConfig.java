@@ -27,4 +27,7 @@ public @interface DbConfig {
 
   @AttributeDefinition(description = "its password", type = AttributeType.PASSWORD)
   String password() default "";
+
+  @AttributeDefinition(description = "a file with the password of root, in place of the user")
+  String rootPasswordFile() default "";
 }
