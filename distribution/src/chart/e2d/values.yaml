@@ -82,11 +82,21 @@ standby:
   # The backup.url of the primary. A new cluster with this value becomes its standby.
   follow: ""
 
+# These values take over a release of Bitnami's chart with its volumes; see docs/bitnami.md. Keep them after the move.
+bitnami:
+  enabled: false
+  # The secret with the key that signs etcd's tokens, usually FULLNAME-jwt-token.
+  tokenSecret: ""
+  # The minor version of the etcd in your image. It must be the one that the members run.
+  etcdVersion: "3.5"
+
 # Any other key of e2d's configuration, such as {etcd: {flags: {quota-backend-bytes: 8GB}}}.
 config: {}
 
 # The service for clients.
 service:
+  # The default is the name of the other objects.
+  name: ""
   type: ClusterIP
   port: 2379
   annotations: {}

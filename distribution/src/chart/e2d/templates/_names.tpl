@@ -3,7 +3,7 @@ The name of the StatefulSet and of the clients' service. Kubernetes creates no p
 characters, and the name of a service must begin with a letter and have no dots.
 */}}
 {{- define "e2d.name" -}}
-{{- $word := .Values.nameOverride | default (eq .Chart.Name "e2d" | ternary "etcd" .Chart.Name) | lower -}}
+{{- $word := include "e2d.word" . -}}
 {{- $whole := contains $word .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $word) -}}
 {{- $name := regexReplaceAll "^([0-9])" (regexReplaceAll "[._]" $whole "-") "etcd-${1}" -}}
 {{- if gt (len $name) 52 -}}
@@ -12,8 +12,16 @@ characters, and the name of a service must begin with a letter and have no dots.
 {{- .Values.fullnameOverride | default $name -}}
 {{- end -}}
 
+{{- define "e2d.word" -}}
+{{ .Values.nameOverride | default (eq .Chart.Name "e2d" | ternary "etcd" .Chart.Name) | lower }}
+{{- end -}}
+
+{{- define "e2d.service" -}}
+{{ .Values.service.name | default (include "e2d.name" .) }}
+{{- end -}}
+
 {{- define "e2d.peers" -}}
-{{ include "e2d.name" . }}-peers
+{{ include "e2d.name" . }}-{{ .Values.bitnami.enabled | ternary "headless" "peers" }}
 {{- end -}}
 
 {{- define "e2d.serviceAccount" -}}
@@ -37,13 +45,19 @@ characters, and the name of a service must begin with a letter and have no dots.
 {{/* The URL for clients. */}}
 {{- define "e2d.url" -}}
 {{- $scheme := and .Values.tls.enabled (not .Values.tls.plainClients) | ternary "https" "http" -}}
-{{ $scheme }}://{{ include "e2d.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:{{ .Values.service.port }}
+{{ $scheme }}://{{ include "e2d.service" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:{{ .Values.service.port }}
 {{- end -}}
 
 {{/* The instance is not the release, because one release may hold this chart under several aliases. */}}
 {{- define "e2d.selector" -}}
+{{- if .Values.bitnami.enabled -}}
+app.kubernetes.io/name: {{ include "e2d.word" . | quote }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
+app.kubernetes.io/component: etcd
+{{- else -}}
 app.kubernetes.io/name: e2d
 app.kubernetes.io/instance: {{ include "e2d.name" . | quote }}
+{{- end -}}
 {{- end -}}
 
 {{/* Takes a list of the context, the object's name and, optionally, further labels. */}}

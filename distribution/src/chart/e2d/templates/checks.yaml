@@ -100,4 +100,8 @@
 
 {{- with include "e2d.sizeProblem" . }}{{ $problems = append $problems . }}{{ end -}}
 
+{{- range include "e2d.bitnamiProblems" . | splitList "\n" -}}
+  {{- with trim . }}{{ $problems = append $problems . }}{{ end -}}
+{{- end -}}
+
 {{- with $problems }}{{ print "these values cannot work:\n- " (join "\n- " .) | fail }}{{ end -}}

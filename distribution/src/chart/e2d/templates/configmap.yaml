@@ -21,6 +21,9 @@ as a secret, is set in the pod's environment instead.
 {{- if .Values.metrics.serviceMonitor.enabled -}}
   {{- $_ := set $config "etcd" (dict "flags" (dict "listen-metrics-urls" "http://0.0.0.0:2381")) -}}
 {{- end -}}
+{{- if .Values.bitnami.tokenSecret -}}
+  {{- $_ := merge $config (dict "etcd" (dict "flags" (dict "auth-token" (include "e2d.authToken" .)))) -}}
+{{- end -}}
 apiVersion: v1
 kind: ConfigMap
 {{ include "e2d.metadata" (list . (include "e2d.name" .)) }}

@@ -9,8 +9,7 @@ kind: ServiceMonitor
 {{ include "e2d.metadata" (list . $name .Values.metrics.serviceMonitor.labels) }}
 spec:
   selector:
-    matchLabels: {{- include "e2d.selector" . | nindent 6 }}
-      app.kubernetes.io/component: peers
+    matchLabels: {{- set (include "e2d.selector" . | fromYaml) "app.kubernetes.io/component" "peers" | toYaml | nindent 6 }}
   endpoints:
     {{- range $job, $port := dict "e2d" "web" "etcd" "etcd-metrics" }}
     - port: {{ $port }}

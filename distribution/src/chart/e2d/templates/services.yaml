@@ -7,6 +7,9 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "e2d.selector" . | nindent 4 }}
   ports:
+    {{- if .Values.bitnami.enabled }}
+    - {name: client, port: 2379}
+    {{- end }}
     - {name: peer, port: 2380}
     - {name: web, port: 7981}
     {{- if .Values.metrics.serviceMonitor.enabled }}
@@ -16,7 +19,7 @@ spec:
 # This service leads clients to the pods that are ready.
 apiVersion: v1
 kind: Service
-{{ include "e2d.metadata" (list . (include "e2d.name" .)) }}
+{{ include "e2d.metadata" (list . (include "e2d.service" .)) }}
   {{- with .Values.service.annotations }}
   annotations: {{- include "e2d.texts" . | nindent 4 }}
   {{- end }}

@@ -32,6 +32,9 @@ spec:
       {{- end }}
     spec:
       serviceAccountName: {{ include "e2d.serviceAccount" . | quote }}
+      {{- if .Values.bitnami.enabled }}
+      automountServiceAccountToken: true
+      {{- end }}
       terminationGracePeriodSeconds: 90
       {{- include "e2d.pod" . | nindent 6 }}
       affinity: {{- include "e2d.affinity" . | nindent 8 }}
@@ -53,8 +56,8 @@ spec:
             - name: E2D_HOST
               value: $(E2D_NAME).{{ include "e2d.peers" . }}.$(NAMESPACE).svc.{{ .Values.clusterDomain }}
             {{- if .Values.tls.enabled }}
-            {{- $service := printf "%s.$(NAMESPACE)" $name }}
-            {{- $names := list $name $service (print $service ".svc") (print $service ".svc." .Values.clusterDomain) }}
+            {{- $service := printf "%s.$(NAMESPACE)" (include "e2d.service" .) }}
+            {{- $names := list (include "e2d.service" .) $service (print $service ".svc") (print $service ".svc." .Values.clusterDomain) }}
             - name: E2D_SERVER_NAMES
               value: {{ concat $names (.Values.tls.serverNames | default list) | join "," | quote }}
             {{- if .Values.tls.plainClients }}
@@ -114,6 +117,9 @@ spec:
             {{- if .Values.backup.existingClaim }}
             - {name: backups, mountPath: /backups}
             {{- end }}
+            {{- if .Values.bitnami.tokenSecret }}
+            - {name: token-key, mountPath: /opt/bitnami/etcd/certs/token, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -140,9 +146,16 @@ spec:
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}
         {{- end }}
+        {{- with .Values.bitnami.tokenSecret }}
+        - name: token-key
+          secret: {secretName: {{ quote . }}, defaultMode: 288}
+        {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}
+  {{- with and .Values.bitnami.enabled (lookup "apps/v1" "StatefulSet" .Release.Namespace $name).spec }}
+  volumeClaimTemplates: {{ toJson .volumeClaimTemplates }}
+  {{- else }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -153,3 +166,4 @@ spec:
         {{- end }}
         resources:
           requests: {storage: {{ quote .Values.storage.size }}}
+  {{- end }}
