@@ -24,7 +24,6 @@
       <scope>test</scope>
     </dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><scope>test</scope></dependency>
     <!-- The S3 server of the tests; it runs in a process of its own. -->
     <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -48,6 +47,13 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- For itests/check-chart. -->
+            <id>test-class-path</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/test-class-path</outputFile></configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -55,7 +61,7 @@
         <configuration>
           <systemPropertyVariables>
             <e2d.distribution.dir>${maven.multiModuleProjectDirectory}/distribution/target/e2d-${project.version}</e2d.distribution.dir>
-            <e2d.manifests>${maven.multiModuleProjectDirectory}/docs/kubernetes/etcd.yaml</e2d.manifests>
+            <e2d.chart>${maven.multiModuleProjectDirectory}/distribution/src/chart/e2d</e2d.chart>
             <e2d.chaos.reports>${project.build.directory}/chaos-reports</e2d.chaos.reports>
           </systemPropertyVariables>
         </configuration>

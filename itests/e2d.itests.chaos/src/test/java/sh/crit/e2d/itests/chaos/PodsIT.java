@@ -1,24 +1,30 @@
 package sh.crit.e2d.itests.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.itests.chaos.pods.ChartCases;
 import sh.crit.e2d.testkit.room.Seats;
 
-/** The StatefulSet of the manual, played with whole appliances; see {@link PlayedSet}. */
+/** One case of {@code itests/check-chart}, with a tenth of the waits of DNS and the kubelet. */
 @Tag("long")
 @Seats(Seats.CLUSTER)
 class PodsIT {
   @Test
-  void survivesARollingUpdateAndTheDeathOfAllPods() throws Exception {
+  void anUpdateReplacesEachPodAndLosesNothing() throws Exception {
     Namespaces.requireNamespaces();
-    List<String> arguments =
-        List.of(System.getProperty("e2d.manifests"), System.getProperty("e2d.pods.speed", "10"));
+    for (String program : List.of("helm", "kube-apiserver", "kube-controller-manager", "openssl")) {
+      assumeTrue(
+          Commands.attempt(List.of("sh", "-c", "command -v " + program)).exit() == 0,
+          "there is no " + program + " on PATH");
+    }
+    List<String> arguments = List.of(System.getProperty("e2d.chart"), "10", "update");
 
-    String text = Namespaces.run(0, PlayedSet.class, "pods", arguments);
+    String text = Namespaces.run(0, ChartCases.class, "pods", arguments);
 
-    assertTrue(text.contains(PlayedSet.DONE), text);
+    assertTrue(text.contains("PASSED update"), text);
   }
 }

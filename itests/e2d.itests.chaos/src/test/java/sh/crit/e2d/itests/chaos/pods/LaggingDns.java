@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos;
+package sh.crit.e2d.itests.chaos.pods;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -12,7 +12,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The name server of a cluster whose caches are as stale as they may be: it learns all late. */
@@ -25,7 +26,7 @@ final class LaggingDns implements AutoCloseable {
   private final Duration lag;
   private final List<Change> changes = new CopyOnWriteArrayList<>();
 
-  private record Change(long nanos, String name, Optional<String> address) {}
+  private record Change(long nanos, Map<String, List<String>> names) {}
 
   /** The port is fixed by resolv.conf, and free in the test's own network. */
   LaggingDns(InetAddress address, Duration lag) throws IOException {
@@ -36,8 +37,9 @@ final class LaggingDns implements AutoCloseable {
     thread.start();
   }
 
-  void set(String name, Optional<String> address) {
-    changes.add(new Change(System.nanoTime() + lag.toNanos(), name + ".", address));
+  /** Replaces all names and their addresses. */
+  void set(Map<String, List<String>> names) {
+    changes.add(new Change(System.nanoTime() + lag.toNanos(), names));
   }
 
   private void serve() {
@@ -56,24 +58,25 @@ final class LaggingDns implements AutoCloseable {
   }
 
   private byte[] answer(byte[] question) throws IOException {
-    StringBuilder name = new StringBuilder();
+    StringJoiner name = new StringJoiner(".");
     int at = HEADER;
     for (; question[at] != 0; at += question[at] + 1) {
-      name.append(new String(question, at + 1, question[at], US_ASCII)).append('.');
+      name.add(new String(question, at + 1, question[at], US_ASCII));
     }
-    Optional<String> address =
+    List<String> addresses =
         changes.stream()
-            .filter(each -> each.name().contentEquals(name) && each.nanos() - System.nanoTime() < 0)
+            .filter(each -> each.nanos() - System.nanoTime() < 0)
             .reduce((earlier, later) -> later)
-            .flatMap(Change::address);
-    boolean found = address.isPresent() && question[at + 2] == TYPE_A;
+            .map(each -> each.names().get(name.toString()))
+            .orElse(List.of());
+    List<String> found = question[at + 2] == TYPE_A ? addresses : List.of();
     ByteBuffer out = ByteBuffer.allocate(512).put(question, 0, at + 5);
-    out.putShort(2, (short) (0x8580 | (address.isPresent() ? 0 : NO_SUCH_NAME)));
-    out.putShort(6, (short) (found ? 1 : 0)).putInt(8, 0);
-    if (found) {
+    out.putShort(2, (short) (0x8580 | (addresses.isEmpty() ? NO_SUCH_NAME : 0)));
+    out.putShort(6, (short) found.size()).putInt(8, 0);
+    for (String address : found) {
       // The name of the question, A, IN, a second to live, four bytes.
       out.put(HexFormat.of().parseHex("c00c00010001000000010004"));
-      out.put(InetAddress.getByName(address.get()).getAddress());
+      out.put(InetAddress.getByName(address).getAddress());
     }
     return Arrays.copyOf(out.array(), out.position());
   }

@@ -1,0 +1,111 @@
+package sh.crit.e2d.itests.chaos.pods;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.chaos.Waits;
+
+/** The program behind {@code itests/check-chart}. It must run in namespaces of its own. */
+public final class ChartCases {
+  private final Map<String, Callable<String>> cases = new LinkedHashMap<>();
+  private final List<String> chosen;
+  private PlayedCluster cluster;
+  private ReleaseCases shared;
+
+  /** A case for the release of three members that cases share. */
+  private interface SharedCase {
+    void play(ReleaseCases release) throws Exception;
+  }
+
+  private ChartCases(List<String> names) {
+    share("install", ReleaseCases::test);
+    share("update", ReleaseCases::update);
+    share("one-down", ReleaseCases::updateWithOneDown);
+    share("bad-image", ReleaseCases::updateToMissingImage);
+    share("bad-start", ReleaseCases::updateToCrash);
+    share("resize", ReleaseCases::resize);
+    share("kill-all", ReleaseCases::killAll);
+    share("restore", ReleaseCases::loseAllVolumes);
+    cases.put("single", this::single);
+    chosen = names.isEmpty() ? List.copyOf(cases.keySet()) : names;
+  }
+
+  private void share(String name, SharedCase each) {
+    cases.put(
+        name,
+        () -> {
+          if (shared == null) {
+            shared = new ReleaseCases(cluster, "etcd", 3, chosen.contains("restore"));
+          }
+          each.play(shared);
+          return shared.finish();
+        });
+  }
+
+  private String single() throws IOException {
+    ReleaseCases release = new ReleaseCases(cluster, "single-etcd", 1, false);
+    release.growAndRollBack();
+    String figures = release.finish();
+    release.uninstall();
+    return figures;
+  }
+
+  /** Arguments: the appliance, the chart, how much faster the played parts are, and the cases. */
+  public static void main(String[] words) throws IOException {
+    ChartCases all = new ChartCases(List.of(words).subList(3, words.length));
+    if (!all.cases.keySet().containsAll(all.chosen)) {
+      System.err.println("the cases are " + String.join(", ", all.cases.keySet()));
+      System.exit(2);
+    }
+    Path dir = Files.createTempDirectory("e2d-pods");
+    System.out.println("Logs and volumes are in " + dir + ", and stay there after a failure.");
+    try {
+      all.cluster =
+          new PlayedCluster(Path.of(words[0]), Path.of(words[1]), dir, Integer.parseInt(words[2]));
+      for (String name : all.chosen) {
+        all.play(name);
+      }
+      all.cleanUp();
+    } catch (Exception | AssertionError e) {
+      all.explain(e);
+      System.exit(1);
+    }
+    System.exit(0);
+  }
+
+  private void play(String name) throws Exception {
+    cluster.journal.say("== " + name);
+    long begin = System.nanoTime();
+    String figures = cases.get(name).call();
+    cluster.journal.requireNoFailure();
+    cluster.journal.say(
+        "PASSED %s in %d s: %s"
+            .formatted(name, (System.nanoTime() - begin) / 1_000_000_000, figures));
+  }
+
+  private void cleanUp() {
+    cluster.journal.close();
+    List<PlayedPod> pods = cluster.kubelet.pods();
+    pods.forEach(pod -> cluster.kubelet.down.add(pod.name));
+    Waits.until("the end of the pods", () -> pods.stream().noneMatch(PlayedPod::running));
+    Trees.delete(cluster.dir);
+  }
+
+  private void explain(Throwable failure) {
+    if (cluster != null) {
+      cluster.journal.close();
+      for (PlayedPod pod : cluster.kubelet.lives) {
+        List<String> lines = pod.output().lines().toList();
+        System.out.println("--- " + pod.log);
+        lines.stream().skip(Math.max(0, lines.size() - 30)).forEach(System.out::println);
+      }
+    }
+    System.out.print("FAILED: ");
+    failure.printStackTrace(System.out);
+  }
+}

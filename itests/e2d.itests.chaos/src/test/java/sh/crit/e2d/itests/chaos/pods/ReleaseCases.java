@@ -1,0 +1,252 @@
+package sh.crit.e2d.itests.chaos.pods;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.chaos.pods.ControlPlane.CORE;
+
+import io.etcd.jetcd.api.Member;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.testkit.cloud.RealS3;
+
+/** What happens to a release. Each case finds a healthy cluster with clients, and leaves one. */
+final class ReleaseCases {
+  private final PlayedCluster cluster;
+  private final Journal journal;
+  private final HelmRelease release;
+  private final ServiceClients clients;
+  private int updates;
+  private int writes;
+
+  /** Installs the chart. */
+  ReleaseCases(PlayedCluster cluster, String name, int size, boolean backups) throws IOException {
+    this.cluster = cluster;
+    journal = cluster.journal;
+    release = new HelmRelease(cluster, name);
+    release.install("size=" + size + (backups ? "," + startStore() : ""));
+    release.awaitSettled();
+    clients = release.startClients();
+    assertWhole();
+  }
+
+  void test() {
+    assertTrue(release.helm("test").contains("Succeeded"));
+    assertWhole();
+  }
+
+  void update() {
+    List<Member> members = clients.members();
+    long elections = elections();
+    long term = term();
+    int lives = cluster.kubelet.lives.size();
+    changeTemplate();
+    assertSame(members);
+    assertEquals(members.size(), cluster.kubelet.lives.size() - lives, "pods that were replaced");
+    assertEquals(elections, elections(), "a leader has gone without a hand-over");
+    long handOvers = term() - term;
+    journal.say(handOvers + " hand-overs of the leadership");
+    // For the moment in which it hands over, a leader of etcd drops the writes that other members
+    // forward to it. That may hit one attempt of each client; nothing else may.
+    List<ServiceClients.Failure> failures = clients.failures();
+    for (ServiceClients.Failure each : failures) {
+      assertTrue(each.error().contains("etcdserver: request timed out"), each.error());
+      assertTrue(
+          failures.stream().filter(other -> other.writer().equals(each.writer())).count()
+              <= handOvers,
+          failures.toString());
+    }
+  }
+
+  /** The pod that is down is the one that Kubernetes' own rolling update would replace last. */
+  void updateWithOneDown() {
+    List<Member> members = clients.members();
+    List<PlayedPod> pods = release.pods();
+    takeDown(pods.subList(0, 1));
+    changeTemplate();
+    assertLeftAlone(pods.subList(1, pods.size()));
+    cluster.kubelet.down.clear();
+    assertSame(members);
+  }
+
+  void updateToMissingImage() {
+    updateBadly("image.tag=" + PlayedPod.MISSING_TAG);
+  }
+
+  void updateToCrash() {
+    updateBadly("extraEnv[0].name=E2D_JAVA_OPTS,extraEnv[0].value=-XX:+NoSuchOption");
+  }
+
+  private void updateBadly(String values) {
+    List<Member> members = clients.members();
+    List<PlayedPod> good = new ArrayList<>(release.pods());
+    release.upgrade(values);
+    journal.await("a new pod", () -> !good.containsAll(release.pods()));
+    PlayedPod bad =
+        release.pods().stream().filter(pod -> !good.contains(pod)).findFirst().orElseThrow();
+    good.removeIf(pod -> pod.name.equals(bad.name));
+    assertLeftAlone(good);
+    assertFalse(bad.ready());
+    release.helm("rollback");
+    release.awaitSettled();
+    bad.crashes.clear();
+    assertSame(members);
+    assertTrue(release.pods().containsAll(good), "the rollback has replaced a good pod");
+  }
+
+  /** The second growth finds the volumes of members that were removed. */
+  void resize() {
+    List<Member> members = clients.members();
+    List<PlayedPod> pods = release.pods();
+    for (int size : List.of(5, 3, 5, 3)) {
+      release.upgrade("size=" + size);
+      assertWhole();
+    }
+    assertSame(members);
+    assertEquals(pods, release.pods());
+  }
+
+  /** A rollback passes the chart's checks by, and takes two pods of three away at once. */
+  void growAndRollBack() {
+    release.upgrade("size=3");
+    assertWhole();
+    release.helm("rollback");
+    assertWhole();
+  }
+
+  void killAll() throws Exception {
+    List<Member> members = clients.members();
+    clients.duringOutage(() -> replaceAll(false));
+    assertSame(members);
+  }
+
+  /** What is not yet in the store would be lost, so the writers pause shortly before the loss. */
+  void loseAllVolumes() throws Exception {
+    journal.say(release.pods().get(0).exec("e2d", "snapshot").strip());
+    clients.awaitWrites();
+    clients.duringOutage(
+        () -> {
+          Waits.pass(Duration.ofSeconds(10));
+          replaceAll(true);
+        });
+    assertWhole();
+  }
+
+  /** Starts an S3 server, which ends with this process, and returns the values for it. */
+  private String startStore() throws IOException {
+    Path buckets = Files.createDirectories(cluster.dir.resolve("buckets/backups")).getParent();
+    int port = new RealS3(buckets, cluster.dir.resolve("s3.log")).port();
+    cluster.services.relay(
+        new InetSocketAddress(ControlPlane.ADDRESS, port),
+        () -> List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+    return String.join(
+        ",",
+        "backup.url=s3://backups/etcd.snapshot,backup.encryption=true",
+        "backup.s3.endpoint=http://" + ControlPlane.ADDRESS + ":" + port,
+        "backup.s3.region=us-east-1,backup.s3.pathStyle=true,config.snapshot.deltaInterval=2s",
+        "backup.credentials.AWS_ACCESS_KEY_ID=" + RealS3.KEY,
+        "backup.credentials.AWS_SECRET_ACCESS_KEY=" + RealS3.SECRET);
+  }
+
+  private void replaceAll(boolean withVolumes) {
+    List<PlayedPod> pods = release.pods();
+    takeDown(pods);
+    for (PlayedPod pod : pods) {
+      if (withVolumes) {
+        cluster.api.send("DELETE", CORE + "/persistentvolumeclaims/data-" + pod.name, "");
+      }
+      cluster.api.send("DELETE", CORE + "/pods/" + pod.name, "");
+    }
+    journal.await(
+        "new pods and their claims",
+        () ->
+            Collections.disjoint(pods, release.pods())
+                && pods.stream()
+                    .allMatch(pod -> cluster.kubelet.volume("data-" + pod.name).isPresent()));
+    cluster.kubelet.down.clear();
+    release.awaitSettled();
+  }
+
+  private void takeDown(List<PlayedPod> pods) {
+    pods.forEach(pod -> cluster.kubelet.down.add(pod.name));
+    journal.await("the death of pods", () -> pods.stream().noneMatch(PlayedPod::running));
+  }
+
+  private void changeTemplate() {
+    release.upgrade("podAnnotations.update=number-" + ++updates);
+  }
+
+  private void assertLeftAlone(List<PlayedPod> pods) {
+    assertFalse(
+        journal.within(Duration.ofSeconds(45), () -> pods.stream().anyMatch(PlayedPod::ending)),
+        "a healthy pod is stopped while another is down");
+    journal.say(pods.get(0).attempt("e2d", "status").output().strip());
+  }
+
+  private long term() {
+    return clients.status(release.pods().get(0)).getRaftTerm();
+  }
+
+  /** Counts the terms that did not begin with a hand-over. */
+  private long elections() {
+    return term()
+        - cluster.kubelet.lives.stream()
+            .flatMap(pod -> pod.output().lines())
+            .filter(line -> line.contains("received MsgTimeoutNow"))
+            .count();
+  }
+
+  private void assertSame(List<Member> members) {
+    assertWhole();
+    assertEquals(members, clients.members());
+    for (PlayedPod pod : release.pods()) {
+      assertFalse(
+          Files.exists(
+              cluster.kubelet.volume("data-" + pod.name).orElseThrow().resolve("data/e2d/aside")));
+    }
+  }
+
+  private void assertWhole() {
+    release.awaitSettled();
+    List<PlayedPod> pods = release.pods();
+    List<String> urls = pods.stream().map(pod -> "https://" + pod.nameInDns() + ":2380").toList();
+    journal.await(
+        "the voters " + urls,
+        () ->
+            urls.equals(
+                clients.members().stream()
+                    .map(each -> each.getIsLearner() ? "" : each.getPeerURLs(0))
+                    .sorted()
+                    .toList()));
+    clients.assertNothingLost(pods);
+    for (PlayedPod pod : pods) {
+      assertTrue(pod.passes("livenessProbe"), pod.name);
+      assertFalse(pod.output().contains("e2d: warning"), "the configuration has warnings");
+    }
+    cluster.kubelet.lives.stream()
+        .filter(pod -> pod.name.startsWith(release.name + "-"))
+        .forEach(pod -> assertEquals(List.of(), pod.crashes, "the exit codes in " + pod.log));
+    journal.say(pods.size() + " voters have all writes");
+  }
+
+  /** Checks that commands work in a pod, and tells what the clients have seen in the last case. */
+  String finish() {
+    journal.say(release.pods().get(0).exec("e2d", "status").strip());
+    int before = writes;
+    writes = clients.writes();
+    return (writes - before) + " writes, " + clients.takeFigures();
+  }
+
+  void uninstall() {
+    clients.stop();
+    release.uninstall();
+  }
+}
