@@ -81,11 +81,25 @@ groups:
         annotations:
           summary: "the {{ $labels.certificate }} certificate of {{ $labels.instance }} needs the operator; see e2d status"
       - alert: E2dCertificateExpires
-        expr: e2d_certificate_expiry_time_seconds{job="e2d"} - time() < 86400
+        expr: >-
+          e2d_certificate_expiry_time_seconds{job="e2d"} - time() < 86400
+          unless e2d_certificate_problem{job="e2d", certificate=~"client .*"} == 0
         for: 1h
         labels: {severity: critical}
         annotations:
           summary: "the {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within a day"
+      - alert: E2dClientCertificate
+        expr: max by (client, id) (e2d_client_certificate_problem{job="e2d"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the client certificate {{ $labels.client }} ends within 30 days, or its authority is replaced; see e2d certs list"
+      - alert: E2dClientCertificateExpires
+        expr: max by (client, id) (e2d_client_certificate_expiry_time_seconds{job="e2d"}) - time() < 3 * 86400
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "the client certificate {{ $labels.client }} ends within three days, or has ended; see e2d certs list"
       - alert: E2dPaused
         expr: e2d_nodes_paused{job="e2d"} > 0
         for: 1d

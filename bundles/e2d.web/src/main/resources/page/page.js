@@ -74,10 +74,11 @@ function showStandby(standby) {
   );
 }
 
-function showCertificates(nodes) {
+function showCertificates(nodes, clients) {
   const all = nodes.flatMap((node) =>
     node.report.certificates.map((certificate) => ({ node: node.name, ...certificate })),
   );
+  all.push(...clients.map((client) => ({ node: "none", use: `client ${client.name}`, ...client })));
   const row = (each) => [
     each.node,
     each.use,
@@ -125,7 +126,7 @@ function show(overview) {
   showDeletions(overview.deletions);
   showStandby(details.standby);
   showBackups(details, overview.dataDir);
-  showCertificates(details.nodes);
+  showCertificates(details.nodes, overview.clients);
   showVersions(overview.version, details);
   wantedHistory = overview.history;
   loadHistory();

@@ -248,7 +248,7 @@ public enum Command {
       "opens the shell of the running node, or runs one command in it",
       "[COMMAND...]",
       Flag.TIMEOUT),
-  CERTS(Group.PROGRAM, "certs", "manages the certificates of a cluster", ""),
+  CERTS(Group.QUESTION, "certs", "manages the certificates of a cluster", ""),
   CERTS_INIT(
       Group.PROGRAM,
       "certs init",
@@ -259,6 +259,36 @@ public enum Command {
       Flag.KEYS,
       Flag.DAYS,
       Flag.CA_DAYS),
+  CERTS_ISSUE(
+      Group.PROGRAM,
+      "certs issue",
+      "makes a certificate for a client; NAME is its common name, and its user in etcd",
+      "NAME",
+      Flag.DIR,
+      Flag.PRINT,
+      Flag.DAYS,
+      Flag.KEYS,
+      Flag.CA),
+  CERTS_RENEW(
+      Group.PROGRAM,
+      "certs renew",
+      "renews certificates in place, with the same keys; - reads one and prints the new one",
+      "FILE...",
+      Flag.RENEWED_DAYS,
+      Flag.CA,
+      Flag.ADOPT),
+  CERTS_LIST(
+      Group.QUESTION, "certs list", "lists the certificates of clients, and when they end", ""),
+  CERTS_REMEMBER(
+      Group.QUESTION,
+      "certs remember",
+      "tells the cluster of a client's certificate that was made elsewhere; - reads it",
+      "FILE"),
+  CERTS_FORGET(
+      Group.QUESTION,
+      "certs forget",
+      "ends the warnings about a certificate, by its name or ID; does not revoke it",
+      "NAME"),
   CONFIG(
       Group.PROGRAM, "config", "checks and prints the configuration, without a running node", ""),
   CONFIG_VALIDATE(Group.PROGRAM, "config validate", "checks the configuration and its files", ""),

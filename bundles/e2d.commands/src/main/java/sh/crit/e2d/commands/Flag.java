@@ -58,6 +58,18 @@ public enum Flag {
   KEYS("", "--keys", "ecdsa|rsa", "the type of new keys (ecdsa)"),
   DAYS("", "--days", "N", "validity of the certificates (365)"),
   CA_DAYS("", "--ca-days", "N", "validity of a new authority (3650)"),
+  RENEWED_DAYS("", "--days", "N", "validity from now on (as long as before)"),
+  CA(
+      "",
+      "--ca",
+      "DIR",
+      "directory with ca.crt and ca.key (as configured, or else that of the files)"),
+  PRINT("", "--print", "", "prints certificate and key instead of writing files"),
+  ADOPT(
+      "",
+      "--adopt",
+      "",
+      "also renews certificates of another authority, and so lets their holders in"),
   TIMEOUT(
       "-t",
       "--timeout",
@@ -121,7 +133,7 @@ public enum Flag {
       case KEYS -> text.equals("ecdsa") || text.equals("rsa");
       case WAIT -> text.matches("[0-9]{1,4}");
       case LIMIT -> text.matches("[1-9][0-9]{0,5}");
-      case TIMEOUT, DAYS, CA_DAYS -> text.matches("[1-9][0-9]{0,4}");
+      case TIMEOUT, DAYS, CA_DAYS, RENEWED_DAYS -> text.matches("[1-9][0-9]{0,4}");
       // The node explains that an empty prefix needs --all.
       case PREFIX -> !text.startsWith("-");
       // "-" is standard input.

@@ -78,6 +78,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("deletions.json");
   }
 
+  /** This node's copy of what the cluster remembers of its clients' certificates. */
+  public Path clientCertificates() {
+    return home().resolve("client-certificates.json");
+  }
+
   /** The {@link ProcessRecord} of the appliance. */
   public Path appliancePid() {
     return home().resolve("appliance.pid");

@@ -145,6 +145,15 @@ public final class PemFile {
     return PrivateKeys.decode(file, pkcs8Keys(1).get(0));
   }
 
+  /** All private keys, with the failures of {@link #privateKey}. */
+  public List<PrivateKey> privateKeys() throws GeneralSecurityException {
+    List<PrivateKey> keys = new ArrayList<>();
+    for (byte[] each : pkcs8Keys(blocks.size())) {
+      keys.add(PrivateKeys.decode(file, each));
+    }
+    return keys;
+  }
+
   /**
    * The first private keys, at least one, each as PKCS#8 in DER, whatever its format in the file.
    *
@@ -219,7 +228,8 @@ public final class PemFile {
         : Optional.of(block("PRIVATE KEY", pkcs8));
   }
 
-  private static String text(List<X509Certificate> certificates)
+  /** Writes certificates as plain PEM. */
+  public static String text(List<X509Certificate> certificates)
       throws CertificateEncodingException {
     StringBuilder text = new StringBuilder();
     for (X509Certificate each : certificates) {

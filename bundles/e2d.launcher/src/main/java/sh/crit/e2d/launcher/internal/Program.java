@@ -71,6 +71,9 @@ public final class Program {
       case COMPLETION -> context.print(Completion.script(call.arguments()));
       case VERSION -> context.print(Versions.of(around.layout()).format(call.json()));
       case CERTS, CERTS_INIT -> setup.makeCertificates(call);
+      case CERTS_ISSUE -> certificates().issue(call);
+      case CERTS_RENEW -> certificates().renew(call);
+      case CERTS_REMEMBER -> certificates().remember(call);
       case CONFIG, CONFIG_VALIDATE -> setup.validate(call);
       case CONFIG_CONVERT -> setup.convertConfiguration(call);
       case CONFIG_SHOW -> setup.showConfiguration(call);
@@ -85,6 +88,10 @@ public final class Program {
       case TRAIN -> lifecycle.train();
       default -> remote.ask(call);
     };
+  }
+
+  private CertificateCommands certificates() {
+    return new CertificateCommands(around, checker, context, remote);
   }
 
   /** Without a command nothing was done, so the exit code is that of wrong usage. */

@@ -32,6 +32,9 @@ final class SetupCommands {
     Report made = new CertsInit(around.layout(), around::resolve).run(call);
     made.warnings().forEach(context::warn);
     around.out().println(CertsInit.format(made, call.json()));
+    if (!call.json() && made.written().stream().anyMatch(file -> file.endsWith("client.crt"))) {
+      context.say("copy client.crt to the nodes with ca.crt, so that they warn before it ends");
+    }
     return ProgramContext.SUCCESS;
   }
 

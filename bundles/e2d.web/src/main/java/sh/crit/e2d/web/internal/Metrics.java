@@ -12,6 +12,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MassDeletionView;
@@ -49,6 +50,7 @@ final class Metrics {
     sources.recentDeletions().stream()
         .max(Comparator.comparing(MassDeletionView::to))
         .ifPresent(last -> deletion(metrics, last));
+    sources.clientCertificates().forEach(each -> clientCertificate(metrics, each));
     writer.write(out, metrics.all());
     return writer.getContentType();
   }
@@ -236,6 +238,23 @@ final class Metrics {
                       certificate.use(),
                       end));
     }
+  }
+
+  private static void clientCertificate(MetricsText metrics, ClientCertificateView client) {
+    String[] labels = {"client", client.name(), "id", client.id()};
+    metrics.labelled(
+        "e2d_client_certificate_problem",
+        "Whether a client's certificate needs the operator",
+        flag(!client.problem().isEmpty()),
+        labels);
+    seconds(client.notAfter())
+        .ifPresent(
+            end ->
+                metrics.labelled(
+                    "e2d_client_certificate_expiry_time_seconds",
+                    "When a client's certificate expires",
+                    end,
+                    labels));
   }
 
   private static void health(MetricsText metrics, HealthView health) {

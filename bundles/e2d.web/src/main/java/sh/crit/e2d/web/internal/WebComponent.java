@@ -17,6 +17,8 @@ import org.osgi.service.metatype.annotations.Designate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClientCertificateView;
+import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletions;
@@ -59,6 +61,9 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
 
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile MassDeletions deletions;
+
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile ClientCertificates clients;
 
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile Gossip gossip;
@@ -120,6 +125,11 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   @Override
   public Optional<MassDeletions> deletions() {
     return Optional.ofNullable(deletions);
+  }
+
+  @Override
+  public List<ClientCertificateView> clientCertificates() {
+    return Optional.ofNullable(clients).map(ClientCertificates::remembered).orElse(List.of());
   }
 
   @Override

@@ -16,6 +16,7 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
@@ -119,6 +120,13 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   @Override
   public Optional<MassDeletions> deletions() {
     return Optional.of(() -> deletions);
+  }
+
+  @Override
+  public List<ClientCertificateView> clientCertificates() {
+    return List.of(
+        new ClientCertificateView(
+            "<b>shop</b>", "0123456789ab", "2027-01-01T00:00:00Z", "", true, ""));
   }
 
   /** A deletion of the namespace shop, with one key in each revision. */

@@ -71,6 +71,23 @@ class CertificatesIT {
         TrustingClient.with(ours.cert("late"), ours.key("late")).assertKeptOut(host, port);
       }
     }
+    issueAndRenewAClient(pki, ports);
+  }
+
+  private void issueAndRenewAClient(Path pki, Ports ports) throws Exception {
+    Path shop = dir.resolve("shop");
+    Path file = shop.resolve("client.crt");
+    nodes
+        .get(0)
+        .bin("e2d", "certs", "issue", "client", "--days", "20", "--dir", shop.toString())
+        .orFail();
+    Commands.Result listed = nodes.get(1).bin("e2d", "certs", "list");
+    assertTrue(listed.exit() == 1 && listed.out().contains("expires on"), listed.toString());
+
+    nodes.get(2).bin("e2d", "certs", "renew", file.toString(), "--days", "90").orFail();
+    nodes.get(1).bin("e2d", "certs", "list").orFail();
+    etcdctl(nodes.get(0).clientUrl("https"), pki, shop, "get", "a").orFail();
+    TrustingClient.with(file, shop.resolve("client.key")).assertKeptOut(HOSTS.get(0), ports.peer());
   }
 
   /** With a byte-order mark, in UTF-16, as DER, in one line, and joined without a line end. */

@@ -83,6 +83,7 @@ public final class ConfigAdminProperties {
     put(Pid.VITALS, "clientUrl", client.advertisedUrl());
     put(Pid.VITALS, "peerUrl", peer.advertisedUrl());
     put(Pid.SNAPSHOT, "clientUrl", client.advertisedUrl());
+    put(Pid.CERTIFICATES, "clientUrl", client.advertisedUrl());
     put(Pid.DB, "endpoints", List.of(client.advertisedUrl()));
     put(Pid.WEB, "advertisedHost", client.advertised().host());
     put(

@@ -1,12 +1,15 @@
 package sh.crit.e2d.crypto.internal.pki;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.crypto.internal.PrivateKeyFile;
 
 /** The CAs that a node trusts: one, or several while a CA is being replaced. */
@@ -31,6 +34,27 @@ record Authorities(Path file, List<X509Certificate> certificates) {
         .filter(each -> Authority.isSigner(each, first))
         .findFirst()
         .or(() -> continues ? signerOf(chain.subList(1, chain.size())) : Optional.empty());
+  }
+
+  /**
+   * Returns the CAs that are being replaced: they are older than the signing one, whose key theirs
+   * follow.
+   */
+  List<X509Certificate> formerOf(Path caKey) throws E2dException {
+    X509Certificate signing = of(caKey).certificate();
+    try {
+      List<PrivateKey> keys = PemFile.read(caKey).privateKeys();
+      return certificates.stream()
+          .filter(each -> !each.getPublicKey().equals(signing.getPublicKey()))
+          .filter(
+              each -> !each.getNotBefore().toInstant().isAfter(signing.getNotBefore().toInstant()))
+          .filter(
+              each ->
+                  keys.stream().anyMatch(key -> CertificatePair.isKeyOf(key, each.getPublicKey())))
+          .toList();
+    } catch (IOException | GeneralSecurityException e) {
+      throw CertificatePair.unreadable(caKey, e);
+    }
   }
 
   /** Returns the CA that expires last. */

@@ -83,7 +83,7 @@ public final class CertificateInit implements CertificateFiles {
   }
 
   /** The key is written first, so that there is never a certificate without its key. */
-  private static void write(CertificatePair pair, X509Certificate certificate, byte[] key)
+  static void write(CertificatePair pair, X509Certificate certificate, byte[] key)
       throws E2dException {
     NewFile.key(pair.key(), key);
     NewFile.certificate(pair.certificate(), NewFile.encoded(certificate));
@@ -130,7 +130,7 @@ public final class CertificateInit implements CertificateFiles {
     return problems;
   }
 
-  private static void makeDirectory(Path directory) throws E2dException {
+  static void makeDirectory(Path directory) throws E2dException {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {

@@ -91,6 +91,9 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
     @AttributeDefinition(description = "Certificates of clients to keep renewed, each as name=file")
     String[] clients() default {};
 
+    @AttributeDefinition(description = "The client URL of this node's etcd")
+    String clientUrl() default "";
+
     @AttributeDefinition(description = "Validity of issued certificates; 0: none are issued")
     long lifeMillis();
   }

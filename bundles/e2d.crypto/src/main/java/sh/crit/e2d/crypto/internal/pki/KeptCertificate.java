@@ -31,7 +31,7 @@ interface KeptCertificate {
   /** Replaces a certificate by one for the same key. */
   X509Certificate renew(X509Certificate old, Authority authority, Instant now) throws E2dException;
 
-  /** Returns what will make the next renewal fail; empty if nothing is known. */
+  /** Returns what will make its use or its next renewal fail; empty if nothing is known. */
   default String obstacle() {
     return "";
   }

@@ -133,6 +133,7 @@ final class KeptClient implements KeptCertificate {
   @Override
   public String obstacle() {
     try {
+      checkKey();
       List<Object> now = RenewedFile.circumstances(pair.certificate());
       if (!now.equals(rehearsed)) {
         RenewedFile.rehearse(pair.certificate());
@@ -141,6 +142,19 @@ final class KeptClient implements KeptCertificate {
       return "";
     } catch (E2dException e) {
       return e.getMessage();
+    }
+  }
+
+  /** With a lost or wrong key the client fails by itself, so etcd has no rejection to report. */
+  private void checkKey() throws E2dException {
+    if (Files.notExists(pair.key())) {
+      throw CertificatePair.bad(
+          pair.certificate(),
+          "lacks its key "
+              + pair.key()
+              + "; put the key or a link to it there, or move the certificate away to get a new pair");
+    } else if (Files.isReadable(pair.key())) {
+      pair.read();
     }
   }
 }

@@ -36,9 +36,8 @@ class KeptClientTest {
   }
 
   @Test
-  void renewsAShortLifeWithoutAWarningAndWithoutTheKey() throws Exception {
+  void renewsAShortLifeWithoutAWarning() throws Exception {
     X509Certificate first = pair.read().certificate();
-    Files.delete(pair.key());
     pki.pass(Duration.ofMinutes(119));
     assertEquals("", problem());
     assertEquals(first, pair.readCertificate());
@@ -66,6 +65,14 @@ class KeptClientTest {
     Files.createLink(directory.resolve("link"), pair.certificate());
 
     assertTrue(problem().contains("hard links"), problem());
+  }
+
+  @Test
+  void tellsOfAWrongOrLostKey() throws Exception {
+    NodePki.copy(pki.ca.resolve("client.key"), pair.key());
+    assertTrue(problem().contains("is not the key of"), problem());
+    Files.delete(pair.key());
+    assertTrue(problem().contains("lacks its key"), problem());
   }
 
   @Test

@@ -16,6 +16,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
 import sh.crit.e2d.spi.crypto.CertificateFiles.Request;
+import sh.crit.e2d.spi.crypto.CertificateIssuer;
 
 /** The certificates of a node in a test's directory, with a clock that the test sets. */
 final class NodePki extends Clock {
@@ -42,6 +43,21 @@ final class NodePki extends Clock {
     new CertificateInit(this)
         .init(
             new Request(directory, KeyType.ECDSA, Set.of("10.0.0.9"), YEAR.multipliedBy(2), YEAR));
+  }
+
+  CertificateIssuer.Terms terms(int days) {
+    return new CertificateIssuer.Terms(
+        ca.resolve("ca.crt"), ca.resolve("ca.key"), Optional.of(Duration.ofDays(days)), false);
+  }
+
+  /** Issues a certificate into a directory of its own. */
+  CertificateIssuer.Signed client(String name, int days) throws E2dException, IOException {
+    return new FileIssuer(this)
+        .issue(
+            terms(days),
+            name,
+            KeyType.ECDSA,
+            Optional.of(Files.createTempDirectory(ca.getParent(), "client")));
   }
 
   void pass(Duration time) {

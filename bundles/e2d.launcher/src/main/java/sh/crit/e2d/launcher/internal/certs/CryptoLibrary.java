@@ -14,6 +14,7 @@ import java.util.ServiceLoader;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.crypto.CertificateFiles;
+import sh.crit.e2d.spi.crypto.CertificateIssuer;
 import sh.crit.e2d.spi.recovery.RecoveryFiles;
 
 /**
@@ -60,6 +61,13 @@ public final class CryptoLibrary implements AutoCloseable {
     return ServiceLoader.load(CertificateFiles.class, loader)
         .findFirst()
         .orElseThrow(() -> unusable(bundles, "has no bundle that creates certificates", null));
+  }
+
+  /** Valid until this library is closed. */
+  public CertificateIssuer issuer() throws E2dException {
+    return ServiceLoader.load(CertificateIssuer.class, loader)
+        .findFirst()
+        .orElseThrow(() -> unusable(bundles, "has no bundle that issues certificates", null));
   }
 
   /** Valid until this library is closed. */

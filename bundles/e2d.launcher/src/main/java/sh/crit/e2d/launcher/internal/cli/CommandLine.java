@@ -79,7 +79,7 @@ public final class CommandLine {
     if (!arguments.isEmpty() && command.argument().isEmpty()) {
       throw usage("e2d " + command.fullName() + " takes no argument, but got " + arguments.get(0));
     }
-    if (command.group() != Command.Group.PROGRAM) {
+    if (command.group() != Command.Group.PROGRAM || Command.CERTS.parts().contains(command)) {
       requireComplete();
     }
     return new Invocation(command, flags, arguments);
@@ -98,7 +98,7 @@ public final class CommandLine {
     }
     requireBackup();
     String argument = command.argumentName();
-    if (arguments.size() > 1) {
+    if (arguments.size() > 1 && !argument.endsWith("...")) {
       throw usage(name + " takes one " + argument + ", but got " + arguments.get(1) + " as well");
     }
     if (!arguments.isEmpty() && arguments.get(0).isBlank()) {

@@ -42,7 +42,14 @@ public record Call(Command command, Map<Flag, String> flags, String name) {
     String first = words.isEmpty() ? "" : words.get(0);
     Command command = find(first, "", Command.whole(Command.ofNode()));
     boolean part = words.size() > 1 && !words.get(1).startsWith("-") && !command.parts().isEmpty();
-    return part ? find(words.get(1), command.fullName() + " ", command.parts()) : command;
+    Command found = part ? find(words.get(1), command.fullName() + " ", command.parts()) : command;
+    if (found.group() == Command.Group.PROGRAM) {
+      throw CommandFailure.usage(
+          "run e2d "
+              + found.fullName()
+              + " outside of this shell, because it writes files as your user");
+    }
+    return found;
   }
 
   private static Command find(String word, String before, List<Command> known)
@@ -204,6 +211,7 @@ public record Call(Command command, Map<Flag, String> flags, String name) {
   public String help(String prefix) {
     return help(prefix, command)
         + command.parts().stream()
+            .filter(Command.ofNode()::contains)
             .map(part -> "\n\n" + help(prefix, part))
             .collect(Collectors.joining());
   }

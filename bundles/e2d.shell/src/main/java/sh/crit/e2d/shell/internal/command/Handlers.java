@@ -53,6 +53,7 @@ public final class Handlers {
     all.add(HistoryHandler.of(Command.HISTORY));
     all.add(HistoryHandler.of(Command.DIFF));
     all.add(DeletionsHandler.of());
+    all.addAll(CertificatesHandlers.all());
     all.add(RestoreHandler.of());
     all.add(BundleHandler.of());
     all.add(ReportHandler.of());

@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.command;
 
 import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.api.service.KeyUsage;
@@ -50,6 +51,9 @@ public interface Services {
 
   /** The checks of machines and network, while e2d.vitals is active. */
   Optional<Doctor> doctor();
+
+  /** The certificates of clients, while an authority is configured. */
+  Optional<ClientCertificates> clientCertificates();
 
   /**
    * The appliance.

@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.api.service.KeyUsage;
@@ -48,6 +49,11 @@ public final class ServicesRef implements Services {
   private final AtomicReference<Monitoring> monitoring = new AtomicReference<>();
   private final AtomicReference<Nodes> nodes = new AtomicReference<>();
   private final AtomicReference<Doctor> doctor = new AtomicReference<>();
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile ClientCertificates clientCertificates;
 
   /** {@inheritDoc} Waits for one that is being replaced. */
   @Override
@@ -122,6 +128,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<Doctor> doctor() {
     return Optional.ofNullable(doctor.get());
+  }
+
+  @Override
+  public Optional<ClientCertificates> clientCertificates() {
+    return Optional.ofNullable(clientCertificates);
   }
 
   @Reference(

@@ -42,7 +42,8 @@ final class Completions {
     String first = command.fullName().split(" ", 2)[0];
     List<CompletionData> data =
         completions.computeIfAbsent(GogoCommands.SCOPE + ":" + first, c -> new ArrayList<>());
-    List<String> parts = command.parts().stream().map(Command::lastWord).toList();
+    List<String> parts =
+        command.parts().stream().filter(Command.ofNode()::contains).map(Command::lastWord).toList();
     String condition = null;
     if (!parts.isEmpty() || !command.fullName().equals(first)) {
       condition = TYPED + command.fullName().replace(' ', '_');

@@ -5,7 +5,8 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
 /**
  * What is sent to the receivers. Nodes tell each other the last one, so any field may be missing.
  *
- * @param topic {@link #CLUSTER}, {@link #BACKUP}, {@link #HEALING} or {@link #DELETION}
+ * @param topic {@link #CLUSTER}, {@link #BACKUP}, {@link #CERTIFICATE}, {@link #HEALING} or {@link
+ *     #DELETION}
  * @param level {@code fine}, which resolves the alert before it, {@code degraded} or {@code
  *     waiting}
  * @param cause the kind of trouble and whom it concerns, without anything that changes while it
@@ -32,6 +33,9 @@ public record Alert(
 
   /** The age of the newest verified backup. */
   public static final String BACKUP = "backup";
+
+  /** The certificates of clients that the cluster remembers. */
+  public static final String CERTIFICATE = "certificate";
 
   /** What a node has done about a sick member. It is an event, which nothing resolves. */
   public static final String HEALING = "healing";

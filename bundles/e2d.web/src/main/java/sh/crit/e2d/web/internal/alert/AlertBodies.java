@@ -163,6 +163,7 @@ final class AlertBodies {
     return switch (alert.topic()) {
       case Alert.CLUSTER -> "E2dCluster";
       case Alert.BACKUP -> "E2dBackupLate";
+      case Alert.CERTIFICATE -> "E2dClientCertificate";
       case Alert.HEALING -> "E2dHealing";
       case Alert.DELETION -> "E2dMassDeletion";
       default -> "E2dTest";

@@ -92,7 +92,8 @@ public final class SentAlerts {
 
   private boolean keep(SentAlert sent) {
     String topic = sent.alert().topic();
-    boolean known = List.of(Alert.CLUSTER, Alert.BACKUP, Alert.DELETION).contains(topic);
+    boolean known =
+        List.of(Alert.CLUSTER, Alert.BACKUP, Alert.CERTIFICATE, Alert.DELETION).contains(topic);
     if (!known || last(topic).filter(last -> !sent.isAfter(last)).isPresent()) {
       return false;
     }

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
@@ -34,10 +35,12 @@ final class Diagnosis {
   /** The sentence on top. */
   Headline headline() {
     Headline other = withoutLateBackup();
-    return other.isFine() ? lateBackup().orElse(other) : other;
+    return other.isFine() ? lateBackup().or(this::clientCertificates).orElse(other) : other;
   }
 
-  /** The same for alerts, among which a late backup has one of its own. */
+  /**
+   * The same for alerts, among which a late backup and the certificates of clients have their own.
+   */
   Headline withoutLateBackup() {
     Headline other = withoutAilments();
     if (status.ailments().isEmpty()) {
@@ -358,6 +361,28 @@ final class Diagnosis {
                         nodes,
                         "a certificate of " + names(nodes) + " needs an operator")
                     .helpedBy(sentence(problem(nodes.get(0)).orElseThrow()), "e2d status", nodes));
+  }
+
+  /** The cause differs when a further certificate joins or one expires, which is worth an alert. */
+  Optional<Headline> clientCertificates() {
+    List<String> all =
+        status.warnings().stream()
+            .filter(line -> line.startsWith(ClientCertificates.WARNING))
+            .toList();
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    String first = all.get(0).replaceFirst(";[^;]*$", "");
+    return Optional.of(
+        Headline.of(
+                DEGRADED,
+                "client-certificate " + Integer.toHexString(all.hashCode()),
+                List.of(),
+                all.size() == 1 ? first : all.size() + " certificates need renewal; " + first)
+            .helpedBy(
+                "Renew it with e2d certs renew. If nobody uses it, run e2d certs forget.",
+                "e2d certs list",
+                List.of()));
   }
 
   private static Optional<String> problem(NodeCard node) {

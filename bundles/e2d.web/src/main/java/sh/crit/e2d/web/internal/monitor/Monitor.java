@@ -199,6 +199,7 @@ public final class Monitor implements AutoCloseable {
                   since.toEpochMilli(),
                   changes(),
                   Overview.Deletion.latest(sources.recentDeletions()),
+                  sources.clientCertificates(),
                   details.orElse(null))));
     }
     Duration unwatched = isUnsettled() || isAlertPending() ? UNSETTLED : AT_REST;
@@ -343,7 +344,10 @@ public final class Monitor implements AutoCloseable {
         since.toEpochMilli(),
         sampler.latency(),
         sampler.load(),
-        sample.status().certificates(),
+        // The report is cut after a few, which must not hide a problem.
+        sample.status().certificates().stream()
+            .sorted(Comparator.comparing(each -> each.isForClient() && each.problem().isEmpty()))
+            .toList(),
         summary.map(BackupWatch.Summary::failure).orElse(""),
         summary.map(BackupWatch.Summary::late).orElse(""),
         summary.map(BackupWatch.Summary::proven).orElse(false),
@@ -372,6 +376,13 @@ public final class Monitor implements AutoCloseable {
     backup
         .filter(each -> cluster.serves())
         .ifPresent(each -> alerts.add(alert(Alert.BACKUP, each, cluster)));
+    if (cluster.serves()) {
+      Headline clients =
+          diagnosis
+              .clientCertificates()
+              .orElse(Headline.fine("no client certificate needs renewal"));
+      alerts.add(alert(Alert.CERTIFICATE, clients, cluster));
+    }
     return alerts;
   }
 

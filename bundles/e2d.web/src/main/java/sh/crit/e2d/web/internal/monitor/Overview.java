@@ -6,6 +6,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.PlanView;
@@ -29,6 +30,7 @@ record Overview(
     long since,
     String history,
     List<Deletion> deletions,
+    List<ClientCertificateView> clients,
     Details details) {
   /** A {@link MassDeletionView} whose name and command are quoted, so that they can be hidden. */
   record Deletion(

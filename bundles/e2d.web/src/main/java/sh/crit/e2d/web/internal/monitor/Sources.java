@@ -3,6 +3,7 @@ package sh.crit.e2d.web.internal.monitor;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.MassDeletions;
@@ -30,6 +31,9 @@ public interface Sources {
   default List<MassDeletionView> recentDeletions() {
     return deletions().map(MassDeletions::recent).orElse(List.of());
   }
+
+  /** Those that the cluster remembers. */
+  List<ClientCertificateView> clientCertificates();
 
   Optional<Gossip> gossip();
 

@@ -2,6 +2,7 @@ package sh.crit.e2d.web.internal.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MemberView;
 
@@ -50,6 +52,19 @@ class DiagnosisTest {
 
     cluster.alarms = List.of("etcd's database is full: delete keys");
     assertEquals("Delete keys" + named, new Diagnosis(cluster.state()).headline().help());
+  }
+
+  @Test
+  void aClientCertificateThatEndsIsToldWithoutHidingOtherTrouble() {
+    cluster.warnings = List.of(ClientCertificates.WARNING + "a;b expires on Monday; renew it");
+    assertHeadline("Degraded: the client certificate a;b expires on Monday.", "e2d certs list", "");
+    assertTrue(new Diagnosis(cluster.state()).withoutLateBackup().isFine());
+    String ending = new Diagnosis(cluster.state()).headline().cause();
+
+    cluster.warnings = List.of(ClientCertificates.WARNING + "a;b has expired on Monday; renew it");
+    assertNotEquals(ending, new Diagnosis(cluster.state()).headline().cause());
+    cluster.etcd(2, 2, 5, 80);
+    assertEquals("space", new Diagnosis(cluster.state()).headline().cause());
   }
 
   @Test

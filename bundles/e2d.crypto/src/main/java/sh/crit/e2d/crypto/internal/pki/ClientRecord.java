@@ -1,0 +1,105 @@
+package sh.crit.e2d.crypto.internal.pki;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.files.Sha256;
+
+/**
+ * What the cluster remembers of a client's certificate. Nodes and etcd each hold a list of these,
+ * and any two lists can be merged.
+ *
+ * @param id a digest of its public key, so that a renewed certificate replaces the former one
+ * @param authority the same for the authority that has signed it
+ * @param notBefore in seconds since 1970
+ * @param notAfter in seconds since 1970
+ * @param version the higher one counts; {@link #FOUND} if no operator has told of it
+ * @param forgotten such a record stays, because another list would bring the certificate back
+ */
+record ClientRecord(
+    String id,
+    String name,
+    String authority,
+    long notBefore,
+    long notAfter,
+    long version,
+    boolean forgotten) {
+  static final long FOUND = 0;
+
+  /** So many fit well into one request to etcd. */
+  static final int MOST = 2000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientRecord.class);
+  private static final Gson GSON = new Gson();
+  private static final int DIGITS = 12;
+  private static final Comparator<ClientRecord> PRECEDENCE =
+      Comparator.comparingLong(ClientRecord::version)
+          .thenComparingLong(ClientRecord::notBefore)
+          .thenComparing(ClientRecord::toString);
+
+  ClientRecord {
+    // Every client of etcd can write the list.
+    id = Subjects.printable(id);
+    name = Subjects.printable(name);
+    authority = Subjects.printable(authority);
+    notAfter = Instant.ofEpochSecond(notAfter).getEpochSecond();
+  }
+
+  static ClientRecord of(X509Certificate certificate, X509Certificate signer) {
+    return new ClientRecord(
+        idOf(certificate),
+        Subjects.commonName(certificate),
+        idOf(signer),
+        certificate.getNotBefore().toInstant().getEpochSecond(),
+        certificate.getNotAfter().toInstant().getEpochSecond(),
+        FOUND,
+        false);
+  }
+
+  static String idOf(X509Certificate certificate) {
+    return Sha256.of(certificate.getPublicKey().getEncoded()).substring(0, DIGITS);
+  }
+
+  Instant end() {
+    return Instant.ofEpochSecond(notAfter);
+  }
+
+  ClientRecord with(long newVersion, boolean isForgotten) {
+    return new ClientRecord(id, name, authority, notBefore, notAfter, newVersion, isForgotten);
+  }
+
+  /** The result is the same in any order. It is sorted by the end, and the earliest give way. */
+  static List<ClientRecord> merge(List<ClientRecord> some, List<ClientRecord> others) {
+    Map<String, ClientRecord> all = new TreeMap<>();
+    Stream.concat(some.stream(), others.stream())
+        .forEach(each -> all.merge(each.id, each, BinaryOperator.maxBy(PRECEDENCE)));
+    return all.values().stream()
+        .sorted(Comparator.comparingLong(ClientRecord::notAfter))
+        .skip(Math.max(0, all.size() - MOST))
+        .toList();
+  }
+
+  /** A damaged list counts as empty, so that the other copies replace it. */
+  static List<ClientRecord> parse(byte[] json) {
+    try {
+      return List.of(GSON.fromJson(new String(json, UTF_8), ClientRecord[].class));
+    } catch (RuntimeException e) {
+      LOG.debug("a list of client certificates is damaged: {}", e.getClass().getName());
+      return List.of();
+    }
+  }
+
+  static String json(List<ClientRecord> all) {
+    return GSON.toJson(all);
+  }
+}

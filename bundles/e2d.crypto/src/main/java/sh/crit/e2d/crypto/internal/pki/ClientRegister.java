@@ -1,0 +1,348 @@
+package sh.crit.e2d.crypto.internal.pki;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.ClientCertificateView;
+import sh.crit.e2d.api.service.ClientCertificates;
+import sh.crit.e2d.client.tls.PemFile;
+import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+
+/**
+ * Remembers the certificates of clients, in etcd and in a file of this node, and merges the two.
+ *
+ * <p>etcd brings the list to new nodes, backups and standbys. The file keeps what a restore to an
+ * earlier time would drop, and what was issued while etcd took no writes.
+ */
+final class ClientRegister implements ClientCertificates {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientRegister.class);
+
+  /** A certificate is reported for this long before its end, and after it. */
+  private static final Duration NOTICE = Duration.ofDays(30);
+
+  private static final int ATTEMPTS = 5;
+
+  private final Path file;
+  private final Path caCert;
+  private final Optional<Path> caKey;
+  private final Supplier<List<CertificateView>> ofNode;
+  private final SharedList shared;
+  private final Clock clock;
+  private List<ClientRecord> records = List.of();
+  private List<ClientRecord> saved = List.of();
+  private Set<ClientRecord> stored = Set.of();
+  private volatile List<ClientCertificateView> views = List.of();
+
+  /** The list in etcd. */
+  interface SharedList {
+    Optional<EtcdKeys.Entry> read() throws E2dException;
+
+    /** Returns false if the list has changed since this revision. */
+    boolean write(String json, long revision) throws E2dException;
+  }
+
+  ClientRegister(
+      Path file,
+      Path caCert,
+      Optional<Path> caKey,
+      Supplier<List<CertificateView>> ofNode,
+      SharedList shared,
+      Clock clock) {
+    this.file = file;
+    this.caCert = caCert;
+    this.caKey = caKey;
+    this.ofNode = ofNode;
+    this.shared = shared;
+    this.clock = clock;
+  }
+
+  @Override
+  public List<ClientCertificateView> remembered() {
+    return views;
+  }
+
+  List<String> warnings() {
+    return views.stream()
+        .filter(each -> !each.problem().isEmpty())
+        .map(
+            each ->
+                WARNING
+                    + each.name()
+                    + " "
+                    + each.problem()
+                    + "; renew it with e2d certs renew, or if nobody uses it: e2d certs forget "
+                    + each.id())
+        .toList();
+  }
+
+  @Override
+  public synchronized List<ClientCertificateView> list(Consumer<String> notes) throws E2dException {
+    update().ifPresent(notes);
+    return Stream.concat(views.stream(), kept().stream()).toList();
+  }
+
+  @Override
+  public synchronized List<ClientCertificateView> remember(byte[] content, Consumer<String> notes)
+      throws E2dException {
+    ClientRecord told;
+    try {
+      told = recordOf(PemFile.of(Path.of("the file"), content).chain());
+    } catch (GeneralSecurityException e) {
+      throw new E2dException(ErrorCode.BAD_USAGE, "certs.remember", "FILE", e.getMessage(), e);
+    }
+    Optional<String> failure = update();
+    if (find(told.id()).isEmpty()
+        && records.stream().filter(this::isRecent).count() >= ClientRecord.MOST) {
+      throw refusal(
+          ErrorCode.PRECONDITION_FAILED,
+          "the cluster remembers no more than " + ClientRecord.MOST + " certificates");
+    }
+    supersede(told, false);
+    finish(failure, notes);
+    return Stream.concat(views.stream(), kept().stream())
+        .filter(each -> each.name().equals(told.name()) || each.id().equals(told.id()))
+        .toList();
+  }
+
+  @Override
+  public synchronized ClientCertificateView forget(String nameOrId, Consumer<String> notes)
+      throws E2dException {
+    Optional<String> failure = update();
+    Predicate<ClientCertificateView> meant =
+        each -> each.id().equals(nameOrId) || each.name().equals(nameOrId);
+    List<ClientCertificateView> named = views.stream().filter(meant).toList();
+    String quoted = "'" + Subjects.printable(nameOrId) + "'";
+    if (named.isEmpty()) {
+      throw refusal(
+          ErrorCode.NOT_FOUND,
+          kept().stream().anyMatch(meant)
+              ? "this node renews " + quoted + "; remove it from tls.clients instead"
+              : "no certificate " + quoted + " is remembered; see e2d certs list");
+    } else if (named.size() > 1) {
+      throw refusal(
+          ErrorCode.BAD_USAGE,
+          "several certificates are named "
+              + quoted
+              + "; give one of the IDs: "
+              + named.stream()
+                  .map(each -> each.id() + " (until " + each.notAfter() + ")")
+                  .collect(Collectors.joining(", ")));
+    }
+    supersede(find(named.get(0).id()).orElseThrow(), true);
+    finish(failure, notes);
+    return named.get(0);
+  }
+
+  /** Does not wait a second time for an etcd that has just failed. */
+  private void finish(Optional<String> failure, Consumer<String> notes) throws E2dException {
+    dropKept();
+    failure.or(this::exchange).ifPresent(notes);
+    publish();
+  }
+
+  /** Merges file and etcd, and judges the certificates. Returns why etcd has not taken part. */
+  synchronized Optional<String> update() throws E2dException {
+    try {
+      saved = Files.exists(file) ? ClientRecord.parse(Files.readAllBytes(file)) : List.of();
+    } catch (IOException e) {
+      LOG.debug("{} is written anew: {}", file, FileErrors.reason(e));
+      saved = List.of();
+    }
+    records = ClientRecord.merge(records, saved);
+    findFirstClient();
+    dropKept();
+    Optional<String> failure = exchange();
+    publish();
+    return failure;
+  }
+
+  private Optional<String> exchange() {
+    try {
+      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        Optional<EtcdKeys.Entry> entry = shared.read();
+        List<ClientRecord> theirs =
+            entry.map(its -> ClientRecord.parse(its.value().toArray())).orElse(List.of());
+        stored = Set.copyOf(theirs);
+        records = ClientRecord.merge(records, theirs);
+        if (records.stream().noneMatch(this::needsStoring)) {
+          return Optional.empty();
+        }
+        if (shared.write(
+            ClientRecord.json(records), entry.map(EtcdKeys.Entry::modified).orElse(0L))) {
+          stored = Set.copyOf(records);
+          return Optional.empty();
+        }
+      }
+      throw refusal(ErrorCode.REFUSED_FOR_NOW, "etcd has not taken the list");
+    } catch (E2dException e) {
+      return Optional.of(
+          "this node uses its own list of certificates, and will merge it with the cluster's later: "
+              + e.getMessage());
+    }
+  }
+
+  /** A new cluster stays empty: what was only found is stored when the other nodes have to warn. */
+  private boolean needsStoring(ClientRecord record) {
+    return !stored.contains(record) && (record.version() != ClientRecord.FOUND || endsSoon(record));
+  }
+
+  /** {@code certs init} makes a certificate before there is a cluster that could remember it. */
+  private void findFirstClient() {
+    Path first = caCert.resolveSibling("client.crt");
+    if (!Files.exists(first)) {
+      return;
+    }
+    try {
+      ClientRecord found = recordOf(CertificatePair.readChain(first));
+      Optional<ClientRecord> known = find(found.id());
+      if (known.isEmpty()) {
+        records = ClientRecord.merge(records, List.of(found));
+      } else if (!known.get().forgotten() && known.get().notBefore() < found.notBefore()) {
+        supersede(found, false);
+      }
+    } catch (E2dException e) {
+      LOG.debug("{} is not watched: {}", first, e.getMessage());
+    }
+  }
+
+  /** A certificate that this node has come to renew no longer ends when the cluster thinks. */
+  private void dropKept() {
+    for (ClientCertificateView each : kept()) {
+      find(each.id())
+          .filter(known -> !known.forgotten())
+          .ifPresent(known -> supersede(known, true));
+    }
+  }
+
+  private List<ClientCertificateView> kept() {
+    return ofNode.get().stream()
+        .filter(CertificateView::isForClient)
+        .map(
+            each ->
+                new ClientCertificateView(
+                    each.use().substring(CertificateView.CLIENT.length()),
+                    idOf(each),
+                    each.notAfter(),
+                    each.file(),
+                    false,
+                    each.problem()))
+        .toList();
+  }
+
+  private static String idOf(CertificateView kept) {
+    try {
+      return ClientRecord.idOf(CertificatePair.readChain(Path.of(kept.file())).get(0));
+    } catch (E2dException e) {
+      // The view tells of that problem.
+      return "";
+    }
+  }
+
+  private ClientRecord recordOf(List<X509Certificate> chain) throws E2dException {
+    if (!Subjects.isClient(chain.get(0))) {
+      throw refusal(
+          ErrorCode.BAD_USAGE,
+          "the certificate belongs to a node or an authority; e2d status watches those");
+    }
+    return ClientRecord.of(
+        chain.get(0),
+        Authorities.read(caCert)
+            .signerOf(chain)
+            .orElseThrow(
+                () ->
+                    refusal(
+                        ErrorCode.BAD_USAGE,
+                        "the certificate is not from an authority in " + caCert)));
+  }
+
+  private Optional<ClientRecord> find(String id) {
+    return records.stream().filter(each -> each.id().equals(id)).findFirst();
+  }
+
+  /** The clock only orders the changes of nodes that have not heard of each other's. */
+  private void supersede(ClientRecord record, boolean forgotten) {
+    long known = find(record.id()).map(ClientRecord::version).orElse(ClientRecord.FOUND);
+    records =
+        ClientRecord.merge(
+            records, List.of(record.with(Math.max(known + 1, clock.millis()), forgotten)));
+  }
+
+  private void publish() throws E2dException {
+    List<ClientRecord> shown =
+        records.stream().filter(each -> !each.forgotten() && isRecent(each)).toList();
+    UnaryOperator<String> ofAuthority = shown.isEmpty() ? any -> "" : problemsOfAuthorities();
+    views = shown.stream().map(each -> view(each, ofAuthority.apply(each.authority()))).toList();
+    try {
+      // The directory is not made, because the disk may be gone.
+      if (!records.equals(saved) && Files.isDirectory(file.getParent())) {
+        DurableFile.replace(file, ClientRecord.json(records));
+        saved = records;
+      }
+    } catch (IOException e) {
+      throw NewFile.unusable(file, "cannot be written: " + FileErrors.reason(e), e);
+    }
+  }
+
+  /** Gives the problem of a certificate by the ID of its authority. */
+  private UnaryOperator<String> problemsOfAuthorities() {
+    try {
+      Authorities all = Authorities.read(caCert);
+      Map<String, String> problems = new HashMap<>();
+      all.certificates().forEach(each -> problems.put(ClientRecord.idOf(each), ""));
+      if (caKey.isPresent() && problems.size() > 1) {
+        for (X509Certificate former : all.formerOf(caKey.get())) {
+          problems.put(ClientRecord.idOf(former), "is from an authority that no longer signs");
+        }
+      }
+      return id -> problems.getOrDefault(id, "is from an authority that this node does not trust");
+    } catch (E2dException e) {
+      // The status tells of the authority's files already.
+      return any -> "";
+    }
+  }
+
+  private ClientCertificateView view(ClientRecord record, String ofAuthority) {
+    String problem = ofAuthority;
+    if (!clock.instant().isBefore(record.end())) {
+      problem = "has expired on " + record.end();
+    } else if (problem.isEmpty() && endsSoon(record)) {
+      problem = "expires on " + record.end();
+    }
+    return new ClientCertificateView(
+        record.name(), record.id(), record.end().toString(), "", stored.contains(record), problem);
+  }
+
+  private boolean endsSoon(ClientRecord record) {
+    return !clock.instant().plus(NOTICE).isBefore(record.end());
+  }
+
+  private boolean isRecent(ClientRecord record) {
+    return clock.instant().minus(NOTICE).isBefore(record.end());
+  }
+
+  static E2dException refusal(ErrorCode code, String message) {
+    return new E2dException(code, "certs.register", "", message);
+  }
+}

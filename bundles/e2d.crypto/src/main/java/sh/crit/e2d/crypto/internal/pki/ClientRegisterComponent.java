@@ -1,0 +1,126 @@
+package sh.crit.e2d.crypto.internal.pki;
+
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClientCertificates;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.spi.crypto.NodeCertificates;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.notice.WarningSource;
+
+/**
+ * Connects the list of clients' certificates with etcd, and offers it to commands and monitoring.
+ */
+@Component(
+    service = {},
+    immediate = true,
+    configurationPid = "sh.crit.e2d.certificates",
+    configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class ClientRegisterComponent implements ClientRegister.SharedList {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientRegisterComponent.class);
+
+  /** It is not below {@code /_e2d/}, which restores clear and standbys do not copy. */
+  private static final Bytes KEY = Bytes.of("/_e2d.certificates");
+
+  private static final Duration FIRST = Duration.ofSeconds(5);
+  private static final Duration RETRY = Duration.ofSeconds(15);
+  private static final Duration PAUSE = Duration.ofMinutes(1);
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile EtcdKeys etcd;
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile Appliance appliance;
+
+  private final Loop loop =
+      new Loop("the list of client certificates", Duration.ofMinutes(10), LOG::error);
+  private final List<String> endpoints;
+  private final ClientRegister register;
+  private final List<ServiceRegistration<?>> services;
+  private volatile boolean merged;
+
+  /** Leaves the first seconds to the start of etcd. */
+  @Activate
+  public ClientRegisterComponent(
+      BundleContext context, CertificatesComponent.Config config, @Reference NodeCertificates own) {
+    endpoints = config.clientUrl().isEmpty() ? List.of() : List.of(config.clientUrl());
+    register =
+        new ClientRegister(
+            new NodeFiles(Path.of(config.dataDir())).clientCertificates(),
+            Path.of(config.caCert()),
+            Optional.of(config.caKey()).filter(file -> !file.isEmpty()).map(Path::of),
+            own::state,
+            this,
+            Clock.systemUTC());
+    services =
+        List.of(
+            context.registerService(ClientCertificates.class, register, null),
+            context.registerService(WarningSource.class, register::warnings, null));
+    loop.start("e2d-client-certificates", FIRST, () -> merged ? PAUSE : RETRY, this::update);
+  }
+
+  private void update() {
+    try {
+      merged = register.update().isEmpty();
+    } catch (E2dException e) {
+      LOG.warn("the list of client certificates is not saved: {}", e.getMessage());
+    }
+  }
+
+  @Override
+  public Optional<EtcdKeys.Entry> read() throws E2dException {
+    return active(etcd).get(endpoints, KEY);
+  }
+
+  @Override
+  public boolean write(String json, long revision) throws E2dException {
+    StatusView status = active(appliance).status();
+    if (status.standby().filter(its -> its.role() != StandbyView.Role.PRIMARY).isPresent()) {
+      throw ClientRegister.refusal(ErrorCode.REFUSED_FOR_NOW, "only the primary takes writes");
+    } else if (status.state() != NodeStatus.RUNNING) {
+      throw ClientRegister.refusal(ErrorCode.REFUSED_FOR_NOW, status.reason());
+    }
+    return active(etcd)
+            .put(endpoints, List.of(new EtcdKeys.Entry(KEY, Bytes.of(json), 0, revision)))
+        == EtcdKeys.Outcome.WRITTEN;
+  }
+
+  private <T> T active(T service) throws E2dException {
+    if (service == null || endpoints.isEmpty()) {
+      throw ClientRegister.refusal(ErrorCode.REFUSED_FOR_NOW, "the appliance is not ready");
+    }
+    return service;
+  }
+
+  @Deactivate
+  void deactivate() {
+    services.forEach(ServiceRegistration::unregister);
+    loop.close();
+  }
+}

@@ -1,0 +1,263 @@
+package sh.crit.e2d.launcher.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.client.tls.PemFile;
+import sh.crit.e2d.commands.Command;
+import sh.crit.e2d.commands.Flag;
+import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
+import sh.crit.e2d.launcher.internal.cli.Invocation;
+import sh.crit.e2d.launcher.internal.client.ControlClient;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.spi.crypto.CertificateIssuer;
+import sh.crit.e2d.spi.crypto.CertificateIssuer.Signed;
+import sh.crit.e2d.spi.crypto.CertificateIssuer.Terms;
+
+/**
+ * Issues and renews certificates in this process, which has the rights of its user and needs no
+ * node. A running node is then told of the certificate, but never of its key.
+ */
+final class CertificateCommands {
+  private static final int MOST_BYTES = 1 << 20;
+
+  /** Longer chains do not occur, and a file may end with all authorities of a system. */
+  private static final int LONGEST_CHAIN = 6;
+
+  private final ProcessEnvironment around;
+  private final ConfigurationChecker checker;
+  private final ProgramContext context;
+  private final RemoteCommands remote;
+
+  CertificateCommands(
+      ProcessEnvironment around,
+      ConfigurationChecker checker,
+      ProgramContext context,
+      RemoteCommands remote) {
+    this.around = around;
+    this.checker = checker;
+    this.context = context;
+    this.remote = remote;
+  }
+
+  int issue(Invocation call) throws E2dException {
+    if (call.has(Flag.PRINT) && call.has(Flag.DIR)) {
+      throw usage("e2d certs issue takes --print or --dir, not both");
+    }
+    ConfigurationChoice choice = context.choice(call);
+    Path directory = around.resolve(call.value(Flag.DIR).orElse(""));
+    Terms terms = terms(call, choice, directory);
+    KeyType keys =
+        call.value(Flag.KEYS).filter("rsa"::equals).isPresent() ? KeyType.RSA : KeyType.ECDSA;
+    try (CryptoLibrary library = library()) {
+      Signed made =
+          library
+              .issuer()
+              .issue(
+                  terms,
+                  call.arguments().get(0),
+                  keys,
+                  call.has(Flag.PRINT) ? Optional.empty() : Optional.of(directory));
+      JsonObject result = announce(made, terms, choice);
+      return context.print(call.json() ? result + "\n" : text("made", made));
+    }
+  }
+
+  int renew(Invocation call) throws E2dException {
+    boolean piped = isPiped(call);
+    ConfigurationChoice choice = context.choice(call);
+    List<Path> files = call.arguments().stream().map(around::resolve).distinct().toList();
+    Terms terms = terms(call, choice, files.get(0).resolveSibling(".").normalize());
+    JsonArray results = new JsonArray();
+    StringBuilder text = new StringBuilder();
+    try (CryptoLibrary library = library()) {
+      CertificateIssuer issuer = library.issuer();
+      for (Signed each :
+          piped ? List.of(issuer.renew(terms, input())) : issuer.renew(terms, files)) {
+        results.add(announce(each, terms, choice));
+        text.append(text("renewed", each));
+      }
+    }
+    return context.print(call.json() ? results + "\n" : text.toString());
+  }
+
+  int remember(Invocation call) throws E2dException {
+    try {
+      PemFile file =
+          isPiped(call)
+              ? PemFile.of(Path.of("standard input"), input())
+              : PemFile.read(around.resolve(call.arguments().get(0)));
+      return remote.ask(new Invocation(call.command(), call.flags(), List.of(word(file.chain()))));
+    } catch (IOException | GeneralSecurityException e) {
+      throw unreadable(e);
+    }
+  }
+
+  /** An authority beside the files counts only if none is configured. */
+  private Terms terms(Invocation call, ConfigurationChoice choice, Path beside)
+      throws E2dException {
+    Optional<Duration> life =
+        call.value(Flag.DAYS)
+            .or(() -> call.value(Flag.RENEWED_DAYS))
+            .map(Long::valueOf)
+            .map(Duration::ofDays);
+    boolean adopt = call.has(Flag.ADOPT);
+    Path directory = call.value(Flag.CA).map(around::resolve).orElse(beside);
+    Terms local = new Terms(directory.resolve("ca.crt"), directory.resolve("ca.key"), life, adopt);
+    if (call.has(Flag.CA)) {
+      return local;
+    }
+    // The configuration comes first: kubeadm keeps the authority of Kubernetes beside its
+    // certificate for etcd.
+    Configuration node = checker.check(choice).configuration();
+    if (node.get(Keys.CA_CERT).isPresent() && node.get(Keys.CA_KEY).isPresent()) {
+      return new Terms(
+          node.get(Keys.CA_CERT).orElseThrow(), node.get(Keys.CA_KEY).orElseThrow(), life, adopt);
+    } else if (node.get(Keys.CA_CERT).isEmpty() && Files.exists(local.caKey())) {
+      return local;
+    }
+    throw usage(
+        "there is no authority that could sign: "
+            + choice.label()
+            + " has no tls.caKey; name the directory of ca.crt and ca.key with --ca");
+  }
+
+  /** Tells the node of a certificate, and returns the result for machines. */
+  private JsonObject announce(Signed signed, Terms terms, ConfigurationChoice choice)
+      throws E2dException {
+    if (signed.shortened()) {
+      context.warn(
+          signed.name() + " ends already on " + end(signed) + ", together with its authority");
+    }
+    JsonArray files = new JsonArray();
+    signed.files().forEach(file -> files.add(file.toString()));
+    JsonObject result = new JsonObject();
+    result.addProperty("name", signed.name());
+    result.addProperty("notAfter", end(signed));
+    result.add("written", files);
+    result.addProperty("remembered", signed.forClient() && tellNode(signed, choice));
+    try {
+      result.addProperty("certificate", PemFile.text(List.of(signed.certificate())));
+      result.addProperty("key", files.isEmpty() ? signed.key() : "");
+      result.addProperty("authority", PemFile.text(PemFile.read(terms.caCert()).certificates()));
+    } catch (IOException | GeneralSecurityException e) {
+      throw unreadable(e);
+    }
+    return result;
+  }
+
+  /** The certificate exists by now, so a failure is only a warning. */
+  private boolean tellNode(Signed signed, ConfigurationChoice choice) {
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
+    ByteArrayOutputStream notes = new ByteArrayOutputStream();
+    String reason;
+    try {
+      Invocation call =
+          new Invocation(
+              Command.CERTS_REMEMBER, Map.of(), List.of(word(List.of(signed.certificate()))));
+      if (new ControlClient(checker.files(choice))
+              .call(call.words(around::resolve), true, answer, notes)
+          == ProgramContext.SUCCESS) {
+        notes.toString(UTF_8).lines().forEach(context::warn);
+        if (!signed.key().isEmpty()
+            && JsonParser.parseString(answer.toString(UTF_8)).getAsJsonArray().size() > 1) {
+          context.warn(
+              "another certificate is named "
+                  + signed.name()
+                  + " too; if the new one replaces it, see e2d certs list and e2d certs forget");
+        }
+        return true;
+      }
+      reason = notes.toString(UTF_8).replaceFirst("^e2d: ", "");
+    } catch (E2dException e) {
+      reason = e.code() == ErrorCode.NOT_RUNNING ? "no node runs here" : e.getMessage();
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("one of our certificates cannot be encoded", e);
+    }
+    context.warn(
+        "no cluster knows when "
+            + signed.name()
+            + " ends ("
+            + reason.lines().findFirst().orElse("")
+            + "); to be warned, run e2d certs remember with the certificate on a node");
+    return false;
+  }
+
+  private static String text(String verb, Signed signed) {
+    return signed.files().isEmpty()
+        ? signed.text() + signed.key()
+        : "%s %s for %s, valid until %s%n"
+            .formatted(
+                verb,
+                signed.files().stream().map(Path::toString).collect(Collectors.joining(" and ")),
+                signed.name(),
+                end(signed));
+  }
+
+  private static String end(Signed signed) {
+    return signed.certificate().getNotAfter().toInstant().toString();
+  }
+
+  private static String word(List<X509Certificate> chain) throws CertificateEncodingException {
+    String text = PemFile.text(chain.stream().limit(LONGEST_CHAIN).toList());
+    return Request.CONTENT + Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+  }
+
+  private static boolean isPiped(Invocation call) throws E2dException {
+    boolean piped = call.arguments().contains(Invocation.STANDARD_INPUT);
+    if (piped
+        && (call.arguments().size() > 1
+            || call.value(Flag.CONFIG).filter(Invocation.STANDARD_INPUT::equals).isPresent())) {
+      throw usage(
+          "- reads one certificate from standard input, and goes neither with other files nor with -c -");
+    }
+    return piped;
+  }
+
+  private byte[] input() throws E2dException {
+    try {
+      byte[] content = around.in().readNBytes(MOST_BYTES);
+      if (content.length == 0) {
+        throw usage(
+            "standard input is empty; kubectl exec and docker exec pass it on only with -i");
+      }
+      return content;
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private CryptoLibrary library() throws E2dException {
+    return CryptoLibrary.open(around.layout().home().resolve("bundles"));
+  }
+
+  private static E2dException usage(String message) {
+    return new E2dException(ErrorCode.BAD_USAGE, "cli.certs", "arguments", message);
+  }
+
+  private static E2dException unreadable(Exception e) {
+    return new E2dException(ErrorCode.BAD_USAGE, "cli.certs", "FILE", e.getMessage(), e);
+  }
+}
