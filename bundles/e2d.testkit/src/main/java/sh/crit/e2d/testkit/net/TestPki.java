@@ -107,7 +107,7 @@ public final class TestPki {
   /**
    * Writes a certificate with this validity.
    *
-   * @param end within a day from now, before or after
+   * @param end the end of the validity, which begins 25 hours earlier
    */
   public void issue(String name, Form form, Instant end) throws Exception {
     issue(name, form, end, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
@@ -116,6 +116,11 @@ public final class TestPki {
   /** Writes NAME.crt and NAME.key, valid for a client alone. */
   public void issueForClient(String name) throws Exception {
     issue(name, Form.PKCS8_EC, Instant.now().plus(DAY), KeyPurposeId.id_kp_clientAuth);
+  }
+
+  /** Writes NAME.crt and NAME.key, valid for a server alone. */
+  public void issueForServer(String name) throws Exception {
+    issue(name, Form.PKCS8_EC, Instant.now().plus(DAY), KeyPurposeId.id_kp_serverAuth);
   }
 
   private void issue(String name, Form form, Instant end, KeyPurposeId... usages) throws Exception {

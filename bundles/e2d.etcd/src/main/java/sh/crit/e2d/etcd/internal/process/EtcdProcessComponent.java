@@ -56,7 +56,7 @@ public final class EtcdProcessComponent {
                 () -> configuration(context)));
     certificates.open();
     service = context.registerService(EtcdProcess.class, supervisor, null);
-    warnings = context.registerService(WarningSource.class, settings::openPorts, null);
+    warnings = context.registerService(WarningSource.class, supervisor::warnings, null);
   }
 
   /** What the launcher reads before it starts anything. */

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.etcd.internal.tls.RejectedClients;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.files.ProcessInfo;
@@ -45,6 +47,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   private final StartSpace room;
   private final Preparation preparation;
   private final ReadOnlyPort readOnly;
+  private final RejectedClients rejected;
   private final StateListeners listeners = new StateListeners();
   private final ReentrantLock order = new ReentrantLock();
   private volatile EtcdProcessState state;
@@ -70,7 +73,8 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     this.preparation = preparation;
     this.restart = restart;
     this.settings = settings;
-    this.readOnly = new ReadOnlyPort(settings);
+    this.rejected = new RejectedClients(clock);
+    this.readOnly = new ReadOnlyPort(settings, rejected);
     this.clock = clock;
     this.logs = new LogFiles(settings.files().logs(), LOG_LIMIT);
     this.finder = new ProcessFinder(settings.files());
@@ -205,6 +209,11 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     return program;
   }
 
+  /** What is wrong with etcd's ports and with their clients. */
+  List<String> warnings() {
+    return Stream.concat(settings.openPorts().stream(), rejected.warnings().stream()).toList();
+  }
+
   @Override
   public Subscription onChange(Runnable listener) {
     return listeners.add(listener);
@@ -289,6 +298,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
         new ProcessMonitor(
             process,
             logs,
+            line -> rejected.logged(line.message(), line.fields()),
             room::exhausted,
             listeners::tell,
             restart::touch,

@@ -26,14 +26,18 @@ final class LogTail {
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private long position;
 
+  /** The rest of a line is left out: it would pass for a panic, and may have a client's words. */
+  private boolean inMidLine;
+
   /**
-   * Starts at a position.
+   * Starts at the beginning, or with the first line that begins after a position.
    *
    * @param position in bytes
    */
   LogTail(Path file, long position) {
     this.file = file;
     this.position = position;
+    this.inMidLine = position > 0;
   }
 
   /** Starts close enough to the end to find the reason for it, however large the file is. */
@@ -49,6 +53,7 @@ final class LogTail {
   /** Starts again at the beginning of the file, which was just truncated. */
   void rewind() {
     position = 0;
+    inMidLine = false;
   }
 
   /**
@@ -85,7 +90,9 @@ final class LogTail {
   private void split(ByteBuffer bytes, Consumer<String> sink) {
     while (bytes.hasRemaining()) {
       byte next = bytes.get();
-      if (next == '\n') {
+      if (inMidLine) {
+        inMidLine = next != '\n';
+      } else if (next == '\n') {
         handOver(sink);
       } else if (line.size() < LONGEST_LINE) {
         line.write(next);

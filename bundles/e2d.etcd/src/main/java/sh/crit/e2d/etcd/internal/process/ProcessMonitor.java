@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -35,9 +36,13 @@ final class ProcessMonitor {
    */
   private static final Logger ETCD = LoggerFactory.getLogger("etcd");
 
+  /** Fields repeat what any client has sent, such as the server name of a rejected connection. */
+  private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
   private final ChildProcess process;
   private final LogFiles files;
   private final LogTail tail;
+  private final Consumer<LogLine> logged;
   private final Supplier<Optional<String>> fullDisk;
   private final ExitDiagnosis clues = new ExitDiagnosis();
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -56,6 +61,7 @@ final class ProcessMonitor {
    * Starts monitoring.
    *
    * @param process the process
+   * @param logged gets each new line of the log, on the thread that reads it
    * @param fullDisk returns a message if no space is left on the disk
    * @param begin called once on the thread, first
    * @param runs called each second while the process runs, on the thread that reads the log
@@ -65,6 +71,7 @@ final class ProcessMonitor {
   ProcessMonitor(
       ChildProcess process,
       LogFiles files,
+      Consumer<LogLine> logged,
       Supplier<Optional<String>> fullDisk,
       Runnable begin,
       Runnable runs,
@@ -73,6 +80,7 @@ final class ProcessMonitor {
     this.process = process;
     this.fullDisk = fullDisk;
     this.files = files;
+    this.logged = logged;
     this.replaying = process.adopted();
     this.tail =
         process.adopted() ? LogTail.ofLastPart(files.current()) : new LogTail(files.current(), 0);
@@ -226,6 +234,7 @@ final class ProcessMonitor {
     lines.incrementAndGet();
     reading.progress();
     if (!replaying && !(aborting && line.level() == LogLine.Level.RAW)) {
+      logged.accept(line);
       forward(line);
     }
   }
@@ -238,7 +247,8 @@ final class ProcessMonitor {
     LoggingEventBuilder event = at(isAboutOurDirectory(line) ? LogLine.Level.DEBUG : line.level());
     event = event.addKeyValue("member", process.memberName());
     for (var field : line.fields().entrySet()) {
-      event = event.addKeyValue(field.getKey(), field.getValue());
+      event =
+          event.addKeyValue(field.getKey(), UNPRINTABLE.matcher(field.getValue()).replaceAll(" "));
     }
     event.log(line.message());
   }

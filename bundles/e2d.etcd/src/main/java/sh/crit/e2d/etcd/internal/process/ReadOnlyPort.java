@@ -13,6 +13,7 @@ import sh.crit.e2d.etcd.internal.readonly.ReadOnlyProxy;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
+import sh.crit.e2d.etcd.internal.tls.RejectedClients;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
@@ -23,11 +24,13 @@ final class ReadOnlyPort {
 
   private final EtcdSettings settings;
   private final PrivatePortKeys keys;
+  private final RejectedClients rejected;
   private Optional<String> privateUrl = Optional.empty();
   private Optional<ReadOnlyProxy> proxy = Optional.empty();
   private String problem = "";
 
-  ReadOnlyPort(EtcdSettings settings) {
+  ReadOnlyPort(EtcdSettings settings, RejectedClients rejected) {
+    this.rejected = rejected;
     this.settings = settings;
     this.keys = new PrivatePortKeys(settings.files().readOnly());
   }
@@ -66,7 +69,8 @@ final class ReadOnlyPort {
                       ? Optional.of(new ClientTls(pem, settings.flags()))
                       : Optional.empty(),
                   keys,
-                  privatePort));
+                  privatePort,
+                  rejected));
       problem = "";
     } catch (IOException e) {
       if (!FileErrors.reason(e).equals(problem)) {

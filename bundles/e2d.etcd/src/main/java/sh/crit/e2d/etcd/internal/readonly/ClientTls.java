@@ -17,6 +17,7 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 
@@ -88,7 +89,7 @@ public record ClientTls(PemFiles pem, List<String> flags) {
     X509Certificate client = (X509Certificate) socket.getSession().getPeerCertificates()[0];
     try {
       if (isRevoked(client) || !hasAllowedHost(client)) {
-        throw new IOException(client.getSubjectX500Principal() + " is not let in");
+        throw new SSLPeerUnverifiedException(client.getSubjectX500Principal() + " is not let in");
       }
       String name = "";
       for (Rdn part : new LdapName(client.getSubjectX500Principal().getName()).getRdns()) {

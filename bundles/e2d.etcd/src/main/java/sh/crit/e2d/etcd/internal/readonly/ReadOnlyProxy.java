@@ -25,12 +25,14 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
+import sh.crit.e2d.etcd.internal.tls.RejectedClients;
 import sh.crit.e2d.files.DaemonThreads;
 
 /**
@@ -52,6 +54,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private final Optional<ClientTls> tls;
   private final PrivatePortKeys keys;
   private final int privatePort;
+  private final RejectedClients rejected;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Semaphore room = new Semaphore(MOST_CONNECTIONS);
   private final Map<String, SSLContext> toEtcd = new HashMap<>();
@@ -65,9 +68,14 @@ public final class ReadOnlyProxy implements AutoCloseable {
    * @param tls empty for a port without TLS
    */
   public ReadOnlyProxy(
-      InetSocketAddress address, Optional<ClientTls> tls, PrivatePortKeys keys, int privatePort)
+      InetSocketAddress address,
+      Optional<ClientTls> tls,
+      PrivatePortKeys keys,
+      int privatePort,
+      RejectedClients rejected)
       throws IOException {
     this.tls = tls;
+    this.rejected = rejected;
     this.keys = keys;
     this.privatePort = privatePort;
     try {
@@ -108,9 +116,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
       plain.setKeepAlive(true);
       plain.setSoTimeout(GREETING_MILLIS);
       if (tls.isPresent()) {
-        SSLSocket secured = tls.get().accept(plain, contextForClients());
-        serve(secured, plain, tls.get().user(secured), tls.get().nodeCheck(secured));
-        secured.shutdownOutput();
+        serve(plain, tls.get());
       } else {
         serve(plain, plain, "", AllowedCalls::mayBeNode);
       }
@@ -120,6 +126,21 @@ public final class ReadOnlyProxy implements AutoCloseable {
       end(plain);
       room.release();
     }
+  }
+
+  private void serve(Socket plain, ClientTls checks)
+      throws IOException, Http2Exception, E2dException, GeneralSecurityException {
+    SSLSocket secured;
+    String user;
+    try {
+      secured = checks.accept(plain, contextForClients());
+      user = checks.user(secured);
+    } catch (SSLException e) {
+      rejected.failed(plain.getInetAddress(), e);
+      throw e;
+    }
+    serve(secured, plain, user, checks.nodeCheck(secured));
+    secured.shutdownOutput();
   }
 
   private void serve(Socket client, Socket plain, String user, Predicate<String> node)

@@ -34,6 +34,16 @@ class LogTailTest {
     assertEquals(List.of("one", "twö", "three"), lines);
   }
 
+  /** The rest of an entry would pass for a panic, with words that a client has chosen. */
+  @Test
+  void theLastPartBeginsWithAWholeLine() throws IOException {
+    Path file = dir.resolve("log");
+    String entry = "{\"server-name\":\"" + "crc mismatch ".repeat(100) + "\"}";
+    append(file, (entry + "\n").repeat(1000));
+    LogTail.ofLastPart(file).drain(lines::add);
+    assertEquals(List.of(entry), lines.stream().distinct().toList());
+  }
+
   @Test
   void cutsAnOverlongLine() throws IOException {
     Path file = dir.resolve("log");

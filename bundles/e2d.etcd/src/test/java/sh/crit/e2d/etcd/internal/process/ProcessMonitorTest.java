@@ -3,7 +3,12 @@ package sh.crit.e2d.etcd.internal.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,10 +18,41 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Tag("long")
 class ProcessMonitorTest {
   @TempDir Path dir;
+
+  @Test
+  void aClientWritesNoLinesOfItsOwnIntoTheLog() throws Exception {
+    LogFiles logs = new LogFiles(dir, 1000);
+    Files.writeString(
+        logs.current(), "{\"msg\":\"rejected\",\"server-name\":\"a\\nERROR\\u001b[2J\"}\n");
+    Logger etcd = (Logger) LoggerFactory.getLogger("etcd");
+    Level before = etcd.getLevel();
+    ListAppender<ILoggingEvent> forwarded = new ListAppender<>();
+    forwarded.start();
+    etcd.addAppender(forwarded);
+    etcd.setLevel(Level.INFO);
+    try {
+      ChildProcess process = ChildProcess.started(new ProcessBuilder("true").start(), "n1");
+      ProcessMonitor monitor =
+          new ProcessMonitor(
+              process, logs, line -> {}, Optional::empty, () -> {}, () -> {}, exit -> {});
+      monitor.start();
+      assertTrue(monitor.awaitEnd(Duration.ofMinutes(1)));
+    } finally {
+      etcd.setLevel(before);
+      etcd.detachAppender(forwarded);
+    }
+    assertEquals(
+        List.of("a ERROR [2J"),
+        forwarded.list.stream()
+            .filter(event -> event.getMessage().equals("rejected"))
+            .map(event -> event.getKeyValuePairs().get(1).value)
+            .toList());
+  }
 
   @Test
   void anEndIsReportedAlthoughTheLogHangsAndTheFirstReportFails() throws Exception {
@@ -29,6 +65,7 @@ class ProcessMonitorTest {
         new ProcessMonitor(
             ChildProcess.started(process, "n1"),
             logs,
+            line -> {},
             Optional::empty,
             () -> {},
             () -> {},

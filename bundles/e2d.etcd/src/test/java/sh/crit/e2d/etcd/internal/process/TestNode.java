@@ -120,7 +120,7 @@ final class TestNode {
           .until(
               () ->
                   log().contains("ready to serve client requests")
-                      || log().contains("serving client traffic insecurely"));
+                      || log().contains("serving client traffic "));
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(name + " does not serve; " + ending(), e);
     }

@@ -1,0 +1,133 @@
+package sh.crit.e2d.etcd.internal.tls;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import sh.crit.e2d.spi.notice.WarningSource;
+
+/**
+ * Warns of the clients whose certificates were rejected lately, with one line for each reason.
+ * Anybody who reaches the port can cause a rejection, so only a few addresses are kept, and a
+ * warning repeats nothing but addresses and dates. Safe for several threads.
+ */
+public final class RejectedClients implements WarningSource {
+  /** Well above the two minutes that gRPC waits at most before it tries again. */
+  private static final Duration REMEMBERED = Duration.ofMinutes(5);
+
+  private static final int MOST_NAMED = 5;
+
+  private static final String OF_CLIENT = "rejected connection on client endpoint";
+
+  /** Older etcds, such as 3.4, do not tell on which port they have rejected a connection. */
+  private static final String OF_EITHER = "rejected connection";
+
+  private static final Pattern ADDRESS =
+      Pattern.compile("\\[?([0-9a-f.:]{2,45})(?:%[^\\]]*)?\\]?:\\d+");
+  private static final Pattern DATE =
+      Pattern.compile(" is (?:after|before) (\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ)$");
+
+  /**
+   * The last rejection of a client.
+   *
+   * @param client its address, with the date of its certificate if that is the reason
+   */
+  private record Rejection(String client, boolean mayBeMember, long nanos) {}
+
+  private final LongSupplier clock;
+
+  /** The newest come first. One more is kept than is named, to know that there are others. */
+  private final Map<RejectionReason, Deque<Rejection>> recent =
+      new EnumMap<>(RejectionReason.class);
+
+  /**
+   * Begins without rejections.
+   *
+   * @param clock monotonic, in nanoseconds
+   */
+  public RejectedClients(LongSupplier clock) {
+    this.clock = clock;
+  }
+
+  /** Takes any new entry of etcd's log. */
+  public void logged(String message, Map<String, String> fields) {
+    boolean either = message.equals(OF_EITHER);
+    if (!either && !message.equals(OF_CLIENT)) {
+      return;
+    }
+    String error = fields.getOrDefault("error", "");
+    Matcher address = ADDRESS.matcher(fields.getOrDefault("remote-addr", ""));
+    if (address.matches()) {
+      RejectionReason.ofEtcd(error)
+          .ifPresent(reason -> add(reason, address.group(1) + date(reason, error), either));
+    }
+  }
+
+  /** etcd does not log the name in a rejected certificate, so its date has to identify it. */
+  private static String date(RejectionReason reason, String error) {
+    Matcher date = DATE.matcher(error);
+    if (!date.find()) {
+      return "";
+    }
+    return switch (reason) {
+      case EXPIRED -> " (valid until " + date.group(1) + ")";
+      case NOT_YET_VALID -> " (valid from " + date.group(1) + ")";
+      default -> "";
+    };
+  }
+
+  /** Takes any failed handshake on a client port that the node serves in place of etcd. */
+  public void failed(InetAddress client, Exception failure) {
+    RejectionReason.ofJava(failure)
+        .ifPresent(reason -> add(reason, client.getHostAddress(), false));
+  }
+
+  private synchronized void add(RejectionReason reason, String client, boolean mayBeMember) {
+    Deque<Rejection> rejections = recent.computeIfAbsent(reason, unused -> new ArrayDeque<>());
+    rejections.removeIf(earlier -> earlier.client().equals(client));
+    rejections.addFirst(new Rejection(client, mayBeMember, clock.getAsLong()));
+    if (rejections.size() > MOST_NAMED + 1) {
+      rejections.removeLast();
+    }
+  }
+
+  @Override
+  public synchronized List<String> warnings() {
+    long now = clock.getAsLong();
+    for (Deque<Rejection> rejections : recent.values()) {
+      rejections.removeIf(rejection -> now - rejection.nanos() >= REMEMBERED.toNanos());
+    }
+    recent.values().removeIf(Deque::isEmpty);
+    return recent.entrySet().stream()
+        .map(entry -> warning(entry.getKey(), entry.getValue(), now))
+        .toList();
+  }
+
+  private static String warning(RejectionReason reason, Deque<Rejection> rejections, long now) {
+    boolean one = rejections.size() == 1;
+    String who = one ? "a client" : "clients";
+    if (rejections.stream().anyMatch(Rejection::mayBeMember)) {
+      who += one ? " or member" : " or members";
+    }
+    return "etcd rejected %s at %s%s, last %s s ago: %s; %s"
+        .formatted(
+            who,
+            rejections.stream()
+                .limit(MOST_NAMED)
+                .map(Rejection::client)
+                .sorted()
+                .collect(Collectors.joining(", ")),
+            rejections.size() > MOST_NAMED ? " and more" : "",
+            TimeUnit.NANOSECONDS.toSeconds(now - rejections.getFirst().nanos()),
+            reason.problem,
+            reason.remedy);
+  }
+}
