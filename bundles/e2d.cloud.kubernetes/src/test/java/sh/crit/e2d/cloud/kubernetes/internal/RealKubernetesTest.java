@@ -1,6 +1,7 @@
 package sh.crit.e2d.cloud.kubernetes.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -18,20 +19,24 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.PodSet.Pod;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.testkit.cloud.RealApiServer;
 
 /**
  * The manifests of the manual in a real API server, which checks them against its schemas and the
- * restricted Pod Security Standard; and discovery with no more rights than they grant.
+ * restricted Pod Security Standard; and discovery and evictions with no more rights than they
+ * grant.
  */
 @Tag("long")
 class RealKubernetesTest {
@@ -43,6 +48,8 @@ class RealKubernetesTest {
   @TempDir static Path dir;
   private static RealApiServer server;
   private static JsonObject set;
+  private static Path account;
+  private static Map<String, String> environment;
 
   @BeforeAll
   static void apply() throws Exception {
@@ -63,6 +70,19 @@ class RealKubernetesTest {
       JsonObject made = server.must("POST", collection(document), document);
       set = made.get("kind").getAsString().equals("StatefulSet") ? made : set;
     }
+    account = Files.createDirectory(dir.resolve("account"));
+    JsonObject token = server.must("POST", SHOP + "/serviceaccounts/etcd/token", "spec: {}");
+    Files.writeString(
+        account.resolve("token"), token.getAsJsonObject("status").get("token").getAsString());
+    Files.writeString(account.resolve("namespace"), "shop");
+    Files.copy(server.caCert, account.resolve("ca.crt"));
+    environment =
+        Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", "" + server.port);
+  }
+
+  @AfterEach
+  void deletePods() throws E2dException {
+    server.must("DELETE", SHOP + "/pods", "gracePeriodSeconds: 0");
   }
 
   @AfterAll
@@ -94,12 +114,6 @@ class RealKubernetesTest {
 
   @Test
   void theAccountOfThePodsFindsThemAndNoOthers() throws Exception {
-    Path account = Files.createDirectory(dir.resolve("account"));
-    JsonObject token = server.must("POST", SHOP + "/serviceaccounts/etcd/token", "spec: {}");
-    Files.writeString(
-        account.resolve("token"), token.getAsJsonObject("status").get("token").getAsString());
-    Files.writeString(account.resolve("namespace"), "shop");
-    Files.copy(server.caCert, account.resolve("ca.crt"));
     Set<String> expected = new HashSet<>(Set.of("10.0.0.1", "10.0.0.2"));
     for (int i = 0; i < MANY; i++) {
       create("etcd-" + i);
@@ -111,15 +125,7 @@ class RealKubernetesTest {
     server.must("PATCH", SHOP + "/pods/etcd-1/status", running("10.0.0.2"));
     assertTrue(
         server.must("DELETE", SHOP + "/pods/etcd-1", "").toString().contains("deletionTimestamp"));
-    KubernetesPods provider =
-        new KubernetesPods(
-            Map.of(
-                "KUBERNETES_SERVICE_HOST",
-                "127.0.0.1",
-                "KUBERNETES_SERVICE_PORT",
-                "" + server.port),
-            account);
-
+    KubernetesPods provider = new KubernetesPods(environment, account);
     assertEquals(expected, hosts(provider, Map.of("service", "etcd-peers")));
     assertEquals(
         expected, hosts(provider, Map.of("selector", "app.kubernetes.io/name in (e2d, x)")));
@@ -130,6 +136,44 @@ class RealKubernetesTest {
             () -> hosts(provider, Map.of("selector", "a", "namespace", "default")));
     assertTrue(e.getMessage().contains("cannot list resource \"pods\""), e.getMessage());
     provider.stop();
+  }
+
+  @Test
+  void theAccountEvictsOnlyTheVeryPodAndOnlyWithinTheBudget() throws Exception {
+    var query =
+        new DiscoveryProvider.Query(Map.of("statefulSet", "etcd"), 0, Duration.ofSeconds(60));
+    StatefulSets sets = new StatefulSets(environment, account);
+    create("etcd-0");
+    patch(SHOP + "/pods/etcd-0", "{metadata: {labels: {controller-revision-hash: a}}}");
+    patch(
+        SHOP + "/pods/etcd-0/status",
+        "{status: {phase: Running, conditions: [{type: Ready, status: 'True'}]}}");
+    String status = "/apis/apps/v1/namespaces/shop/statefulsets/etcd/status";
+    patch(status, "{status: {updateRevision: b}}");
+    assertFalse(sets.read(query).orElseThrow().isUpdating(), "the controller is behind");
+    patch(status, "{status: {observedGeneration: 1}}");
+    Pod pod = sets.read(query).orElseThrow().pods().get(0);
+    assertEquals(new Pod("etcd-0", pod.uid(), true, true, true, false), pod);
+
+    String budget = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets/etcd/status";
+    patch(budget, "{status: {observedGeneration: 1, disruptionsAllowed: 0}}");
+    assertRefused("disruption budget", () -> sets.evict(query, pod));
+    patch(budget, "{status: {disruptionsAllowed: 2}}");
+    assertRefused(
+        "(409", () -> sets.evict(query, new Pod("etcd-0", "former", true, true, true, false)));
+    assertRefused("(403", () -> sets.evict(query, new Pod("other", "", true, true, true, false)));
+    sets.evict(query, pod);
+    assertTrue(sets.read(query).orElseThrow().pods().get(0).terminating());
+    sets.stop();
+  }
+
+  private static void assertRefused(String part, Executable call) {
+    String message = assertThrows(E2dException.class, call).getMessage();
+    assertTrue(message.contains(part), message);
+  }
+
+  private static void patch(String path, String yaml) throws E2dException {
+    server.must("PATCH", path, GSON.toJson(new Yaml().<Object>load(yaml)));
   }
 
   private static Set<String> hosts(KubernetesPods provider, Map<String, String> matches)
