@@ -46,7 +46,13 @@ final class RolloutSurvey implements AutoCloseable {
     this.responder = parts.questions().answer(TOPIC, Questions.Asker.ANYBODY, text -> unreached());
   }
 
+  /**
+   * A node that etcd has locked out cannot tell, and the update may be what brings its password.
+   */
   private String unreached() throws E2dException {
+    if (control.seen().lockout().isPresent()) {
+      return "";
+    }
     List<Member> members = control.cluster().reading().members();
     return String.join(
         "\n", members.stream().filter(m -> !answers(m)).map(Rollout::podOf).toList());
