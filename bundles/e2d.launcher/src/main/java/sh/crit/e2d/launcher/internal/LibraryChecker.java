@@ -112,7 +112,13 @@ final class LibraryChecker implements ConfigurationChecker {
   /** Reads the bundles only for names other than the built-in ones. */
   private Read load(ConfigurationChoice choice) throws E2dException {
     Set<String> rareSchemes = new TreeSet<>();
-    ConfigurationLoader loader = new ConfigurationLoader(Set.of(), rareSchemes::add);
+    ConfigurationLoader loader =
+        new ConfigurationLoader(
+            Set.of(),
+            scheme -> {
+              rareSchemes.add(scheme);
+              return true;
+            });
     LoadResult any = loader.load(source(choice), environment);
     Configuration named = any.configuration();
     String type = named.get(Keys.DISCOVERY_TYPE);
