@@ -67,7 +67,7 @@ final class PlayedContainer {
       umount -l /.old
       mount -o remount,bind,ro /
       shift 4
-      exec "$@"
+      exec setsid "$@"
       """;
 
   private static final String PATH = "/usr/sbin:/usr/bin:/sbin:/bin";

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.testkit.cloud.RealS3;
 
@@ -130,7 +131,7 @@ final class ReleaseCases {
 
   /** What is not yet in the store would be lost, so the writers pause shortly before the loss. */
   void loseAllVolumes() throws Exception {
-    journal.say(release.pods().get(0).exec("e2d", "snapshot").strip());
+    release.pods().get(0).exec("e2d", "snapshot");
     clients.awaitWrites();
     clients.duringOutage(
         () -> {
@@ -188,7 +189,18 @@ final class ReleaseCases {
     assertFalse(
         journal.within(Duration.ofSeconds(45), () -> pods.stream().anyMatch(PlayedPod::ending)),
         "a healthy pod is stopped while another is down");
-    journal.say(pods.get(0).attempt("e2d", "status").output().strip());
+    tellStatus(pods.get(0));
+  }
+
+  /** Shows what the node waits for and warns of, and returns whether it is healthy. */
+  private boolean tellStatus(PlayedPod pod) {
+    Commands.Result status = pod.attempt("e2d", "status");
+    status
+        .output()
+        .lines()
+        .filter(line -> line.matches("(?i)(e2d:|state|wait|warn| ).*"))
+        .forEach(line -> journal.say(pod.name + ": " + line));
+    return status.exit() == 0;
   }
 
   private long term() {
@@ -239,7 +251,8 @@ final class ReleaseCases {
 
   /** Checks that commands work in a pod, and tells what the clients have seen in the last case. */
   String finish() {
-    journal.say(release.pods().get(0).exec("e2d", "status").strip());
+    PlayedPod first = release.pods().get(0);
+    journal.await("a healthy status", () -> tellStatus(first));
     int before = writes;
     writes = clients.writes();
     return (writes - before) + " writes, " + clients.takeFigures();
