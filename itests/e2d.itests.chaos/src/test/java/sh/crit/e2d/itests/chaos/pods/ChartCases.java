@@ -3,9 +3,11 @@ package sh.crit.e2d.itests.chaos.pods;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import sh.crit.e2d.itests.chaos.Trees;
 import sh.crit.e2d.itests.chaos.Waits;
@@ -13,6 +15,7 @@ import sh.crit.e2d.itests.chaos.Waits;
 /** The program behind {@code itests/check-chart}. It must run in namespaces of its own. */
 public final class ChartCases {
   private final Map<String, Callable<String>> cases = new LinkedHashMap<>();
+  private final Set<String> sharing = new HashSet<>();
   private final List<String> chosen;
   private PlayedCluster cluster;
   private ReleaseCases shared;
@@ -36,6 +39,7 @@ public final class ChartCases {
   }
 
   private void share(String name, SharedCase each) {
+    sharing.add(name);
     cases.put(
         name,
         () -> {
@@ -79,6 +83,10 @@ public final class ChartCases {
   }
 
   private void play(String name) throws Exception {
+    if (shared != null && !sharing.contains(name)) {
+      shared.uninstall();
+      shared = null;
+    }
     cluster.journal.say("== " + name);
     long begin = System.nanoTime();
     String figures = cases.get(name).call();

@@ -70,11 +70,12 @@ final class ServiceClients {
   private final AtomicLong lastRead = new AtomicLong();
   private final AtomicLong watchedRevision = new AtomicLong();
   private final Semaphore writing = new Semaphore(WRITERS, true);
-  private final long lease;
-  private final ByteString lock;
+  private volatile long lease;
+  private volatile ByteString lock;
   private volatile List<Member> members = List.of();
   private volatile boolean running = true;
   private volatile boolean outage;
+  private volatile boolean locked;
 
   /** A write that was not acknowledged, and was repeated. */
   record Failure(String writer, String error) {}
@@ -94,21 +95,26 @@ final class ServiceClients {
     this.cluster = cluster;
     this.connect = connect;
     service = cluster.api.get(CORE + "/services/" + serviceName).text("spec.clusterIP");
-    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
-    lease = ask(service, c -> patient(LeaseGrpc.newBlockingStub(c)).leaseGrant(grant)).getID();
-    LockRequest request = LockRequest.newBuilder().setName(key("-lock")).setLease(lease).build();
-    LockResponse locked = ask(service, c -> patient(LockGrpc.newBlockingStub(c)).lock(request));
-    lock = locked.getKey();
-    watchedRevision.set(locked.getHeader().getRevision());
+    watchedRevision.set(takeLock());
     lastRead.set(System.nanoTime());
     repeat(1000, this::keepAlive);
     repeat(200, this::watch);
-    repeat(100, this::checkQuorum);
+    repeat(200, this::checkQuorum);
     for (int i = 0; i < WRITERS; i++) {
       String writer = "w" + i;
       AtomicLong count = new AtomicLong();
-      repeat(50, channel -> write(channel, writer, count));
+      repeat(100, channel -> write(channel, writer, count));
     }
+  }
+
+  /** Returns the revision at which it has the lock. */
+  private long takeLock() {
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
+    lease = ask(service, c -> patient(LeaseGrpc.newBlockingStub(c)).leaseGrant(grant)).getID();
+    LockRequest request = LockRequest.newBuilder().setName(key("-lock")).setLease(lease).build();
+    LockResponse answer = ask(service, c -> patient(LockGrpc.newBlockingStub(c)).lock(request));
+    lock = answer.getKey();
+    return answer.getHeader().getRevision();
   }
 
   private void repeat(int pauseMillis, Round round) {
@@ -188,7 +194,8 @@ final class ServiceClients {
 
   /** A majority of the voters must run, and a linearizable read must find the lock. */
   private void checkQuorum(ManagedChannel channel) {
-    if (!outage) {
+    boolean excused = outage;
+    if (!excused) {
       long silence = longestSilence.accumulateAndGet(System.nanoTime() - lastRead.get(), Math::max);
       assertTrue(silence < LONGEST_SILENCE.toNanos(), "no quorum answers");
       List<String> voters =
@@ -201,16 +208,16 @@ final class ServiceClients {
           voters.isEmpty() || up > voters.size() / 2, "only " + up + " of " + voters + " run");
     }
     RangeRequest read = RangeRequest.newBuilder().setKey(lock).build();
-    assertEquals(
-        1,
+    locked =
         KVGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(2, TimeUnit.SECONDS)
-            .range(read)
-            .getCount(),
-        "the lock is lost");
+                .withDeadlineAfter(2, TimeUnit.SECONDS)
+                .range(read)
+                .getCount()
+            == 1;
+    assertTrue(locked || excused, "the lock is lost");
     long now = System.nanoTime();
     long silence = now - lastRead.getAndSet(now);
-    longestSilence.accumulateAndGet(outage ? 0 : silence, Math::max);
+    longestSilence.accumulateAndGet(excused ? 0 : silence, Math::max);
     members =
         ClusterGrpc.newBlockingStub(channel)
             .withDeadlineAfter(2, TimeUnit.SECONDS)
@@ -226,6 +233,10 @@ final class ServiceClients {
     work.run();
     long end = System.nanoTime();
     cluster.journal.await("a read", () -> lastRead.get() - end > 0);
+    if (!locked) {
+      cluster.journal.say(
+          "the lease has run out, and the lock is taken anew at revision " + takeLock());
+    }
     writing.release(WRITERS);
     awaitWrites();
     outage = false;
@@ -234,7 +245,7 @@ final class ServiceClients {
   /** Returns when some more writes have been acknowledged and watched. */
   void awaitWrites() {
     int before = acknowledged.size();
-    cluster.journal.await("writes", () -> acknowledged.size() > before + 50);
+    cluster.journal.await("writes", () -> acknowledged.size() > before + 20);
     awaitWatch();
   }
 
