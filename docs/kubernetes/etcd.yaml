@@ -1,128 +1,191 @@
-# An etcd cluster of three pods; see ../kubernetes.md. It needs the secret etcd-ca.
-apiVersion: v1
-kind: ConfigMap
+# An etcd cluster of three pods; see ../kubernetes.md. It needs the secret etcd-ca. ChartIT generates this file.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
 metadata:
-  name: etcd
-data:
-  e2d.yaml: |
-    apiVersion: e2d.crit.sh/v1beta1
-    # Below the volume's root, which is open to other users.
-    dataDir: /var/lib/e2d/data
-    cluster: {size: 3}
-    listen: {web: "0.0.0.0:7981"}
-    tls: {caCert: /etc/e2d/pki/ca.crt, caKey: /etc/e2d/pki/ca.key}
-    discovery:
-      type: kubernetes/pods
-      matches: {service: etcd-peers}
+  name: "etcd"
+  labels:
+    app.kubernetes.io/instance: "etcd"
+    app.kubernetes.io/name: "e2d"
+spec:
+  maxUnavailable: 1
+  # Otherwise two broken pods would keep each other from being replaced.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: e2d
+      app.kubernetes.io/instance: "etcd"
 ---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: etcd
+  name: "etcd"
+  labels:
+    app.kubernetes.io/instance: "etcd"
+    app.kubernetes.io/name: "e2d"
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: "etcd"
+  labels:
+    app.kubernetes.io/instance: "etcd"
+    app.kubernetes.io/name: "e2d"
+data:
+  e2d.yaml: |
+    apiVersion: e2d.crit.sh/v1beta1
+    cluster:
+      size: 3
+    dataDir: /var/lib/e2d/data
+    discovery:
+      matches:
+        service: etcd-peers
+        statefulSet: etcd
+      type: kubernetes/pods
+    listen:
+      web: 0.0.0.0:7981
+    tls:
+      caCert: /etc/e2d/pki/ca.crt
+      caKey: /etc/e2d/pki/ca.key
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: etcd
+  name: "etcd"
+  labels:
+    app.kubernetes.io/instance: "etcd"
+    app.kubernetes.io/name: "e2d"
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [list]}
   - {apiGroups: [""], resources: [services], resourceNames: [etcd-peers], verbs: [get]}
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: ["etcd"], verbs: [get]}
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    resourceNames:
+      - etcd-0
+      - etcd-1
+      - etcd-2
+    verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: etcd
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: etcd}
+  name: "etcd"
+  labels:
+    app.kubernetes.io/instance: "etcd"
+    app.kubernetes.io/name: "e2d"
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: "etcd"}
 subjects:
-  - {kind: ServiceAccount, name: etcd}
+  - {kind: ServiceAccount, name: "etcd"}
 ---
-# Gives each pod its name in DNS, also before it is ready: it needs the others for that.
+# This service gives each pod its name in DNS, also before it is ready, because it needs the others to become ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: etcd-peers
+  name: "etcd-peers"
+  labels:
+    app.kubernetes.io/component: "peers"
+    app.kubernetes.io/instance: "etcd"
+    app.kubernetes.io/name: "e2d"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: e2d, app.kubernetes.io/instance: etcd}
+  selector:
+    app.kubernetes.io/name: e2d
+    app.kubernetes.io/instance: "etcd"
   ports:
     - {name: peer, port: 2380}
     - {name: web, port: 7981}
 ---
-# For clients: the pods that are ready.
+# This service leads clients to the pods that are ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: etcd
+  name: "etcd"
+  labels:
+    app.kubernetes.io/instance: "etcd"
+    app.kubernetes.io/name: "e2d"
 spec:
-  selector: {app.kubernetes.io/name: e2d, app.kubernetes.io/instance: etcd}
-  ports:
-    - {name: client, port: 2379}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: etcd
-spec:
-  maxUnavailable: 1
+  type: ClusterIP
   selector:
-    matchLabels: {app.kubernetes.io/name: e2d, app.kubernetes.io/instance: etcd}
+    app.kubernetes.io/name: e2d
+    app.kubernetes.io/instance: "etcd"
+  ports:
+    - {name: client, port: 2379, targetPort: 2379}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: etcd
+  name: "etcd"
+  labels:
+    app.kubernetes.io/instance: "etcd"
+    app.kubernetes.io/name: "e2d"
 spec:
   replicas: 3
   serviceName: etcd-peers
   # No pod is ready without the others.
   podManagementPolicy: Parallel
-  # Longer than DNS may answer with a pod's former address: 30 s with CoreDNS.
-  minReadySeconds: 40
+  # Kubernetes would stop a healthy pod while another is down, so the nodes replace outdated pods themselves.
+  # The null removes a default that an existing set may have.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   selector:
-    matchLabels: {app.kubernetes.io/name: e2d, app.kubernetes.io/instance: etcd}
+    matchLabels:
+      app.kubernetes.io/name: e2d
+      app.kubernetes.io/instance: "etcd"
   template:
     metadata:
-      labels: {app.kubernetes.io/name: e2d, app.kubernetes.io/instance: etcd}
+      labels:
+        app.kubernetes.io/instance: "etcd"
+        app.kubernetes.io/name: "e2d"
     spec:
-      serviceAccountName: etcd
+      serviceAccountName: "etcd"
+      terminationGracePeriodSeconds: 90
       # Their variables could look like settings of e2d or etcd.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 90
       securityContext:
+        fsGroup: 7980
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 7980
         runAsNonRoot: true
         runAsUser: 7980
-        runAsGroup: 7980
-        fsGroup: 7980
-        # Otherwise each start opens data and keys to the group.
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        seccompProfile:
+          type: RuntimeDefault
       affinity:
         podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {app.kubernetes.io/name: e2d, app.kubernetes.io/instance: etcd}
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels: {app.kubernetes.io/name: e2d, app.kubernetes.io/instance: etcd}
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/instance: etcd
+                  app.kubernetes.io/name: e2d
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
+          requiredDuringSchedulingIgnoredDuringExecution:
+          - labelSelector:
+              matchLabels:
+                app.kubernetes.io/instance: etcd
+                app.kubernetes.io/name: e2d
+            topologyKey: kubernetes.io/hostname
       containers:
         - name: e2d
-          image: registry.example/e2d:0.1.0
+          image: "registry.example/e2d:0.1.0-SNAPSHOT"
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           args: [run, -c, /etc/e2d.yaml]
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: E2D_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            # With the cluster's domain, as in the pod's /etc/hosts: there it is right at once.
+            # With the cluster's domain, the name is in the pod's /etc/hosts, where it is right at once.
             - name: E2D_HOST
               value: $(E2D_NAME).etcd-peers.$(NAMESPACE).svc.cluster.local
             - name: E2D_SERVER_NAMES
-              value: etcd,etcd.$(NAMESPACE),etcd.$(NAMESPACE).svc,etcd.$(NAMESPACE).svc.cluster.local
+              value: "etcd,etcd.$(NAMESPACE),etcd.$(NAMESPACE).svc,etcd.$(NAMESPACE).svc.cluster.local"
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
@@ -132,23 +195,22 @@ spec:
             httpGet: {path: /ready, port: web}
             periodSeconds: 2
             timeoutSeconds: 2
-          # Not /ready or /health: a node that waits for others is only delayed by a restart.
+          # This is not /ready or /health, because a restart only delays a node that waits for others.
           livenessProbe:
             httpGet: {path: /metrics, port: web}
             periodSeconds: 30
             timeoutSeconds: 20
             failureThreshold: 10
           lifecycle:
-            # Until no machine sends new connections here.
+            # The node serves until no machine sends new connections here.
             preStop:
               exec: {command: [sleep, "5"]}
           resources:
-            requests: {cpu: 250m, memory: 1Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+            requests:
+              cpu: 250m
+              memory: 1Gi
           volumeMounts:
+            # dataDir is below the volume's root, which is open to other users.
             - {name: data, mountPath: /var/lib/e2d}
             # The image's /etc/e2d.yaml is a link into this directory.
             - {name: config, mountPath: /etc/e2d/config, readOnly: true}
@@ -156,10 +218,15 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - name: config
-          configMap: {name: etcd}
+          configMap: {name: "etcd"}
         - name: ca
-          # 0440
-          secret: {secretName: etcd-ca, defaultMode: 288}
+          secret:
+            secretName: "etcd-ca"
+            # 0440
+            defaultMode: 288
+            items:
+              - {key: "ca.crt", path: ca.crt}
+              - {key: "ca.key", path: ca.key}
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
@@ -168,4 +235,4 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 10Gi}
+          requests: {storage: "10Gi"}

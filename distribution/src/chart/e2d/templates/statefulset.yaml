@@ -3,7 +3,7 @@
 {{- $store := include "e2d.storeSecret" . -}}
 {{- /* A node reads these values only when it starts. A change of any other key must not replace the pods. */ -}}
 {{- $annotations := .Values.podAnnotations | default dict | deepCopy -}}
-{{- with list ((.Values.config).cluster).token (.Values.config).tls .Values.backup.credentials | compact -}}
+{{- with list ((.Values.config).cluster).token (pick ((.Values.config).tls | default dict) "certLife" "allowPlaintext") .Values.backup.credentials | compact -}}
   {{- $_ := set $annotations "e2d.crit.sh/read-at-start" (toJson . | sha256sum | trunc 8) -}}
 {{- end -}}
 apiVersion: apps/v1

@@ -1,0 +1,374 @@
+package sh.crit.e2d.itests.appliance;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.testkit.cloud.RealApiServer;
+
+/**
+ * The packed chart with helm 3 and 4, and a real API server that enforces the restricted Pod
+ * Security Standard. No pod runs. With {@code -De2d.manual.write}, the manifest of the manual is
+ * written anew.
+ */
+@Tag("long")
+class ChartIT {
+  @TempDir static Path dir;
+  private static RealApiServer server;
+  private static Helm helm3;
+  private static Helm helm4;
+
+  @BeforeAll
+  static void start() throws Exception {
+    helm3 = new Helm(3, dir);
+    helm4 = new Helm(4, dir);
+    assumeTrue(RealApiServer.program().isPresent(), "SKIPPED: no kube-apiserver on PATH");
+    server = new RealApiServer(dir);
+    Files.writeString(dir.resolve("kubeconfig"), server.kubeconfig());
+    server.awaitReady();
+    define("cert-manager.io", "Issuer");
+    define("cert-manager.io", "Certificate");
+    define("monitoring.coreos.com", "ServiceMonitor");
+    define("monitoring.coreos.com", "PrometheusRule");
+  }
+
+  @AfterAll
+  static void end() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"defaults", "production", "password", "standby", "single"})
+  void helmKubernetesAndE2dAccept(String name, @TempDir Path root) throws Exception {
+    helm3.onChart("lint --strict", "-f", values(name)).orFail();
+    helm4.onChart("lint --strict", "-f", values(name)).orFail();
+    List<JsonObject> objects = render(name);
+    create(name, objects);
+    validate(objects, root);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          size=4                                                    | size
+          replicaCount=3                                            | replicaCount
+          image.repository=                                         | image.repository is not set
+          storage.size=10GB                                         | storage.size
+          backup.url=s3:///etcd.snapshot                            | backup.url has no bucket
+          backup.url=https://a.blob.core.windows.net/               | backup.url has no bucket
+          backup.url=gcs://b                                        | backup.url names no store
+          backup.url=s3://user:secret@b                             | backup.url contains credentials
+          backup.url=file:///tmp/b                                  | backup.url is on no shared volume
+          backup.s3.region=east                                     | backup.s3 needs backup.url
+          backup.url=s3://b,backup.encryption=true,tls.enabled=false | backup.encryption needs an authority
+          backup.url=s3://b,standby.follow=s3://b                   | standby.follow needs another store
+          backup.url=s3://b,backup.encryption=true,standby.follow=s3://a | authority in tls.existingSecret
+          backup.url=s3://b,config.snapshot.deltaInterval=1d        | config.snapshot.deltaInterval
+          tls.existingSecret=a,tls.certManager.enabled=true         | tls.existingSecret and tls.certManager.enabled
+          config.cluster.size=5                                     | use the value size
+          config.cluster.recover=manual                             | recover
+          config.etcd.flags.data-dir=/a                             | config.etcd.flags.data-dir
+          """)
+  void valuesThatCannotWorkAreNamed(String values, String pattern) {
+    assertRefused(helm3.onChart("install bad", "--set", values), pattern);
+    assertRefused(helm4.onChart("template bad", "--set", values), pattern);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void nothingReplacesTheAuthority(int major) throws Exception {
+    Helm helm = new Helm(major, dir);
+    String release = " etcd -n life-" + major;
+    String secrets = namespace("life-" + major) + "/secrets/";
+    helm.onChart("install" + release).orFail();
+    JsonElement authority = data(secrets + "etcd-ca");
+    JsonElement client = data(secrets + "etcd-client-tls");
+
+    helm.onChart("upgrade" + release, "--set", "tls.clients={client,second}").orFail();
+    assertEquals(at(authority, "ca.crt"), at(data(secrets + "etcd-second-tls"), "ca.crt"));
+    assertRefused(
+        helm.onChart("upgrade" + release, "--set", "tls.existingSecret=copy"), "would replace");
+    server.must("POST", secrets, "{metadata: {name: copy}, data: " + authority + "}");
+    helm.onChart("upgrade" + release, "--set", "tls.existingSecret=copy").orFail();
+    helm.run("rollback" + release, 1).orFail();
+    assertEquals(client, data(secrets + "etcd-client-tls"));
+    helm.run("uninstall" + release).orFail();
+    helm.onChart("install" + release).orFail();
+
+    JsonObject blind = first(Helm.objects(helm.onChart("template" + release)), "Secret");
+    assertTrue(
+        server.send("PUT", secrets + "etcd-ca", blind.toString()).body().contains("Forbidden"));
+    assertEquals(authority, data(secrets + "etcd-ca"));
+    server.must("DELETE", secrets + "etcd-ca", "");
+    assertRefused(helm.onChart("upgrade" + release), "authority is gone");
+  }
+
+  @Test
+  void aParentWithALongNameHoldsTwoClusters(@TempDir Path parent) throws Exception {
+    Files.copy(Helm.chart(), Files.createDirectory(parent.resolve("charts")).resolve("e2d.tgz"));
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: parent
+        version: 1.0.0
+        dependencies:
+          - {name: e2d, version: ">=0.0.0-0", alias: etcd, condition: etcd.enabled}
+          - {name: e2d, version: ">=0.0.0-0", alias: events}
+        """);
+    Files.writeString(
+        parent.resolve("values.yaml"),
+        """
+        global: {imagePullSecrets: [{name: registry}], other: 1}
+        etcd: {enabled: true, image: {repository: "registry.example:5000/e2d:1"}}
+        events: {image: {repository: e2d}}
+        """);
+    List<JsonObject> objects =
+        Helm.objects(helm4.run("template -n parent", "1." + "x".repeat(51), parent));
+    create("parent", objects);
+    assertEquals(
+        2,
+        all(objects, "StatefulSet").stream()
+            .map(set -> at(set, "spec/selector"))
+            .distinct()
+            .count());
+  }
+
+  @Test
+  void textStaysText() {
+    List<JsonObject> objects = render("production");
+    Map<String, Map<String, Object>> config =
+        new Yaml().load(text(first(objects, "ConfigMap"), "data/e2d.yaml"));
+    assertEquals("0123", config.get("cluster").get("token"));
+    assertEquals("echo '{{ .Values }}' \"$HOME\": #yes", config.get("alerts").get("command"));
+    assertEquals(
+        "first\n---\nkind: {{ second }}", text(template(objects), "metadata/annotations/note"));
+    assertEquals(
+        "123456789012", text(first(objects, "ServiceAccount"), "metadata/annotations/account"));
+  }
+
+  @Test
+  void onlyKeysThatNeedARestartReplaceThePods() {
+    JsonElement usual = template(render("defaults"));
+    String live =
+        "size=5,config.alerts.after=2m,config.etcd.flags.snapshot-count=5,backup.url=s3://b";
+    assertEquals(usual, template(Helm.objects(helm4.onChart("template etcd", "--set", live))));
+    assertNotEquals(
+        usual,
+        template(Helm.objects(helm4.onChart("template etcd", "--set", "config.tls.certLife=9d"))));
+  }
+
+  @Test
+  void rulesAndDashboardSeeOnlyTheirCluster() {
+    List<JsonObject> objects = render("production");
+    for (JsonObject object :
+        List.of(first(objects, "PrometheusRule"), all(objects, "ConfigMap").get(1))) {
+      String queries = object.toString().replace("\\", "");
+      String narrowed = "{namespace=\"production\", service=\"etcd-peers\", job=";
+      assertTrue(queries.contains(narrowed), queries);
+      assertFalse(queries.replace(narrowed, "").contains("job="), queries);
+    }
+  }
+
+  @Test
+  void theSchemaKnowsEveryKeyOfTheConfiguration() throws IOException {
+    Path file = Distribution.sources().resolve("distribution/src/chart/e2d/values.schema.json");
+    JsonElement schema = JsonParser.parseString(Files.readString(file));
+    for (Key<?> key : Keys.all()) {
+      String path =
+          key.fullName().replace("snapshot.s3.", "backup.s3.").replace(".", "/properties/");
+      String section = path.startsWith("backup/") ? "" : "definitions/config/";
+      assertTrue(at(schema, section + "properties/" + path).isJsonObject());
+    }
+  }
+
+  @Test
+  void theChartHasTheVersionOfTheBuild() {
+    Map<String, Object> chart = new Yaml().load(helm4.run("show chart", Helm.chart()).orFail());
+    assertEquals(Distribution.home().getFileName().toString(), "e2d-" + chart.get("version"));
+    assertEquals(chart.get("version"), chart.get("appVersion"));
+  }
+
+  @Test
+  void theManifestOfTheManualIsGenerated() throws IOException {
+    String rendered =
+        helm3.onChart("template etcd --skip-tests", "--set", "tls.existingSecret=etcd-ca").orFail();
+    String manifest =
+        "# An etcd cluster of three pods; see ../kubernetes.md. It needs the secret etcd-ca. ChartIT generates this file.\n"
+            + rendered.replaceAll("(?m)\\A---\n|^(# Source: .*|  namespace: .*)?\n", "");
+    Path file = Distribution.sources().resolve("docs/kubernetes/etcd.yaml");
+    if (System.getProperty("e2d.manual.write") != null) {
+      Files.writeString(file, manifest);
+    }
+    assertEquals(manifest, Files.readString(file), "run this test with -De2d.manual.write");
+  }
+
+  /** Validates the pod's file and variables, with its secrets below another root directory. */
+  private static void validate(List<JsonObject> objects, Path root) throws IOException {
+    JsonElement authority = first(render("defaults"), "Secret").get("data");
+    for (String name : List.of("ca.crt", "ca.key")) {
+      mount(root.resolve("etc/e2d/pki/" + name), Base64.getDecoder().decode(text(authority, name)));
+    }
+    mount(root.resolve("etc/e2d/root/password"), new byte[] {'p'});
+    Map<String, String> environment = new HashMap<>();
+    JsonElement container = at(template(objects), "spec/containers").getAsJsonArray().get(0);
+    for (JsonElement variable : at(container, "env").getAsJsonArray()) {
+      String value = variable.getAsJsonObject().has("value") ? text(variable, "value") : "etcd-0";
+      environment.put(text(variable, "name"), below(root, value.replace("$(NAMESPACE)", "shop")));
+    }
+    // The pod's own name would be looked up in DNS.
+    environment.put("E2D_HOST", "127.0.0.1");
+    environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
+    environment.put("KUBERNETES_SERVICE_PORT", Integer.toString(server.port));
+    String config = below(root, text(first(objects, "ConfigMap"), "data/e2d.yaml"));
+    Commands.run(
+            List.of(Distribution.bin("e2d"), "config", "validate", "-c", "-"), environment, config)
+        .orFail();
+  }
+
+  private static String below(Path root, String text) {
+    return text.replace("/etc/e2d/", root + "/etc/e2d/").replace("/var/lib/e2d/", root + "/");
+  }
+
+  private static void mount(Path file, byte[] content) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.setPosixFilePermissions(
+        Files.write(file, content), PosixFilePermissions.fromString("r--r-----"));
+  }
+
+  /** Creates the objects in a new namespace, and a pod of each set as its controller would. */
+  private static void create(String namespace, List<JsonObject> objects) throws E2dException {
+    String path = namespace(namespace);
+    for (JsonObject object : objects) {
+      String version = text(object, "apiVersion");
+      String group = (version.equals("v1") ? "/api/" : "/apis/") + version;
+      server.must(
+          "POST",
+          group + "/namespaces/" + namespace + "/" + plural(text(object, "kind")),
+          object.toString());
+    }
+    for (JsonObject set : all(objects, "StatefulSet")) {
+      String name = text(set, "metadata/name");
+      JsonElement pod = at(set, "spec/template").deepCopy();
+      at(pod, "metadata").getAsJsonObject().addProperty("name", name + "-0");
+      at(pod, "metadata/labels")
+          .getAsJsonObject()
+          .addProperty("controller-revision-hash", name + "-0123456789");
+      at(pod, "spec/volumes")
+          .getAsJsonArray()
+          .add(JsonParser.parseString("{name: data, persistentVolumeClaim: {claimName: data}}"));
+      server.must("POST", path + "/pods", pod.toString());
+    }
+  }
+
+  /** Creates a restricted namespace, and returns its path. */
+  private static String namespace(String name) throws E2dException {
+    String labels = "{pod-security.kubernetes.io/enforce: restricted}";
+    server.must(
+        "POST", "/api/v1/namespaces", "metadata: {name: %s, labels: %s}".formatted(name, labels));
+    String path = "/api/v1/namespaces/" + name;
+    server.must("POST", path + "/serviceaccounts", "metadata: {name: default}");
+    return path;
+  }
+
+  /** Defines a kind of another project without its schema, so that only the metadata is checked. */
+  private static void define(String group, String kind) throws E2dException {
+    server.must(
+        "POST",
+        "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+        """
+        metadata: {name: %3$s.%1$s}
+        spec:
+          group: %1$s
+          scope: Namespaced
+          names: {kind: %2$s, plural: %3$s}
+          versions:
+            - name: v1
+              served: true
+              storage: true
+              schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+        """
+            .formatted(group, kind, plural(kind)));
+    await()
+        .atMost(Node.PATIENCE)
+        .until(() -> server.send("GET", "/apis/" + group + "/v1/" + plural(kind), "").ok());
+  }
+
+  private static String plural(String kind) {
+    return kind.toLowerCase(Locale.ROOT).replaceFirst("y$", "ie") + "s";
+  }
+
+  private static void assertRefused(Commands.Result result, String pattern) {
+    assertNotEquals(0, result.exit(), pattern);
+    assertTrue(Pattern.compile(pattern).matcher(result.err()).find(), result.err());
+  }
+
+  private static Path values(String name) {
+    return Path.of("src/test/resources/chart", name + ".yaml");
+  }
+
+  private static List<JsonObject> render(String name) {
+    return Helm.objects(helm4.onChart("template etcd -n " + name, "-f", values(name)));
+  }
+
+  private static JsonElement data(String secret) throws E2dException {
+    return server.must("GET", secret, "").get("data");
+  }
+
+  private static JsonElement template(List<JsonObject> objects) {
+    return at(first(objects, "StatefulSet"), "spec/template");
+  }
+
+  private static List<JsonObject> all(List<JsonObject> objects, String kind) {
+    return objects.stream().filter(object -> text(object, "kind").equals(kind)).toList();
+  }
+
+  private static JsonObject first(List<JsonObject> objects, String kind) {
+    return all(objects, kind).get(0);
+  }
+
+  private static String text(JsonElement from, String path) {
+    return at(from, path).getAsString();
+  }
+
+  private static JsonElement at(JsonElement from, String path) {
+    JsonElement found = from;
+    for (String field : path.split("/", -1)) {
+      assertTrue(found.getAsJsonObject().has(field), path + " is missing");
+      found = found.getAsJsonObject().get(field);
+    }
+    return found;
+  }
+}
