@@ -14,17 +14,17 @@ import sh.crit.e2d.testkit.room.Seats;
 @Seats(Seats.CLUSTER)
 class PodsIT {
   @Test
-  void anUpdateReplacesEachPodAndLosesNothing() throws Exception {
+  void aBadUpdateAndItsRollbackCostOnePodAndNoWrite() throws Exception {
     Namespaces.requireNamespaces();
     for (String program : List.of("helm", "kube-apiserver", "kube-controller-manager", "openssl")) {
       assumeTrue(
           Commands.attempt(List.of("sh", "-c", "command -v " + program)).exit() == 0,
           "there is no " + program + " on PATH");
     }
-    List<String> arguments = List.of(System.getProperty("e2d.chart"), "10", "update");
+    List<String> arguments = List.of(System.getProperty("e2d.chart"), "10", "bad-image");
 
     String text = Namespaces.run(0, ChartCases.class, "pods", arguments);
 
-    assertTrue(text.contains("PASSED update"), text);
+    assertTrue(text.contains("PASSED bad-image"), text);
   }
 }

@@ -187,7 +187,7 @@ final class ReleaseCases {
 
   private void assertLeftAlone(List<PlayedPod> pods) {
     assertFalse(
-        journal.within(Duration.ofSeconds(45), () -> pods.stream().anyMatch(PlayedPod::ending)),
+        journal.within(cluster.seconds(45), () -> pods.stream().anyMatch(PlayedPod::ending)),
         "a healthy pod is stopped while another is down");
     tellStatus(pods.get(0));
   }
