@@ -32,6 +32,9 @@ public final class ChartCases {
     share("bad-image", ReleaseCases::updateToMissingImage);
     share("bad-start", ReleaseCases::updateToCrash);
     share("resize", ReleaseCases::resize);
+    share("pause", ReleaseCases::pauseUpdate);
+    share("shrink-down", ReleaseCases::shrinkWithOneDown);
+    share("leave", ReleaseCases::leaveAndReturn);
     share("kill-all", ReleaseCases::killAll);
     share("restore", ReleaseCases::loseAllVolumes);
     cases.put("single", this::single);

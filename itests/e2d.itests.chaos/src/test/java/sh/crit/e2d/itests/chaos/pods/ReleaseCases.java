@@ -123,6 +123,55 @@ final class ReleaseCases {
     assertWhole();
   }
 
+  void pauseUpdate() {
+    List<Member> members = clients.members();
+    List<PlayedPod> pods = release.pods();
+    pods.get(1).exec("e2d", "pause");
+    changeTemplate();
+    assertLeftAlone(pods);
+    pods.get(1).exec("e2d", "resume");
+    assertSame(members);
+  }
+
+  /** The two pods that remain and run are a quorum only when both surplus members have left. */
+  void shrinkWithOneDown() {
+    release.upgrade("size=5");
+    assertWhole();
+    List<PlayedPod> pods = release.pods();
+    journal.say(pods.get(0).attempt("e2d", "move-leader", pods.get(4).name).output().strip());
+    takeDown(pods.subList(1, 2));
+    release.helm("rollback");
+    journal.await("the end of two pods", () -> release.pods().size() == 3);
+    clients.awaitWrites();
+    cluster.kubelet.down.clear();
+    assertWhole();
+  }
+
+  /** Goes to one member in the way that the chart asks for, and back with the old volumes. */
+  void leaveAndReturn() {
+    for (PlayedPod pod : List.of(release.pods().get(2), release.pods().get(1))) {
+      String plan = pod.attempt("e2d", "leave").output();
+      pod.exec("e2d", "leave", "--confirm", plan.replaceAll("(?s).*--confirm (\\w+).*", "$1"));
+      int left = release.pods().indexOf(pod);
+      journal.await(
+          pod.name + " to be unready",
+          () ->
+              cluster
+                      .api
+                      .get(ControlPlane.APPS + "/statefulsets/" + release.name)
+                      .number("status.readyReplicas", 0)
+                  == left);
+    }
+    release.upgrade("size=1");
+    assertWhole();
+    release.upgrade("size=3");
+    journal.await("three pods", () -> release.pods().size() == 3);
+    for (PlayedPod pod : release.pods().subList(1, 3)) {
+      journal.await("e2d resume", () -> pod.running() && pod.attempt("e2d", "resume").exit() == 0);
+    }
+    assertWhole();
+  }
+
   void killAll() throws Exception {
     List<Member> members = clients.members();
     clients.duringOutage(() -> replaceAll(false));
