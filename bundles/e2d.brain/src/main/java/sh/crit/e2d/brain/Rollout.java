@@ -135,13 +135,17 @@ public record Rollout(
 
   /** Whether stopping this pod takes nothing from a quorum, or from the chance to regain one. */
   private boolean isDown(Pod pod) {
-    // If a node is not heard, it may be this one that is cut off.
+    // If a member is not reached or a node not heard, it may be this one that is cut off.
+    if (cluster.isPresent()) {
+      long others = voters().map(Rollout::podOf).filter(serving::contains).count();
+      return !pod.ready()
+          && !serving.contains(pod.name())
+          && !leads(pod.name())
+          && others >= ClusterSpec.quorum(voters().count());
+    }
     boolean runs =
         nodes.containsKey(pod.name()) ? nodes.get(pod.name()).etcdRunning() : pod.running();
-    return !pod.ready()
-        && (cluster.isPresent()
-            ? !serving.contains(pod.name()) && !leads(pod.name())
-            : !runs && !answering.contains(pod.name()));
+    return !pod.ready() && !runs && !answering.contains(pod.name());
   }
 
   private Optional<String> obstacle(Pod pod) {
@@ -185,6 +189,7 @@ public record Rollout(
     return Stream.concat(set.wanted().stream(), members().map(Rollout::podOf))
         .filter(name -> !name.equals(pod.name()))
         .distinct()
+        .sorted(Comparator.comparing(serving::contains))
         .flatMap(name -> flaw(name, pod).map(flaw -> name + " " + flaw).stream())
         .findFirst()
         .or(

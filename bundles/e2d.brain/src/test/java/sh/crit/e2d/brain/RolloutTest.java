@@ -47,6 +47,7 @@ class RolloutTest {
           old leads, old, new unheard               | p-2 has an e2d that does not answer
           old leads, new misses-p-2, new            | p-1 does not reach p-2
           new leads, new misses-p-2, old            | replace p-2
+          old leads misses-p-2, old, new down       | p-2 does not answer
           old leads, old paused, old                | p-1 is paused
           old leads, old restoring, old             | a restore is in progress
           old behind, old leads, old                | the other nodes decide
@@ -68,6 +69,7 @@ class RolloutTest {
           new leads, new, old crashing              | replace p-2
           new leads, old unready, old unready       | replace p-2
           new leads, new down, old unready          | p-1 does not answer
+          new leads, new down, old unready apart    | p-1 does not answer
           new leads, new paused, old down           | p-1 is paused
           old leads, old, old, old down, new down   | the new pod p-4 does not work yet
           new leads, new, new, old down, new down   | replace p-3
