@@ -112,7 +112,9 @@ final class Families {
     }
     Map<Integer, Map<Integer, List<Write>>> waves = new TreeMap<>();
     for (int i : sorted) {
-      depth[i] = owners(i).stream().mapToInt(owner -> depth[owner] + 1).max().orElse(0);
+      // An owner that came back earlier may still be remembered as deleted, so it counts too.
+      int least = references.get(i).isEmpty() ? 0 : 1;
+      depth[i] = owners(i).stream().mapToInt(owner -> depth[owner] + 1).max().orElse(least);
       waves
           .computeIfAbsent(wave(i), any -> new LinkedHashMap<>())
           .computeIfAbsent(head(i), any -> new ArrayList<>(1))

@@ -373,6 +373,18 @@ class UndeleterTest {
   }
 
   @Test
+  void anOwnerThatIsBackAlreadyCountsAsAGeneration() throws E2dException {
+    String set = "/registry/replicasets/half/r";
+    String pod = "/registry/pods/half/p";
+    write("/registry/deployments/half/d=" + object("d"));
+    write(set + "=" + owned("r", "Deployment", "d"), pod + "=" + owned("p", "ReplicaSet", "r"));
+    long before = revision();
+    write(set, pod);
+    confirm("--namespace=half --at=" + before);
+    assertTrue(modified(set) < modified(pod));
+  }
+
+  @Test
   void overwritingEndsADeletionAndOutwaitsItsController() throws E2dException {
     String namespace = "/registry/namespaces/stuck";
     String claim = "/registry/persistentvolumeclaims/stuck/c";
