@@ -67,7 +67,8 @@ absent() { [ "$(api GET "$1" 2>/dev/null | jq .code)" = 404 ]; } # path
 # Creates objects over one connection.
 create() { # path, number of objects, YAML or JSON in which each @ stands for the object's number
   jq -nr --rawfile common "$kube/curl" --arg url "$api_url$1" --argjson count "$2" --arg body "$3" '
-    [range(1; $count + 1) as $n | $common + "url = \($url)\noutput = /dev/null\nheader = \"Content-Type: application/yaml\"\n"
-      + "data-binary = \($body | split("@") | join("\($n)") | tojson)"] | join("\nnext\n")' |
+    range(1; $count + 1) as $n | (select($n > 1) | "next"),
+      $common + "url = \($url)\noutput = /dev/null\nheader = \"Content-Type: application/yaml\"\n"
+      + "data-binary = \($body | split("@") | join("\($n)") | tojson)"' |
     curl -q --no-progress-meter --fail-early --parallel --parallel-max 8 -K -
 }
