@@ -78,9 +78,7 @@ public final class GogoCommands {
   private static boolean meansTypedLines(List<Object> arguments) {
     List<String> words = arguments.stream().map(String::valueOf).toList();
     return words.stream().allMatch(word -> word.matches("-n|-?\\d+"))
-        || words.stream()
-            .takeWhile(word -> !word.equals("--"))
-            .anyMatch(word -> word.matches("--clear|--save|-(?!n$)[dnrfEiemsARWI]+"));
+        || words.stream().anyMatch(word -> word.matches("--clear|--save|-(?!n$)[dnrfEiemsARWI]+"));
   }
 
   /**
