@@ -141,7 +141,7 @@ class FuzzTest {
   private static void check(LoadResult result, int seed) {
     if (result instanceof LoadResult.Loaded loaded) {
       int backups = loaded.configuration().get(Keys.SNAPSHOT_FILE).isPresent() ? 1 : 0;
-      assertEquals(10 + 2 * backups, loaded.configuration().toPids().size());
+      assertEquals(11 + 2 * backups, loaded.configuration().toPids().size());
       return;
     }
     for (String line : Loading.lines(result.problems())) {
