@@ -1,17 +1,18 @@
 package sh.crit.e2d.client;
 
 import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthGrpc.AuthBlockingStub;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
-import io.grpc.Deadline;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +45,27 @@ public final class EtcdUser implements ClientInterceptor {
   private static final long LOGIN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** A password is slow to check on purpose, so a wrong one is not sent with each call. */
-  private static final long AFTER_REFUSAL = TimeUnit.SECONDS.toNanos(10);
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * On a busy processor, etcd may never check a password within the time of a call, and each
+   * attempt makes it busier. So after this many timeouts in a row, a login may outlast its call.
+   */
+  private static final int HASTY_LOGINS = 3;
+
+  private static final long PATIENT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** With this header, a member without a leader refuses at once. */
+  private static final Metadata.Key<String> HAS_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   private final String name;
   private final Supplier<String> password;
+  private final boolean patient;
   private volatile String token = "";
   private volatile String accepted = "";
+  private int timeouts;
+  private long forgottenNanos = System.nanoTime() - PAUSE_NANOS;
 
   /** Each member has its own, because a refusal also shows that this member has a quorum. */
   private final Map<String, Refusal> refusals = new HashMap<>();
@@ -71,11 +87,16 @@ public final class EtcdUser implements ClientInterceptor {
    * @param name empty for none; then etcd may take the name in the client's certificate
    */
   public EtcdUser(String name, String password) {
-    this(name, () -> password);
+    this(name, () -> password, false);
   }
 
-  /** Creates one whose password may change. While etcd refuses a new one, the former is used. */
-  public EtcdUser(String name, Supplier<String> password) {
+  /**
+   * Creates one whose password may change. While etcd refuses a new one, the former is used.
+   *
+   * @param patient whether a login may outlast its call after several have taken too long
+   */
+  public EtcdUser(String name, Supplier<String> password, boolean patient) {
+    this.patient = patient;
     this.name = name;
     this.password = password;
   }
@@ -129,8 +150,11 @@ public final class EtcdUser implements ClientInterceptor {
     }
   }
 
+  /** A login after each slow call would make a busy etcd slower still. */
   private synchronized void forget(String used) {
-    if (token.equals(used)) {
+    long now = System.nanoTime();
+    if (!used.isEmpty() && token.equals(used) && now - forgottenNanos >= PAUSE_NANOS) {
+      forgottenNanos = now;
       token = "";
     }
   }
@@ -141,36 +165,51 @@ public final class EtcdUser implements ClientInterceptor {
     }
     String wanted = password.get();
     long began = System.nanoTime();
-    refusals.values().removeIf(r -> began - r.nanos >= AFTER_REFUSAL || !r.password.equals(wanted));
+    refusals.values().removeIf(r -> began - r.nanos >= PAUSE_NANOS || !r.password.equals(wanted));
     Refusal refusal = refusals.get(channel.authority());
     if (refusal != null) {
       throw refusal.answer;
     }
-    Deadline end = Deadline.after(nanos, TimeUnit.NANOSECONDS);
-    Optional<StatusRuntimeException> refused = offer(channel, wanted, end);
+    AuthBlockingStub auth = stub(channel, nanos);
+    Optional<StatusRuntimeException> refused = offer(auth, wanted);
     if (refused.isPresent() && usesOtherThan(wanted)) {
-      refused = offer(channel, accepted, end);
+      refused = offer(auth, accepted);
     }
     if (refused.isPresent()) {
+      // etcd would log each further use of the outdated token.
+      token = "";
       accepted = "";
       refusals.put(channel.authority(), new Refusal(wanted, refused.get()));
       throw refused.get();
     }
   }
 
+  private AuthBlockingStub stub(Channel channel, long nanos) {
+    AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
+    if (!patient || timeouts < HASTY_LOGINS) {
+      return auth.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
+    }
+    // A token that is so hard to get is not given up for the next slow call.
+    forgottenNanos = System.nanoTime() + PATIENT_NANOS;
+    Metadata headers = new Metadata();
+    headers.put(HAS_LEADER, "true");
+    return auth.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        .withDeadlineAfter(PATIENT_NANOS, TimeUnit.NANOSECONDS);
+  }
+
   /** Gets a token, or returns the answer that the password is wrong. */
-  private Optional<StatusRuntimeException> offer(Channel channel, String offered, Deadline end) {
+  private Optional<StatusRuntimeException> offer(AuthBlockingStub auth, String offered) {
     try {
       token =
-          AuthGrpc.newBlockingStub(channel)
-              .withDeadline(end)
-              .authenticate(
+          auth.authenticate(
                   AuthenticateRequest.newBuilder().setName(name).setPassword(offered).build())
               .getToken();
       accepted = offered;
+      timeouts = 0;
       return Optional.empty();
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        timeouts++;
         // The member has just answered, but only a quorum can give a token.
         throw Status.UNAVAILABLE
             .withDescription("no leader for the login of etcd's user " + name)

@@ -53,7 +53,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
     this(
         new PemFiles(text(config.caCert()), text(config.serverCert()), text(config.serverKey())),
         root.map(RootUser::user)
-            .orElseGet(() -> new EtcdUser(text(config.user()), config.password())),
+            .orElseGet(() -> new EtcdUser(text(config.user()), config::password, true)),
         text(config.serverCert()).isEmpty()
             ? List.of()
             : List.of(otherScheme(text(config.advertiseClientUrl()))),

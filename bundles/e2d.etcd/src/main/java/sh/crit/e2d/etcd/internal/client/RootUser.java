@@ -42,7 +42,7 @@ final class RootUser implements WarningSource {
 
   private final Path file;
   private final String ownUrl;
-  private final EtcdUser user = new EtcdUser(ROOT, this::readPassword);
+  private final EtcdUser user = new EtcdUser(ROOT, this::readPassword, true);
   private volatile String password = "";
   private volatile String fileProblem = "";
   private volatile long protectedCluster;

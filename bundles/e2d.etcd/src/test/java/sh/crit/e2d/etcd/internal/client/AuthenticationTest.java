@@ -164,6 +164,19 @@ class AuthenticationTest {
     }
   }
 
+  @Test
+  void aLoginThatTakesLongerThanAnyCallSucceedsInTheEnd() throws Exception {
+    etcd.stop();
+    etcd.start("new", etcd.founder(), "--bcrypt-cost=12").awaitServing();
+    changePassword("slow");
+    try (EtcdClient client = rootClient(Files.writeString(dir.resolve("pw"), "slow"))) {
+      await()
+          .atMost(TIME.multipliedBy(3))
+          .ignoreException(E2dException.class)
+          .until(() -> client.status(etcd.clientUrl, Duration.ofMillis(150)).term() > 0);
+    }
+  }
+
   /** This also ends all tokens. */
   private void changePassword(String password) {
     etcd.etcdctl("auth", "disable", ROOT);
