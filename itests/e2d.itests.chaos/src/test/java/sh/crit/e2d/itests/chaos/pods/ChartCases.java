@@ -38,6 +38,9 @@ public final class ChartCases {
     share("kill-all", ReleaseCases::killAll);
     share("restore", ReleaseCases::loseAllVolumes);
     cases.put("single", this::single);
+    cases.put("move", () -> new MoveCases(cluster, "three-etcd").inPlace());
+    cases.put("move-single", () -> new MoveCases(cluster, "one-etcd").single());
+    cases.put("move-snapshot", () -> new MoveCases(cluster, "saved-etcd").bySnapshot());
     chosen = names.isEmpty() ? List.copyOf(cases.keySet()) : names;
   }
 

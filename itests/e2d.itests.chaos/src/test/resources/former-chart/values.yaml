@@ -1,0 +1,4 @@
+replicaCount: 1
+removeMemberOnContainerTermination: false
+auth: {rbac: {rootPassword: ""}, token: {ttl: 10m}}
+readinessProbe: {initialDelaySeconds: 60}
