@@ -85,6 +85,10 @@ final class ControlPlane {
             .version(HttpClient.Version.HTTP_1_1)
             .sslContext(trust())
             .build();
+    startAll(home);
+  }
+
+  private void startAll(Path home) throws IOException {
     String store = "http://127.0.0.1:" + FreePorts.next();
     start(
         home + "/etcd/etcd",

@@ -76,7 +76,13 @@ final class PlayedServices {
       }
     }
     dns.set(names);
-    var unused = later.schedule(() -> routes = next, proxyLag.toMillis(), TimeUnit.MILLISECONDS);
+    var unused =
+        later.schedule(
+            () -> {
+              routes = next;
+            },
+            proxyLag.toMillis(),
+            TimeUnit.MILLISECONDS);
   }
 
   private Stream<Manifest> slices(Manifest service) {
