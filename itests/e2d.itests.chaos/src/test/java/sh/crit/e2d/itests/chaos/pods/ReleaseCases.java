@@ -241,7 +241,7 @@ final class ReleaseCases {
     tellStatus(pods.get(0));
   }
 
-  /** Shows what the node waits for and warns of, and returns whether it is healthy. */
+  /** Shows what the node waits for and warns of, and returns whether the command succeeded. */
   private boolean tellStatus(PlayedPod pod) {
     Commands.Result status = pod.attempt("e2d", "status");
     status
@@ -301,7 +301,7 @@ final class ReleaseCases {
   /** Checks that commands work in a pod, and tells what the clients have seen in the last case. */
   String finish() {
     PlayedPod first = release.pods().get(0);
-    journal.await("a healthy status", () -> tellStatus(first));
+    journal.await("the status", () -> tellStatus(first));
     int before = writes;
     writes = clients.writes();
     return (writes - before) + " writes, " + clients.takeFigures();
