@@ -71,3 +71,10 @@
 {{- end -}}
 {{ $sum }}
 {{- end -}}
+
+{{/* The amount of a quantity such as 250m or 1Gi, or 0 if it is missing or has a rare unit. */}}
+{{- define "e2d.amount" -}}
+{{- $units := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 -}}
+{{- $unit := regexFind "[A-Za-z]*$" (toString .) -}}
+{{ mulf (toString . | trimSuffix $unit) (get $units $unit) }}
+{{- end -}}

@@ -96,6 +96,15 @@
   {{- $problems = append $problems "config.snapshot.format=e2d allows neither zstd nor compressEncrypted" -}}
 {{- end -}}
 
+{{- /* Helm merges the default requests into values that name only limits. */ -}}
+{{- range $name, $limit := ($v.resources).limits -}}
+  {{- $request := get ($v.resources.requests | default dict) $name -}}
+  {{- $most := include "e2d.amount" $limit | float64 -}}
+  {{- if and $most (lt $most (include "e2d.amount" $request | float64)) -}}
+    {{- $problems = append $problems (printf "resources.limits.%s is less than resources.requests.%s, which is %v; raise the limit or lower the request" $name $name $request) -}}
+  {{- end -}}
+{{- end -}}
+
 {{- with include "e2d.authorityProblem" . }}{{ $problems = append $problems . }}{{ end -}}
 
 {{- with include "e2d.sizeProblem" . }}{{ $problems = append $problems . }}{{ end -}}

@@ -86,6 +86,8 @@ class ChartIT {
           replicaCount=3                                            | replicaCount
           image.repository=                                         | image.repository is not set
           storage.size=10GB                                         | storage.size
+          resources.limits.memory=1G                                | resources.limits.memory is less
+          resources.limits.cpu=0.2                                  | resources.limits.cpu is less
           backup.url=s3:///etcd.snapshot                            | backup.url has no bucket
           backup.url=https://a.blob.core.windows.net/               | backup.url has no bucket
           backup.url=gcs://b                                        | backup.url names no store
