@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
@@ -171,7 +172,8 @@ class RejectedCertificatesTest {
   }
 
   private Socket connect() throws IOException {
-    Socket socket = new Socket("127.0.0.1", URI.create(node.clientUrl).getPort());
+    Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), URI.create(node.clientUrl).getPort());
     socket.setSoTimeout((int) TestNode.TIMEOUT.toMillis());
     return socket;
   }
