@@ -26,4 +26,8 @@ public enum NodeStatus {
   /** The reason of a node that is {@link #DEGRADED} although clients can use its etcd. */
   public static final String PASSWORD_REFUSED =
       "etcd serves its clients, but refuses this node's password, so the node changes nothing";
+
+  /** Likewise the reason of a voter beside a node that has returned with data of former times. */
+  public static final String OLDER_CLUSTER_STOPPED =
+      "etcd serves its clients, but another cluster exists, which has older data and does not run";
 }

@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
@@ -80,38 +82,46 @@ final class EtcdRunningRules {
               "the cluster has a quorum, but the local etcd is not connected to it",
               List.of("the local etcd to catch up or to reach its peers"));
     }
+    String voting = "voting member of cluster " + HexId.format(cluster.clusterId());
     List<String> others = new ArrayList<>(others(context, cluster));
     others.addAll(DivergedClusters.runningApart(context, cluster));
     List<String> duplicates = DuplicateMembers.lines(context);
     if (others.isEmpty() && !duplicates.isEmpty()) {
       return new DecisionBuilder(context, Situation.CONTRADICTION)
-          .contest(
-              "voting member of cluster "
-                  + HexId.format(cluster.clusterId())
-                  + ", but another node has the same data",
-              duplicates);
+          .contest(voting + ", but another node has the same data", duplicates);
     }
     if (!others.isEmpty()) {
       others.addAll(duplicates);
       return new DecisionBuilder(context, Situation.TWO_CLUSTERS)
           .contest(
-              "voting member of cluster "
-                  + HexId.format(cluster.clusterId())
-                  + ", but another cluster exists",
+              duplicates.isEmpty() && isUnrivalled(context, cluster)
+                  ? NodeStatus.OLDER_CLUSTER_STOPPED
+                  : voting + ", but another cluster exists",
               others);
     }
     return FoundingFromBackup.mark(context, cluster)
         .or(() -> MemberCleanup.decide(context, cluster))
-        .orElseGet(
-            () ->
-                new DecisionBuilder(context, Situation.NONE)
-                    .goal("voting member of cluster " + HexId.format(cluster.clusterId())));
+        .orElseGet(() -> new DecisionBuilder(context, Situation.NONE).goal(voting));
   }
 
   /** Nodes configured for this cluster that hold data of another one. */
-  private static List<String> others(RuleContext context, ClusterReading cluster) {
+  private static Stream<NodeInfo> strangers(RuleContext context, ClusterReading cluster) {
     return context.clusterPeers().stream()
-        .filter(p -> p.data().isIntact() && p.data().clusterId() != cluster.clusterId())
+        .filter(p -> p.data().isIntact() && p.data().clusterId() != cluster.clusterId());
+  }
+
+  /**
+   * Whether clients belong here all the same. A cluster that was founded empty by mistake has a
+   * lower revision than the right one, and a restored one has a higher one than its predecessor.
+   */
+  private static boolean isUnrivalled(RuleContext context, ClusterReading cluster) {
+    return DivergedClusters.runningApart(context, cluster).isEmpty()
+        && strangers(context, cluster)
+            .allMatch(p -> !p.etcdRunning() && p.data().revision() < context.data().revision());
+  }
+
+  private static List<String> others(RuleContext context, ClusterReading cluster) {
+    return strangers(context, cluster)
         .map(
             p ->
                 "node "

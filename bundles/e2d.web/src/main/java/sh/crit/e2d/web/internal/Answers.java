@@ -105,10 +105,14 @@ final class Answers {
     return Answer.json(ready, answer);
   }
 
-  /** A changed password locks out all nodes at once, and must not take etcd from its clients. */
+  /**
+   * A changed password or an old disk degrades all nodes at once, and must not take etcd from its
+   * clients.
+   */
   private static boolean serves(StatusView status) {
     return status.state() == NodeStatus.RUNNING
-        || status.reason().equals(NodeStatus.PASSWORD_REFUSED);
+        || status.reason().equals(NodeStatus.PASSWORD_REFUSED)
+        || status.reason().equals(NodeStatus.OLDER_CLUSTER_STOPPED);
   }
 
   private Answer metrics() {

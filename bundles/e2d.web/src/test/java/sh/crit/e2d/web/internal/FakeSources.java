@@ -56,6 +56,7 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   public volatile int situation = 2;
   public volatile boolean backups = true;
   public volatile boolean healthy = true;
+  volatile String reason = "as the test wants";
   public volatile NodeStatus state = NodeStatus.RUNNING;
   public volatile Optional<Gossip> gossip = Optional.empty();
   public volatile Optional<Questions> questions = Optional.empty();
@@ -126,7 +127,7 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   public List<ClientCertificateView> clientCertificates() {
     return List.of(
         new ClientCertificateView(
-            "<b>shop</b>", "0123456789ab", "2027-01-01T00:00:00Z", "", true, ""));
+            "<b>gateway</b>", "0123456789ab", "2027-01-01T00:00:00Z", "", true, ""));
   }
 
   /** A deletion of the namespace shop, with one key in each revision. */
@@ -202,7 +203,7 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
     return new StatusView(
             "n1",
             state,
-            "as the test wants",
+            reason,
             "c1",
             3,
             members(),

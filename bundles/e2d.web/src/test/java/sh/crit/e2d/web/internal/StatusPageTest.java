@@ -177,7 +177,7 @@ class StatusPageTest {
     assertTrue(browser.text("#members").contains("2 revisions behind"), browser.text("#members"));
     assertTrue(browser.text(".card.down").contains("silent"), browser.text(".card.down"));
     assertTrue(browser.text("#certificates").contains("2030-01-01"));
-    assertTrue(browser.text("#certificates").contains("client <b>shop</b>"));
+    assertTrue(browser.text("#certificates").contains("client <b>gateway</b>"));
     assertTrue(browser.text("#versions").contains("None is known"), browser.text("#versions"));
   }
 

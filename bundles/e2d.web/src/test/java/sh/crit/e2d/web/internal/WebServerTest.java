@@ -120,6 +120,11 @@ class WebServerTest {
       assertEquals(expected, get("/ready").statusCode(), state.name());
     }
     assertTrue(get("/ready").body().contains("\"waitingFor\":[\"n2\"]"), get("/ready").body());
+    sources.state = NodeStatus.DEGRADED;
+    for (String reason : List.of(NodeStatus.PASSWORD_REFUSED, NodeStatus.OLDER_CLUSTER_STOPPED)) {
+      sources.reason = reason;
+      assertEquals(200, get("/ready").statusCode(), reason);
+    }
     sources.there = false;
     assertEquals(503, get("/ready").statusCode());
   }
