@@ -36,6 +36,7 @@ public final class ChartCases {
     share("shrink-down", ReleaseCases::shrinkWithOneDown);
     share("leave", ReleaseCases::leaveAndReturn);
     share("kill-all", ReleaseCases::killAll);
+    share("old-claims", ReleaseCases::growOnOldClaims);
     share("restore", ReleaseCases::loseAllVolumes);
     cases.put("single", this::single);
     cases.put("move", () -> new MoveCases(cluster, "three-etcd").inPlace());
@@ -50,7 +51,12 @@ public final class ChartCases {
         name,
         () -> {
           if (shared == null) {
-            shared = new ReleaseCases(cluster, "etcd", 3, chosen.contains("restore"));
+            shared =
+                new ReleaseCases(
+                    cluster,
+                    "etcd",
+                    3,
+                    chosen.contains("restore") || chosen.contains("old-claims"));
           }
           each.play(shared);
           return shared.finish();

@@ -107,10 +107,7 @@ final class ReleaseCases {
   void resize() {
     List<Member> members = clients.members();
     List<PlayedPod> pods = release.pods();
-    for (int size : List.of(5, 3, 5, 3)) {
-      release.upgrade("size=" + size);
-      assertWhole();
-    }
+    resizeTo(5, 3, 5, 3);
     assertSame(members);
     assertEquals(pods, release.pods());
   }
@@ -188,6 +185,35 @@ final class ReleaseCases {
           replaceAll(true);
         });
     assertWhole();
+  }
+
+  /** The claims that a reduction has left hold the cluster from before the restore. */
+  void growOnOldClaims() throws Exception {
+    resizeTo(5, 3);
+    loseAllVolumes();
+    List<PlayedPod> members = release.pods();
+    release.upgrade("size=5");
+    for (PlayedPod pod : members) {
+      journal.await(
+          pod.name + " to notice the old claims",
+          () -> pod.attempt("e2d", "status").output().contains("another cluster exists"));
+    }
+    assertFalse(
+        journal.within(Duration.ofSeconds(10), () -> !members.stream().allMatch(PlayedPod::ready)),
+        "a member of the restored cluster is unready");
+    for (PlayedPod pod : release.pods().subList(3, 5)) {
+      cluster.api.send("DELETE", CORE + "/persistentvolumeclaims/data-" + pod.name, "");
+      cluster.api.send("DELETE", CORE + "/pods/" + pod.name, "");
+    }
+    assertWhole();
+    resizeTo(3);
+  }
+
+  private void resizeTo(int... sizes) {
+    for (int size : sizes) {
+      release.upgrade("size=" + size);
+      assertWhole();
+    }
   }
 
   /** Starts an S3 server, which ends with this process, and returns the values for it. */
