@@ -78,10 +78,10 @@ function showCertificates(nodes, clients) {
   const all = nodes.flatMap((node) =>
     node.report.certificates.map((certificate) => ({ node: node.name, ...certificate })),
   );
-  all.push(...clients.map((client) => ({ node: "none", use: `client ${client.name}`, ...client })));
+  all.push(...clients.map((client) => ({ node: "none", use: "client", ...client })));
   const row = (each) => [
     each.node,
-    each.use,
+    each.name ? el("p", {}, `${each.use} ${each.name}`) : each.use,
     [
       each.notAfter && [day(each.notAfter), ", ", age(each.notAfter)],
       each.problem && el("p", { class: "bad" }, each.problem),
