@@ -110,9 +110,6 @@ record OnlyHereList(StandbyParts parts) {
 
   /** A key for one line of a message. */
   static String quoted(Bytes key) {
-    byte[] bytes = key.toArray();
-    String text = new String(bytes, 0, Math.min(bytes.length, LONGEST_KEY), UTF_8);
-    return KeyNames.quote(
-        text.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?") + (bytes.length > LONGEST_KEY ? "…" : ""));
+    return KeyNames.quote(key.toArray(), LONGEST_KEY);
   }
 }

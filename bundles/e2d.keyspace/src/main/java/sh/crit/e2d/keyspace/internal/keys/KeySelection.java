@@ -19,6 +19,9 @@ public final class KeySelection {
       Pattern.compile(
           "\\.(apps|batch|policy|autoscaling|(rbac\\.|flowcontrol\\.)?[a-z]+\\.k8s\\.io)$");
 
+  /** What Java makes of an argument's other characters if the locale is not installed. */
+  private static final String UNREAD = "\\xef\\xbf\\xbd";
+
   private final Bytes prefix;
   private final Predicate<byte[]> test;
   private final String arguments;
@@ -132,6 +135,10 @@ public final class KeySelection {
 
   /** What to tell an operator who has found nothing, and may have typed a prefix as a key. */
   public Optional<String> hintIfEmpty() {
+    if (arguments.contains(UNREAD)) {
+      return Optional.of(
+          "the argument did not arrive as UTF-8; set LC_ALL=C.UTF-8, or type its bytes as \\xNN");
+    }
     return equals(key(prefix))
         ? Optional.of(
             "only this exact key was looked for; the keys that begin with it need --prefix")

@@ -5,13 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.spi.etcd.Bytes;
 
-/**
- * Writes any key as one word of printable ASCII, and reads it back. Every other byte becomes {@code
- * \xNN}, and so do the space, the backslash and the apostrophe. Such a word cannot control a
- * terminal, and can be typed between apostrophes in any shell and locale.
- */
+/** Writes any key as one word, as {@link KeyNames#text} does, and reads it back. */
 public final class KeyText {
   private static final Pattern ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
   private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_./:@+-]+");
@@ -25,15 +22,7 @@ public final class KeyText {
 
   /** The text of a key or a prefix. */
   public static String of(byte[] key) {
-    StringBuilder text = new StringBuilder(key.length);
-    for (byte b : key) {
-      if (b > ' ' && b < 0x7f && b != '\\' && b != '\'') {
-        text.append((char) b);
-      } else {
-        text.append("\\x").append(HexFormat.of().toHexDigits(b));
-      }
-    }
-    return text.toString();
+    return KeyNames.text(key);
   }
 
   /** The key that an operator has typed. All but {@code \xNN} stands for itself, in UTF-8. */

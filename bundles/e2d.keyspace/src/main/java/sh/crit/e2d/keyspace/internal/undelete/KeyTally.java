@@ -4,13 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Counts keys, and remembers the first few as examples. */
 final class KeyTally {
   private static final int EXAMPLES = 3;
-  private static final int LONGEST = 200;
+  private static final int LONGEST = 400;
 
   private final List<String> examples = new ArrayList<>();
   private long count;
@@ -20,8 +19,7 @@ final class KeyTally {
   }
 
   static String name(Bytes key) {
-    String text = KeyText.of(key);
-    return KeyNames.quote(text.length() > LONGEST ? text.substring(0, LONGEST) + "..." : text);
+    return KeyNames.quote(key.toArray(), LONGEST);
   }
 
   void add(Bytes key) {

@@ -25,6 +25,17 @@ class KeySelectionTest {
     assertEquals("--prefix '\\x2da\\x27$b'", KeySelection.prefix(Bytes.of("-a'$b")).arguments());
   }
 
+  @Test
+  void everyCharacterCanBeTypedAsItIsPrinted() {
+    for (int point = 0; point <= Character.MAX_CODE_POINT; point += point < 0x3400 ? 1 : 61) {
+      Bytes key = Bytes.of("a" + Character.toString(point) + "x41");
+      assertEquals(key, KeyText.parse(KeyText.of(key)));
+    }
+    assertEquals("--prefix '/größe/'", KeySelection.prefix(Bytes.of("/größe/")).arguments());
+    assertTrue(
+        KeySelection.prefix(Bytes.of("/gr\ufffde")).hintIfEmpty().orElseThrow().contains("LC_ALL"));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "pods/shop/a.b,pods,shop,a.b",

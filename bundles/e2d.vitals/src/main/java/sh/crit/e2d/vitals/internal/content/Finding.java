@@ -1,7 +1,5 @@
 package sh.crit.e2d.vitals.internal.content;
 
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Member;
@@ -89,12 +87,6 @@ record Finding(
   }
 
   static String quoted(Bytes name) {
-    byte[] bytes = name.toArray();
-    StringBuilder text = new StringBuilder();
-    for (byte next : Arrays.copyOf(bytes, Math.min(bytes.length, MOST_NAMED_BYTES))) {
-      boolean plain = next >= ' ' && next <= '~' && next != '\\';
-      text.append(plain ? Character.toString(next) : "\\x" + HexFormat.of().toHexDigits(next));
-    }
-    return KeyNames.quote(text + (bytes.length > MOST_NAMED_BYTES ? "..." : ""));
+    return KeyNames.quote(name.toArray(), MOST_NAMED_BYTES);
   }
 }
