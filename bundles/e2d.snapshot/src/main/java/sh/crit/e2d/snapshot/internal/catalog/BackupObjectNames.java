@@ -3,9 +3,11 @@ package sh.crit.e2d.snapshot.internal.catalog;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.storage.StoredObject;
@@ -79,6 +81,14 @@ public record BackupObjectNames(String newest) {
 
   public String sidecar(String id) {
     return folder() + id + ".json";
+  }
+
+  /** The names that the object of a backup can have. */
+  List<String> objects(String id) {
+    return Stream.of("", ".enc")
+        .flatMap(seal -> Stream.of("", ".gz", ".zst").map(packing -> ".db" + seal + packing))
+        .map(suffix -> folder() + id + suffix)
+        .toList();
   }
 
   /** Where a published object that cannot be read is kept. It is never deleted. */

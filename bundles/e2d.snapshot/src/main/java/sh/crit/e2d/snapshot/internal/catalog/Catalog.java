@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -94,8 +93,25 @@ public final class Catalog implements AutoCloseable {
   public Listing listing() throws E2dException {
     // Reads the published object first, so that the sidecar of its original already exists.
     Optional<StoredObject> there = store.find(names.newest());
-    Map<String, StoredObject> history = new TreeMap<>();
-    store.list(names.folder()).forEach(object -> history.put(object.name(), object));
+    return listing(there, new HistoryFolder(store, names).listed());
+  }
+
+  /**
+   * Reads the catalog for a restore, with the backups that the store does not list yet. That takes
+   * a few more requests.
+   */
+  public Listing confirmedListing() throws E2dException {
+    Optional<StoredObject> there = store.find(names.newest());
+    return listing(there, new HistoryFolder(store, names).confirmed(published));
+  }
+
+  /** Returns the ID of the backup that was published last, even if it is gone. */
+  public Optional<String> lastPublished() throws E2dException {
+    return published.id();
+  }
+
+  private Listing listing(Optional<StoredObject> there, Map<String, StoredObject> history)
+      throws E2dException {
     cache.keepOnly(new HashSet<>(history.values()));
     List<Entry> entries = new ArrayList<>();
     List<String> broken = new ArrayList<>();

@@ -26,6 +26,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   private static final Logger LOG = LoggerFactory.getLogger(Published.class);
   private static final Gson GSON = new Gson();
+  private static final int ATTEMPTS = 3;
 
   private record Pointer(String id, String version) {}
 
@@ -57,6 +58,24 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
 
   boolean isOurPlace() throws E2dException {
     return pointer().isPresent();
+  }
+
+  /**
+   * Returns the ID of the backup that was published last. A pointer that stays unreadable, like an
+   * archived one, must not prevent a restore.
+   */
+  Optional<String> id() throws E2dException {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      try {
+        return pointer()
+            .map(Pointer::id)
+            .filter(id -> names.idOfSidecar(names.sidecar(id)).isPresent());
+      } catch (E2dException e) {
+        Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE);
+        LOG.debug("{}: cannot be read", store.url(names.pointer()), e);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Records which backup the object is, so that the next node need not read it. */

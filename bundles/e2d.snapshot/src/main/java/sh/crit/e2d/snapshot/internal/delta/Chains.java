@@ -49,20 +49,35 @@ public final class Chains {
 
   /**
    * Reads the chain of a backup, up to the first chunk that is damaged, does not fit, or needs a
-   * newer version.
+   * newer version. It includes the chunks that the store does not list yet.
    *
    * @throws E2dException if its length is unknown because of a problem with the store or the key
    */
   public Chain follow(Catalog catalog, Entry base) throws E2dException {
+    return follow(catalog, base, true);
+  }
+
+  /** Reads the chain only as far as the store lists it, which saves a request. */
+  Chain listed(Catalog catalog, Entry base) throws E2dException {
+    return follow(catalog, base, false);
+  }
+
+  private Chain follow(Catalog catalog, Entry base, boolean asksByName) throws E2dException {
     if (base.isDescribed() && (base.origin().clusterId() == 0 || base.origin().revision() == 0)) {
       return new Chain(base, List.of(), Optional.empty());
     }
-    return follow(catalog, base, ChainFolder.list(catalog, base.id()));
+    return follow(new Walk(catalog, base, ChainFolder.list(catalog, base.id()), asksByName));
   }
 
+  /** Reads the chain only as far as it is listed in that folder. */
   Chain follow(Catalog catalog, Entry base, ChainFolder folder) throws E2dException {
-    tidy(base, folder);
-    Chain chain = walk(new Walk(catalog, base, folder), ChainFolder.outermost(folder.all()));
+    return follow(new Walk(catalog, base, folder, false));
+  }
+
+  private Chain follow(Walk walk) throws E2dException {
+    Entry base = walk.end.base();
+    tidy(base, walk.folder);
+    Chain chain = walk(walk, ChainFolder.outermost(walk.folder.all()));
     if (chain.broken().filter(Chains::isBreak).isPresent()) {
       Instant time = chain.time(chain.reach()).orElse(base.time());
       beforeDamage.put(base.id(), Span.of(base).through(time, chain.reach()));
@@ -96,7 +111,7 @@ public final class Chains {
     if (first.isEmpty()) {
       return Optional.empty();
     }
-    Walk walk = new Walk(catalog, base, folder);
+    Walk walk = new Walk(catalog, base, folder, true);
     walk.all.add(first.get());
     walk.end = new Chain(base, walk.all, Optional.empty());
     return Optional.of(walk(walk, listed.subList(begun, listed.size())));
@@ -111,6 +126,7 @@ public final class Chains {
     Entry base = walk.end.base();
     try {
       walk.through(chunks);
+      walk.throughUnlisted(Long.MAX_VALUE, false);
       return new Chain(walk.end.base(), walk.all, Optional.empty());
     } catch (E2dException e) {
       // With the wrong key the backup is useless too, and reading it reports that.
@@ -126,10 +142,12 @@ public final class Chains {
   private final class Walk {
     private final Catalog catalog;
     private final ChainFolder folder;
+    private final boolean asksByName;
     private final List<Chunk> all = new ArrayList<>();
     private Chain end;
 
-    Walk(Catalog catalog, Entry base, ChainFolder folder) {
+    Walk(Catalog catalog, Entry base, ChainFolder folder, boolean asksByName) {
+      this.asksByName = asksByName;
       this.catalog = catalog;
       this.folder = folder;
       this.end = new Chain(base, List.of(), Optional.empty());
@@ -146,25 +164,75 @@ public final class Chains {
               Chains.this::remembered,
               o -> read(catalog, o))) {
         for (ChainFolder.Listed chunk : chunks) {
-          requireNext(chunk);
-          try {
-            end = next(catalog, end, ahead.next());
-            all.addAll(end.chunks());
-            checked.accept(chunk.object());
-          } catch (E2dException e) {
-            // A merged chunk that was damaged on its way to the store still has its sources.
-            List<ChainFolder.Listed> sources = folder.sources(chunk.place());
-            if (sources.isEmpty() || !(Failures.isDamage(e) || Failures.isAboutKey(e))) {
-              throw e;
-            }
-            through(sources);
-          }
+          throughUnlisted(chunk.place().number(), true);
+          take(chunk, ahead::next);
+          checked.accept(chunk.object());
         }
       }
     }
 
+    private void take(ChainFolder.Listed chunk, Failures.Attempt<Chunk> reading)
+        throws E2dException {
+      // A listing that lags shows originals in place of the merged chunk that was found by name.
+      if (end.last().filter(last -> last.place().contains(chunk.place())).isPresent()) {
+        skip(reading);
+        return;
+      }
+      requireNext(chunk);
+      try {
+        add(reading.run());
+      } catch (E2dException e) {
+        replace(chunk, e);
+      }
+    }
+
+    private static void skip(Failures.Attempt<Chunk> reading) throws E2dException {
+      try {
+        Chunk unused = reading.run();
+      } catch (E2dException e) {
+        Failures.rethrowUnless(e, ErrorCode.NOT_FOUND);
+      }
+    }
+
+    /** Goes on with other objects that hold the changes of a chunk that cannot be read. */
+    private void replace(ChainFolder.Listed chunk, E2dException why) throws E2dException {
+      String object = chunk.object().name();
+      if (why.code() == ErrorCode.NOT_FOUND
+          && catalog.store().find(object).isEmpty()
+          && ChainFolder.list(catalog, end.base().id()).all().contains(chunk)) {
+        throw damaged(catalog, object, "is listed, but has been deleted");
+      }
+      // A merged chunk that was damaged on its way to the store still has its sources.
+      List<ChainFolder.Listed> sources = folder.sources(chunk.place());
+      if (sources.isEmpty() || !(Failures.isDamage(why) || Failures.isAboutKey(why))) {
+        throw why;
+      }
+      through(sources);
+    }
+
+    /** Adds the chunks before that number which the store has, although it does not list them. */
+    void throughUnlisted(long number, boolean merged) throws E2dException {
+      while (asksByName && expected() < number) {
+        Optional<ChainFolder.Listed> found =
+            UnlistedChunks.next(catalog, end.base(), end.last(), merged);
+        if (found.isEmpty()) {
+          return;
+        }
+        add(read(catalog, found.get().object()));
+      }
+    }
+
+    private void add(Chunk chunk) throws E2dException {
+      end = next(catalog, end, chunk);
+      all.add(chunk);
+    }
+
+    private long expected() {
+      return end.last().map(last -> last.place().last()).orElse(0L) + 1;
+    }
+
     private void requireNext(ChainFolder.Listed chunk) throws E2dException {
-      long expected = end.last().map(last -> last.place().last()).orElse(0L) + 1;
+      long expected = expected();
       long number = chunk.place().number();
       if (number != expected) {
         String missing =

@@ -19,7 +19,7 @@ final class MergePlan {
    */
   static final int FAN = 16;
 
-  private static final long MOST_ORIGINALS = 4096;
+  static final long MOST_ORIGINALS = 4096;
 
   private final ToLongFunction<Chunk> size;
   private final List<List<Chunk>> groups = new ArrayList<>();

@@ -114,7 +114,11 @@ final class MergedChunks {
       Place wanted = place(store, object).orElseThrow(() -> missing);
       for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
         ChainFolder folder = ChainFolder.list(store, wanted.base());
-        ChainFolder.Listed holder = folder.holder(wanted).orElseThrow(() -> missing);
+        Optional<ChainFolder.Listed> listed = folder.holder(wanted);
+        ChainFolder.Listed holder =
+            listed.isPresent()
+                ? listed.get()
+                : UnlistedChunks.holder(store, folder, wanted).orElseThrow(() -> missing);
         try {
           return extract(store, holder, wanted);
         } catch (E2dException e) {

@@ -1,10 +1,8 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,22 +23,20 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
-import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Finds states in backups and in the changes after them. Safe for several threads. */
 public final class Points {
   private static final Logger LOG = LoggerFactory.getLogger(Points.class);
   private static final String OPERATION = "snapshot.point";
 
-  /** Some stores report the time when an upload began, others when it was completed. */
-  private static final Duration SLACK = Duration.ofMinutes(10);
-
   private final Chains chains;
+  private final RelatedChains related;
   private final ChunkStore chunks;
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
   public Points(Chains chains, ChunkStore chunks) {
     this.chains = chains;
+    this.related = new RelatedChains(chains);
     this.chunks = chunks;
   }
 
@@ -60,7 +56,7 @@ public final class Points {
    */
   public Point find(Catalog catalog, String id, Instant at, OptionalLong running)
       throws E2dException {
-    Listing listing = catalog.listing();
+    Listing listing = catalog.confirmedListing();
     PointId wanted = PointId.parse(id);
     if (at != null && wanted.revision().isPresent()) {
       throw badUsage(id, "both a revision and a time are given; give only one");
@@ -97,21 +93,32 @@ public final class Points {
    * backups: the leader's node continues the chain of the backup that it knows.
    */
   public Chain after(Catalog catalog, Listing listing, Entry base) throws E2dException {
-    return after(catalog, listing, base, chain -> false);
+    return joined(catalog, listing, chains.follow(catalog, base), chain -> false, true);
+  }
+
+  /** Reads the chain until it is long enough, and asks by name only if the listing falls short. */
+  private Chain after(Catalog catalog, Listing listing, Entry base, Predicate<Chain> enough)
+      throws E2dException {
+    Chain own = chains.follow(catalog, base);
+    Chain listed = joined(catalog, listing, own, enough, false);
+    return enough.test(listed) ? listed : joined(catalog, listing, own, enough, true);
   }
 
   /**
-   * Reads the chain.
+   * Continues the chain of a backup with those of others.
    *
    * @param enough whether the chain is long enough, so that the rest need not be read
+   * @param asksByName whether the chains of other backups may be longer than they are listed
    */
-  private Chain after(Catalog catalog, Listing listing, Entry base, Predicate<Chain> enough)
+  private Chain joined(
+      Catalog catalog, Listing listing, Chain own, Predicate<Chain> enough, boolean asksByName)
       throws E2dException {
-    Chain chain = logBreak(chains.follow(catalog, base));
+    Chain chain = logBreak(own);
     if (enough.test(chain)) {
       return chain;
     }
-    Map<Entry, ChainFolder.Listed> others = recordedSince(catalog, listing, chain.base());
+    Map<Entry, ChainFolder.Listed> others =
+        related.recordedSince(catalog, listing, chain.base(), asksByName);
     while (!enough.test(chain)) {
       long reach = chain.reach();
       Optional<Entry> next =
@@ -155,7 +162,7 @@ public final class Points {
   Set<String> continuing(Catalog catalog, Listing listing, Entry base) throws E2dException {
     long reach = new Spans(chains).listed(catalog, base).lastRevision();
     Set<String> ids = new HashSet<>();
-    for (ChainFolder.Listed last : recordedSince(catalog, listing, base).values()) {
+    for (ChainFolder.Listed last : related.recordedSince(catalog, listing, base, true).values()) {
       if (last.place().from() > reach
           || chains.readable(catalog, last).filter(chunk -> chunk.head().to() <= reach).isEmpty()) {
         ids.add(last.place().base());
@@ -186,12 +193,14 @@ public final class Points {
   /**
    * Returns the changes after a backup; empty if they were encrypted with a key that was replaced.
    *
-   * @param now whether to omit changes that cannot be read at the moment too
+   * @param now whether to omit changes that cannot be read at the moment too, or that the store
+   *     does not list yet
    */
   public Optional<Chain> readable(Catalog catalog, Listing listing, Entry base, boolean now)
       throws E2dException {
     try {
-      return Optional.of(after(catalog, listing, base));
+      Chain own = now ? chains.listed(catalog, base) : chains.follow(catalog, base);
+      return Optional.of(joined(catalog, listing, own, chain -> false, !now));
     } catch (E2dException e) {
       if (!Failures.isAboutKey(e) && !(now && e.code() == ErrorCode.STORAGE_UNUSABLE)) {
         throw e;
@@ -199,36 +208,6 @@ public final class Points {
       LOG.warn("the changes after backup {} cannot be read: {}", base.id(), e.getMessage());
       return Optional.empty();
     }
-  }
-
-  /**
-   * Returns the backups of the same timeline whose changes may be later than that one: by their
-   * revisions, and by the store's clock, because the last ones may begin before it. A copied store
-   * has other times. Each comes with its last chunk.
-   */
-  private static Map<Entry, ChainFolder.Listed> recordedSince(
-      Catalog catalog, Listing listing, Entry base) throws E2dException {
-    Optional<StoredObject> object = catalog.store().find(base.object());
-    Map<Entry, ChainFolder.Listed> recorded = new LinkedHashMap<>();
-    if (object.isEmpty() || listing.entries().size() < 2) {
-      return recorded;
-    }
-    Instant since = object.get().modified().minus(base.duration()).minus(SLACK);
-    Map<String, ChainFolder> folders = ChainFolder.survey(catalog);
-    for (Entry other : listing.entries()) {
-      if (!other.id().equals(base.id())
-          && other.sameTimeline(base)
-          && (base.isContradicted() || !other.isContradicted())) {
-        Optional.ofNullable(folders.get(other.id()))
-            .flatMap(ChainFolder::last)
-            .filter(
-                last ->
-                    last.place().from() > base.origin().revision()
-                        || !last.object().modified().isBefore(since))
-            .ifPresent(last -> recorded.put(other, last));
-      }
-    }
-    return recorded;
   }
 
   /** Logs once why a chain has become shorter. */

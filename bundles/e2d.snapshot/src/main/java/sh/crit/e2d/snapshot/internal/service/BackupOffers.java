@@ -139,7 +139,9 @@ public final class BackupOffers implements Backups {
   public Optional<Offer> newest(RestoreMeter progress) throws E2dException {
     try (Catalog catalog = known.open(silence -> answers.incrementAndGet())) {
       RestoreForecast.follow(catalog, progress);
-      return points.copies().keeping(() -> newest(catalog, marks.applyTo(catalog.listing())));
+      return points
+          .copies()
+          .keeping(() -> newest(catalog, marks.applyTo(catalog.confirmedListing())));
     }
   }
 
@@ -173,6 +175,7 @@ public final class BackupOffers implements Backups {
       String reason = unusable.get(entry.id());
       if (reason == null) {
         requireEncrypted(catalog, entry);
+        reportLoss(catalog, listing, entry);
         Point best = applicable(catalog, listing, points.furthest(catalog, listing, entry));
         return Optional.of(offer(unusable.containsKey(best.id()) ? Point.of(entry) : best));
       }
@@ -207,6 +210,19 @@ public final class BackupOffers implements Backups {
 
   private Optional<Stuck> preventing(PointId state) {
     return stuck.filter(s -> s.prevents(state) && s.lasts(known.clock().instant()));
+  }
+
+  /** Nothing else shows that a later backup has been deleted. */
+  private void reportLoss(Catalog catalog, Listing listing, Entry offered) throws E2dException {
+    Optional<String> gone =
+        catalog
+            .lastPublished()
+            .filter(id -> listing.entry(id).isEmpty() && !offered.isForeign())
+            .filter(id -> id.compareTo(offered.id()) > 0);
+    if (gone.isPresent()) {
+      String lost = "backup %s was the newest, but is gone; the earlier backup %s is used";
+      known.status().happened(lost.formatted(gone.get(), offered.id()));
+    }
   }
 
   private void reportBreak(Point furthest) {
@@ -349,7 +365,7 @@ public final class BackupOffers implements Backups {
       Catalog catalog, PointId wanted, Path to, Fetcher.Purpose purpose, RestoreMeter progress)
       throws E2dException {
     RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
-    Listing listing = catalog.listing();
+    Listing listing = catalog.confirmedListing();
     Entry base = catalog.find(listing, wanted.id());
     Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
     forecast.found(point);
@@ -402,7 +418,7 @@ public final class BackupOffers implements Backups {
   public void probe(String id, Path to) throws E2dException {
     PointId wanted = PointId.parse(id);
     try (Catalog catalog = known.open()) {
-      Listing listing = catalog.listing();
+      Listing listing = catalog.confirmedListing();
       // Whether the bytes match the ID is only known when all of them have been read.
       boolean foreign =
           BackupObjectNames.isForeign(id)
@@ -435,7 +451,7 @@ public final class BackupOffers implements Backups {
   public long bytes(String id) throws E2dException {
     try (Catalog catalog = known.open()) {
       return catalog
-          .listing()
+          .confirmedListing()
           .entry(PointId.parse(id).id())
           .map(e -> e.report().database().bytes())
           .orElse(0L);

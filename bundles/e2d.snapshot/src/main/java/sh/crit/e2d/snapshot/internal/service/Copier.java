@@ -55,7 +55,7 @@ record Copier(
     if (id.isEmpty()) {
       latest.tell(progress);
     }
-    Listing listing = from.listing();
+    Listing listing = from.confirmedListing();
     Entry wanted = from.find(listing, id);
     try (Catalog there = new Catalog(target(to), new CatalogCache())) {
       requireOther(from, there, to);

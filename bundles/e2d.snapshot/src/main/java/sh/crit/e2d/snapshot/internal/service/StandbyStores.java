@@ -136,7 +136,7 @@ final class StandbyStores implements Replication {
   @Override
   public History history(String url, String backup) throws E2dException {
     try (Catalog catalog = known.apply(url).open()) {
-      Entry entry = catalog.find(catalog.listing(), PointId.parse(backup).id());
+      Entry entry = catalog.find(catalog.confirmedListing(), PointId.parse(backup).id());
       entry.seal().ifPresent(format -> encrypted.add(url));
       return ChainTail.history(entry);
     }

@@ -6,12 +6,16 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -30,6 +34,13 @@ final class MemoryStore implements Store {
   static final class Contents {
     final String folder;
     final NavigableMap<String, Kept> objects = new ConcurrentSkipListMap<>();
+
+    /** The objects that listings do not show yet. */
+    volatile Predicate<String> unlisted = name -> false;
+
+    /** Deleted objects that listings still show. */
+    final List<StoredObject> stillListed = new CopyOnWriteArrayList<>();
+
     private final AtomicLong versions = new AtomicLong();
     private final InstantSource clock;
 
@@ -97,9 +108,11 @@ final class MemoryStore implements Store {
 
   @Override
   public List<StoredObject> list(String prefix) {
-    return contents.objects.values().stream()
-        .map(Kept::object)
+    return Stream.concat(
+            contents.objects.values().stream().map(Kept::object), contents.stillListed.stream())
         .filter(object -> object.name().startsWith(prefix))
+        .filter(object -> !contents.unlisted.test(object.name()))
+        .sorted(Comparator.comparing(StoredObject::name))
         .toList();
   }
 
