@@ -193,6 +193,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("restore.db");
   }
 
+  /** What the founders of a restore have agreed on about leases; may be lost. */
+  public Path restoreLeases() {
+    return home().resolve("restore.leases");
+  }
+
   /**
    * The control socket: in {@link #home()}, or, if that path would be too long, in the temporary
    * directory with a name derived from the data directory.

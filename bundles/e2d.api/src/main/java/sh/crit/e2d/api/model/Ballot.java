@@ -14,9 +14,16 @@ import java.util.List;
  * @param instead the cluster that the backup replaces by order of the operator; 0 for none
  * @param time when it was proposed, in milliseconds since 1970. Leases in a backup have expired by
  *     this time, and all founders must agree which ones. 0 if no lease may expire
+ * @param terms all else that shapes the restored database
  */
 public record Ballot(
-    long number, String token, List<Founder> founders, String backup, long instead, long time) {
+    long number,
+    String token,
+    List<Founder> founders,
+    String backup,
+    long instead,
+    long time,
+    RestoreTerms terms) {
   /**
    * One agreed member.
    *
@@ -25,10 +32,17 @@ public record Ballot(
    */
   public record Founder(String name, String peerUrl) {}
 
-  /** Ballots of earlier versions have no backup. */
+  /** Ballots of earlier versions have no backup, or no terms. */
   public Ballot {
     founders = List.copyOf(founders);
     backup = backup == null ? "" : backup;
+    terms = terms == null ? RestoreTerms.NONE : terms;
+  }
+
+  /** A proposal whose terms are not decided. */
+  public Ballot(
+      long number, String token, List<Founder> founders, String backup, long instead, long time) {
+    this(number, token, founders, backup, instead, time, RestoreTerms.NONE);
   }
 
   /** A proposal that keeps all leases of the backup. */
@@ -44,6 +58,21 @@ public record Ballot(
   /** A proposal to start without data. */
   public Ballot(long number, String token, List<Founder> founders) {
     this(number, token, founders, "");
+  }
+
+  /** The same proposal with its terms. */
+  public Ballot with(RestoreTerms decided) {
+    return new Ballot(number, token, founders, backup, instead, time, decided);
+  }
+
+  /**
+   * Whether another node's promise is for this ballot. An earlier version of e2d drops the terms,
+   * which matters only if they bind all founders.
+   */
+  public boolean isSame(Ballot other) {
+    return terms.bindAll() || other.terms.bindAll()
+        ? equals(other)
+        : with(other.terms).equals(other);
   }
 
   /** Whether the founders start with a backup. */

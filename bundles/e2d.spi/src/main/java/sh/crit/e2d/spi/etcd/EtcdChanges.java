@@ -30,6 +30,26 @@ public interface EtcdChanges {
   OptionalLong grantedTtl(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /**
+   * Returns the leases that have not run out. It asks for each of them.
+   *
+   * @param most how many are wanted at most
+   * @param deadline for each call
+   * @return empty if there are more, or if the provider cannot list them
+   */
+  default Optional<List<LiveLease>> leases(String endpoint, int most, Duration deadline)
+      throws E2dException {
+    return Optional.empty();
+  }
+
+  /**
+   * A lease of a running etcd.
+   *
+   * @param ttlSeconds what it was granted for
+   * @param deadline by when it runs out unless it is renewed, by this machine's clock
+   */
+  record LiveLease(long id, long ttlSeconds, Instant deadline) {}
+
+  /**
    * Starts to apply changes to an etcd that nobody else writes to. Its leases are kept alive until
    * the replay is closed.
    *
@@ -63,6 +83,14 @@ public interface EtcdChanges {
      * @param ttlSeconds at least 1
      */
     void grant(long lease, long ttlSeconds) throws E2dException;
+
+    /**
+     * The same, but an existing lease gets this time to live. A client may have revoked it, and
+     * granted another one with the same ID.
+     */
+    default void regrant(long lease, long ttlSeconds) throws E2dException {
+      grant(lease, ttlSeconds);
+    }
 
     /**
      * Applies all changes of a revision in one transaction.

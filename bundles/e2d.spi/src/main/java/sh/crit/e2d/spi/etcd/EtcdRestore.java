@@ -73,6 +73,11 @@ public interface EtcdRestore {
    */
   default void requireSupported(String storageVersion) throws E2dException {}
 
+  /** Whether this node's tool supports {@link Order#bumpRevision} without a target revision. */
+  default boolean toolRaisesRevision() throws E2dException {
+    return true;
+  }
+
   /** How soon a temporary etcd ends leases and gives up requests. */
   enum Pace {
     USUAL,
@@ -97,7 +102,10 @@ public interface EtcdRestore {
    *     and if the tool does not support it
    * @param age the age of the database. Leases that had less time to live have expired by now: they
    *     are revoked, and their keys deleted, before the data is created. Zero leaves all leases as
-   *     they are. All founders of a cluster need the same age
+   *     they are, unless some are known. All founders of a cluster need the same age
+   * @param revision the revision that the data gets, with any tool, and up to which it counts as
+   *     compacted. Only a database that has reached it already gets the bump instead. 0 for none
+   * @param leases overrules the age for single leases
    */
   record Order(
       Path database,
@@ -107,10 +115,26 @@ public interface EtcdRestore {
       List<Ballot.Founder> founders,
       String token,
       long bumpRevision,
-      Duration age) {
+      Duration age,
+      long revision,
+      KnownLeases leases) {
     public Order {
       founders = List.copyOf(founders);
       Objects.requireNonNull(age, "age");
+      Objects.requireNonNull(leases, "leases");
+    }
+
+    /** An order that goes by the bump and the age alone. */
+    public Order(
+        Path database,
+        boolean hashed,
+        Path into,
+        String name,
+        List<Ballot.Founder> founders,
+        String token,
+        long bumpRevision,
+        Duration age) {
+      this(database, hashed, into, name, founders, token, bumpRevision, age, 0, KnownLeases.NONE);
     }
 
     /** An order that leaves all leases as they are. */

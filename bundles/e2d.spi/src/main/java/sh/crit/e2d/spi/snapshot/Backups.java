@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /**
  * The backups of the configured store, for restoring a cluster.
@@ -75,6 +76,45 @@ public interface Backups {
   default Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
     return fetch(id, to, progress);
   }
+
+  /**
+   * The same, where a lease whose ID was used again keeps its first time to live, as it does with
+   * earlier versions of e2d that do not fetch everything.
+   */
+  default Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress)
+      throws E2dException {
+    return fetch(id, to, progress);
+  }
+
+  /**
+   * Tells what the store knows of a state, for the terms of its restore.
+   *
+   * @param id as for {@link #fetch}
+   * @param now the time of the restore
+   * @param rewinds whether it replaces a running cluster, whose later states are given up on
+   *     purpose
+   * @return empty if the provider cannot tell
+   */
+  default Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
+    return Optional.empty();
+  }
+
+  /** Returns about the highest revision that any cluster of this store is known to have reached. */
+  default long highestRevision() throws E2dException {
+    return 0;
+  }
+
+  /** Makes {@link #highestRevision} know of a revision, even if no backup will ever have it. */
+  default void noteRevision(long revision) throws E2dException {}
+
+  /**
+   * What is known of a state without reading its database.
+   *
+   * @param revision 0 if it is not known
+   * @param asOf the time from which its leases age, unless they are known; empty if unknown
+   * @param leasesSeen when the leases were recorded, in milliseconds since 1970; 0 for never
+   */
+  record Basis(long revision, Optional<Instant> asOf, KnownLeases leases, long leasesSeen) {}
 
   /**
    * Checks that {@link #fetch} is possible here: the store has the backup, the configured key opens

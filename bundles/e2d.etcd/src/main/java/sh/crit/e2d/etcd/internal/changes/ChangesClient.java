@@ -5,6 +5,7 @@ import io.etcd.jetcd.options.LeaseOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
@@ -45,6 +46,12 @@ public final class ChangesClient implements EtcdChanges {
     return answer.getTTL() < 0 || answer.getGrantedTTL() <= 0
         ? OptionalLong.empty()
         : OptionalLong.of(answer.getGrantedTTL());
+  }
+
+  @Override
+  public Optional<List<LiveLease>> leases(String endpoint, int most, Duration deadline)
+      throws E2dException {
+    return new LeaseCalls(endpoint, channels, deadline).living(most);
   }
 
   /**

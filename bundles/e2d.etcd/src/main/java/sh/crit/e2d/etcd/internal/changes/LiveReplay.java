@@ -3,8 +3,10 @@ package sh.crit.e2d.etcd.internal.changes;
 import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.options.LeaseOption;
 import io.grpc.Status;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
@@ -20,6 +22,7 @@ final class LiveReplay implements Replay {
   private final UnaryCalls calls;
   private final LeaseKeeper keeper;
   private final Set<Long> granted = new LinkedHashSet<>();
+  private final Map<Long, Long> ttls = new HashMap<>();
   private int sweepAt = FEW_LEASES;
 
   private LiveReplay(UnaryCalls calls, LeaseKeeper keeper) {
@@ -52,6 +55,20 @@ final class LiveReplay implements Replay {
     calls.leases().grant(lease, ttlSeconds);
     keeper.add(lease, ttlSeconds);
     granted.add(lease);
+    ttls.put(lease, ttlSeconds);
+  }
+
+  /** A lease that was granted anew has lost its keys before, so revoking it makes no revision. */
+  @Override
+  public void regrant(long lease, long ttlSeconds) throws E2dException {
+    if (keeper.has(lease) && !ttls.containsKey(lease)) {
+      ttls.put(lease, calls.leases().describe(lease, LeaseOption.DEFAULT).getGrantedTTL());
+    }
+    if (keeper.has(lease) && ttls.get(lease) != ttlSeconds && isUnused(lease)) {
+      keeper.remove(lease);
+      SlowRequest.revoke(calls, lease);
+    }
+    grant(lease, ttlSeconds);
   }
 
   @Override
@@ -76,6 +93,7 @@ final class LiveReplay implements Replay {
       long lease = rest.next();
       if (isUnused(lease)) {
         rest.remove();
+        ttls.remove(lease);
         keeper.remove(lease);
         SlowRequest.revoke(calls, lease);
       }

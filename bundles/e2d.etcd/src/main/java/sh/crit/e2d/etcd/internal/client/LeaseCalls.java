@@ -10,15 +10,20 @@ import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.options.LeaseOption;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
 
 /** Calls about the leases of clients, on one member. */
 public final class LeaseCalls {
@@ -33,6 +38,11 @@ public final class LeaseCalls {
           .setRequestMarshaller(ProtoUtils.marshaller(MemberListRequest.getDefaultInstance()))
           .setResponseMarshaller(ProtoUtils.marshaller(MemberListResponse.getDefaultInstance()))
           .build();
+
+  /** The most that a lease takes in that answer, and room for its header. */
+  private static final int LISTED_BYTES = 13;
+
+  private static final int HEADER_BYTES = 64;
 
   private static final String OPERATION = "etcd.lease";
 
@@ -65,9 +75,41 @@ public final class LeaseCalls {
 
   /** Returns the IDs of all leases, however many they are. */
   public List<Long> list() throws E2dException {
-    return byStub(LEASES, MemberListRequest.getDefaultInstance()).getMembersList().stream()
+    return list(Integer.MAX_VALUE);
+  }
+
+  private List<Long> list(int mostBytes) throws E2dException {
+    return byStub(LEASES, MemberListRequest.getDefaultInstance(), mostBytes)
+        .getMembersList()
+        .stream()
         .map(Member::getID)
         .toList();
+  }
+
+  /** Returns the leases that have not run out; empty if there are more than so many. */
+  public Optional<List<LiveLease>> living(int most) throws E2dException {
+    List<Long> ids;
+    try {
+      ids = list(most * LISTED_BYTES + HEADER_BYTES);
+    } catch (E2dException e) {
+      if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+    if (ids.size() > most) {
+      return Optional.empty();
+    }
+    List<LiveLease> living = new ArrayList<>();
+    for (long id : ids) {
+      LeaseTimeToLiveResponse times = describe(id, LeaseOption.DEFAULT);
+      if (times.getGrantedTTL() > 0) {
+        // etcd rounds down, and reports centuries while its member is not yet the leader.
+        long left = Math.min(times.getTTL(), times.getGrantedTTL()) + 1;
+        living.add(new LiveLease(id, times.getGrantedTTL(), Instant.now().plusSeconds(left)));
+      }
+    }
+    return Optional.of(living);
   }
 
   /** Returns the times of a lease, and its keys if they are wanted and fit a message of 4 MiB. */
@@ -100,7 +142,12 @@ public final class LeaseCalls {
   }
 
   private <Q, R> R byStub(MethodDescriptor<Q, R> method, Q request) throws E2dException {
-    CallOptions options = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
+    return byStub(method, request, Integer.MAX_VALUE);
+  }
+
+  private <Q, R> R byStub(MethodDescriptor<Q, R> method, Q request, int mostBytes)
+      throws E2dException {
+    CallOptions options = CallOptions.DEFAULT.withMaxInboundMessageSize(mostBytes);
     return call(
         member -> ClientCalls.blockingUnaryCall(member.channel(), method, options, request));
   }

@@ -28,6 +28,8 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
     configurationPolicy = ConfigurationPolicy.REQUIRE,
     immediate = true)
 public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
+  private final NodeFiles files;
+  private final MemberRestorer restorer;
   private final PreparedData prepared;
   private final ScratchRunner scratches;
   private final LeaseExpiry leases;
@@ -53,7 +55,8 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   EtcdRestorer(NodeFiles files, BinaryLocator etcd, FreeSpace space, long quota) {
     writers = new WriterChoice(etcd, space);
     this.quota = quota;
-    MemberRestorer restorer = new MemberRestorer(etcd, space);
+    this.files = files;
+    restorer = new MemberRestorer(etcd, space);
     prepared = new PreparedData(files);
     scratches =
         new ScratchRunner(
@@ -114,6 +117,15 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   @Override
   public void requireSupported(String storageVersion) throws E2dException {
     StorageVersion.requireSupported(writers.etcd(), storageVersion);
+  }
+
+  @Override
+  public boolean toolRaisesRevision() throws E2dException {
+    try {
+      return restorer.toolBumps(files.home());
+    } catch (InterruptedException e) {
+      throw MemberRestorer.cancelled(files.member(), e);
+    }
   }
 
   /** Ends the running scratch etcds. */

@@ -4,20 +4,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.changes.ChangesClient;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
+import sh.crit.e2d.etcd.internal.client.LeaseCalls;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
@@ -29,6 +30,7 @@ import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Pace;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /**
  * Restores a database without the leases that have expired since it was backed up, and without
@@ -61,32 +63,53 @@ final class LeaseExpiry {
 
   /** See {@link sh.crit.e2d.spi.etcd.EtcdRestore#restore}. */
   void restore(Order order) throws E2dException {
-    LongAdder expired = new LongAdder();
-    LongAdder remaining = new LongAdder();
-    if (order.age().compareTo(Duration.ZERO) > 0) {
-      read(
-          order.database(),
-          (id, ttl) -> (hasExpired(ttl, order) ? expired : remaining).increment());
-    }
-    if (expired.sum() == 0) {
+    if (!mayChangeLeases(order)) {
       restorer.restore(order);
-      return;
-    }
-    // Only etcd's tool checks the hash, which it does before a scratch etcd starts.
-    if (order.hashed() || !restoredByWriter(order)) {
+    } else if (order.hashed() || !restoredByWriter(order)) {
+      // Only etcd's tool checks the hash, which it does before a scratch etcd starts.
       restoreByEtcd(order);
     }
-    LOGGER
-        .atInfo()
-        .addKeyValue("database", order.database())
-        .addKeyValue("age", order.age())
-        .addKeyValue("revoked", expired.sum())
-        .addKeyValue("remaining", remaining.sum())
-        .log("leases have expired since the backup; they and their keys are not restored");
   }
 
-  private static boolean hasExpired(long ttlSeconds, Order order) {
-    return ttlSeconds <= order.age().toSeconds();
+  /** Tells without reading the keys, so that most small clusters are not written twice. */
+  private static boolean mayChangeLeases(Order order) throws E2dException {
+    if (order.age().compareTo(Duration.ZERO) <= 0 && order.leases().equals(KnownLeases.NONE)) {
+      return false;
+    }
+    Set<Long> missing = alive(order);
+    AtomicBoolean changes = new AtomicBoolean();
+    read(
+        order.database(),
+        (id, ttl) -> {
+          missing.remove(id);
+          boolean stays =
+              ttl > 0
+                  && restoredTtl(order, id, ttl, true) == ttl
+                  && restoredTtl(order, id, ttl, false) == ttl;
+          changes.compareAndSet(false, !stays);
+        });
+    return changes.get() || !missing.isEmpty();
+  }
+
+  private static Set<Long> alive(Order order) {
+    return order.leases().alive().stream()
+        .map(KnownLeases.Lease::id)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static long restoredTtl(Order order, long id, long ttl, boolean hasKeys) {
+    return order.leases().restoredTtl(id, ttl, hasKeys, order.age().toSeconds());
+  }
+
+  private static void log(Order order, long revoked) {
+    if (revoked > 0) {
+      LOGGER
+          .atInfo()
+          .addKeyValue("database", order.database())
+          .addKeyValue("age", order.age())
+          .addKeyValue("revoked", revoked)
+          .log("leases have expired since the backup; they and their keys are not restored");
+    }
   }
 
   /** Returns false if the writer does not know the database. */
@@ -101,7 +124,7 @@ final class LeaseExpiry {
         return false;
       }
       try (DirectWriter writer = known.get()) {
-        writer.expire(order.age());
+        log(order, writer.expire(order.age(), order.leases()));
         writer.finish(temporary.product(), old, share -> {});
       }
       restoreFrom(temporary.product(), order);
@@ -127,15 +150,21 @@ final class LeaseExpiry {
             order.name(),
             order.founders(),
             order.token(),
-            order.bumpRevision()));
+            order.bumpRevision(),
+            Duration.ZERO,
+            order.revision(),
+            KnownLeases.NONE));
   }
 
+  /** The keys of this database cannot be read, so each of its leases counts as having some. */
   private void restoreByEtcd(Order order) throws E2dException {
-    SortedMap<Long, Long> expired = new TreeMap<>();
-    Map<Long, Long> remaining = new HashMap<>();
+    List<Long> ids = new ArrayList<>();
+    Set<Long> remaining = new HashSet<>();
     read(
-        order.database(), (id, ttl) -> (hasExpired(ttl, order) ? expired : remaining).put(id, ttl));
-    List<Long> ids = List.copyOf(expired.keySet());
+        order.database(),
+        (id, ttl) -> (restoredTtl(order, id, ttl, true) == 0 ? ids : remaining).add(id));
+    ids.sort(null);
+    log(order, ids.size());
     for (int attempt = 1; !restored(order, ids, remaining, pace(attempt)); attempt++) {
       if (attempt == ATTEMPTS) {
         throw new E2dException(
@@ -157,17 +186,19 @@ final class LeaseExpiry {
   }
 
   /** Returns false when another lease has expired meanwhile, so that the result cannot be used. */
-  private boolean restored(Order order, List<Long> expired, Map<Long, Long> remaining, Pace pace)
+  private boolean restored(Order order, List<Long> expired, Set<Long> remaining, Pace pace)
       throws E2dException {
     try (ScratchHandle scratch =
         scratches.run(order.database(), order.hashed(), workDir(order), pace)) {
-      if (!revoked(scratch.endpoint(), expired, pace)) {
+      List<KnownLeases.Lease> missing =
+          order.leases().alive().stream().filter(lease -> !remaining.contains(lease.id())).toList();
+      if (!changed(scratch.endpoint(), expired, missing, pace)) {
         return false;
       }
       Path database = scratch.finish();
-      Map<Long, Long> left = new HashMap<>();
-      read(database, left::put);
-      if (!left.equals(remaining)) {
+      Set<Long> left = new HashSet<>();
+      read(database, (id, ttl) -> left.add(id));
+      if (left.size() != remaining.size() + missing.size() || !left.containsAll(remaining)) {
         return false;
       }
       restoreFrom(database, order);
@@ -175,10 +206,15 @@ final class LeaseExpiry {
     }
   }
 
-  private static boolean revoked(String endpoint, List<Long> expired, Pace pace)
+  private static boolean changed(
+      String endpoint, List<Long> expired, List<KnownLeases.Lease> missing, Pace pace)
       throws E2dException {
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       new ChangesClient(channels).revoke(endpoint, expired, ScratchHandle.NO_DEADLINE);
+      LeaseCalls leases = new LeaseCalls(endpoint, channels, ScratchHandle.NO_DEADLINE);
+      for (KnownLeases.Lease lease : missing) {
+        leases.grant(lease.id(), lease.ttlSeconds());
+      }
       return true;
     } catch (E2dException e) {
       if (Thread.currentThread().isInterrupted()) {

@@ -15,6 +15,7 @@ import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.data.bbolt.BucketEraser;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.PeerNames;
+import sh.crit.e2d.etcd.internal.writer.RevisionRaiser;
 import sh.crit.e2d.files.DurableFile;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileTree;
@@ -75,7 +76,12 @@ final class MemberRestorer {
    */
   boolean bumps(Order order) throws E2dException, InterruptedException {
     Path directory = order.into().toAbsolutePath().normalize().getParent();
-    return order.bumpRevision() > 0 && RestoreTool.beside(etcd.locate()).bumps(directory);
+    return order.revision() > 0 || (order.bumpRevision() > 0 && toolBumps(directory));
+  }
+
+  /** Whether etcd's tool can raise the revision. It is asked in a directory that exists. */
+  boolean toolBumps(Path directory) throws E2dException, InterruptedException {
+    return RestoreTool.beside(etcd.locate()).bumps(directory);
   }
 
   private void make(Order order, Path into) throws E2dException, IOException, InterruptedException {
@@ -87,13 +93,8 @@ final class MemberRestorer {
     PeerNames.require(order.founders(), order.name());
     try (RestoreDirectory temporary = RestoreDirectory.beside(into)) {
       requireRoom(order, into);
-      boolean bump = order.bumpRevision() > 0 && tool.bumps(into.getParent());
-      if (order.bumpRevision() > 0 && !bump) {
-        LOGGER
-            .atWarn()
-            .addKeyValue("tool", tool.path())
-            .log("this tool cannot raise the revision: watchers may see revisions twice");
-      }
+      boolean bump =
+          order.revision() == 0 && order.bumpRevision() > 0 && tool.bumps(into.getParent());
       Path restored = temporary.product().resolve("member/snap/db");
       EarlySync sync = new EarlySync(restored, DurableFile::sync);
       try (sync) {
@@ -105,6 +106,7 @@ final class MemberRestorer {
       if (clearedAlarms(order, restored)) {
         makeRoom(order, tool, temporary.product());
       }
+      raiseRevision(order, restored);
       temporary.deliver();
     }
     LOGGER
@@ -149,6 +151,16 @@ final class MemberRestorer {
       throws IOException, E2dException {
     try {
       return BucketEraser.empty(restored, "alarm");
+    } catch (CorruptDataException e) {
+      throw damaged(order.database(), e);
+    }
+  }
+
+  private static void raiseRevision(Order order, Path restored) throws IOException, E2dException {
+    try {
+      if (order.revision() > 0) {
+        RevisionRaiser.raise(restored, order.revision(), order.bumpRevision());
+      }
     } catch (CorruptDataException e) {
       throw damaged(order.database(), e);
     }

@@ -30,7 +30,7 @@ final class BaseDatabase {
   static final String ALARM = "alarm";
 
   private static final String CLUSTER = "cluster";
-  private static final String SCHEDULED = "scheduledCompactRev";
+  static final String SCHEDULED = "scheduledCompactRev";
   private static final String FINISHED = "finishedCompactRev";
   private static final String STORAGE_VERSION = "storageVersion";
   private static final Set<String> BUCKETS =

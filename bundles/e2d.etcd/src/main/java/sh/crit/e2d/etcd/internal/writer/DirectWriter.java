@@ -27,6 +27,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /** The writer for databases of etcd 3.4 to 3.7. */
 public final class DirectWriter implements DatabaseWriter {
@@ -124,6 +125,11 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   @Override
+  public void regrant(long lease, long ttlSeconds) throws E2dException {
+    run(path, () -> leases.regrant(lease, ttlSeconds));
+  }
+
+  @Override
   public long apply(Revision next) throws E2dException {
     run(path, () -> add(next));
     return revision;
@@ -150,28 +156,30 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /**
-   * Revokes the leases whose time to live is at most this, in ascending order of their IDs. As in
-   * etcd, each one that has keys takes a revision, which deletes them in order.
+   * Revokes the leases that have run out, in ascending order of their IDs. As in etcd, each one
+   * that has keys takes a revision, which deletes them in order. See {@link
+   * KnownLeases#restoredTtl}.
    *
    * @return how many there were
    */
-  public long expire(Duration age) throws E2dException {
+  public long expire(Duration age, KnownLeases known) throws E2dException {
     long[] revoked = {0};
     run(
         path,
         () -> {
-          deleteKeysEndingWithin(age.toSeconds());
-          revoked[0] = leases.removeEndingWithin(age.toSeconds());
+          leases.age(keys, age.toSeconds(), known);
+          deleteKeysOfEndedLeases();
+          revoked[0] = leases.removeEnded();
         });
     return revoked[0];
   }
 
-  private void deleteKeysEndingWithin(long seconds) throws IOException, CorruptDataException {
+  private void deleteKeysOfEndedLeases() throws IOException, CorruptDataException {
     ExpiredKeys expired = new ExpiredKeys(files);
     EntrySink collector =
         (bytes, at, key, value) -> {
           KeyRecords.Head head = KeyRecords.parse(bytes, at, key, value).orElseThrow();
-          if (leases.endsWithin(head.lease(), seconds)) {
+          if (leases.hasEnded(head.lease())) {
             expired.add(head.lease(), head.key());
           }
         };

@@ -10,6 +10,7 @@ import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BucketWriter;
 import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.internal.data.wal.MessageFields;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /**
  * The leases of the backup, and those that were granted for its changes.
@@ -26,12 +27,15 @@ final class LeaseIndex {
 
   private static final int SECONDS = 0;
   private static final int STATE = 1;
+  private static final int HAS_KEYS = 2;
 
-  /** The states. A granted lease counts as unused until the keys are looked through. */
+  /** The states: as it is in the backup, and granted or changed since. */
   private static final int STORED = 1;
 
-  private static final int UNUSED = 2;
-  private static final int USED = 3;
+  private static final int GRANTED = 2;
+
+  /** The seconds of a lease that is not restored. */
+  private static final long ENDED = -1;
 
   /** The fields of etcd's message Lease. */
   private static final int ID_FIELD = 1;
@@ -44,7 +48,7 @@ final class LeaseIndex {
 
   LeaseIndex(WorkFiles files) throws IOException {
     this.files = files;
-    table = new DiskTable(files, STATE + 1);
+    table = new DiskTable(files, HAS_KEYS + 1);
   }
 
   /** Takes a lease of the backup as an {@link EntrySink} gets it; false if it is not understood. */
@@ -66,8 +70,16 @@ final class LeaseIndex {
 
   void grant(long id, long seconds) throws IOException {
     if (!allows(id)) {
-      add(id, seconds, UNUSED);
+      add(id, seconds, GRANTED);
       granted++;
+    }
+  }
+
+  /** Like {@link #grant}, but an existing lease gets these seconds. */
+  void regrant(long id, long seconds) throws IOException {
+    grant(id, seconds);
+    if (is(id, row -> table.get(row, SECONDS) != seconds)) {
+      add(id, seconds, GRANTED);
     }
   }
 
@@ -82,15 +94,47 @@ final class LeaseIndex {
     return id == 0 || is(id, row -> true);
   }
 
-  boolean endsWithin(long id, long seconds) {
-    return is(id, row -> table.get(row, SECONDS) <= seconds);
+  /** Decides which leases end, and grants those that are known to be alive. */
+  void age(KeyIndex keys, long seconds, KnownLeases known) throws IOException {
+    findUsed(keys);
+    table.forEach(
+        row -> {
+          long ttl = table.get(row, SECONDS);
+          long restored = known.restoredTtl(table.name(row), ttl, hasKeys(row), seconds);
+          if (restored == 0 || restored != ttl) {
+            table.set(row, SECONDS, restored == 0 ? ENDED : restored);
+            table.set(row, STATE, GRANTED);
+          }
+        });
+    for (KnownLeases.Lease lease : known.alive()) {
+      if (!allows(lease.id())) {
+        add(lease.id(), lease.ttlSeconds(), GRANTED);
+      }
+    }
+  }
+
+  boolean hasEnded(long id) {
+    return is(id, row -> table.get(row, SECONDS) == ENDED);
   }
 
   /** Returns how many it has removed. */
-  long removeEndingWithin(long seconds) {
+  long removeEnded() {
     long before = table.size();
-    table.removeIf(row -> table.get(row, SECONDS) <= seconds);
+    table.removeIf(row -> table.get(row, SECONDS) == ENDED);
     return before - table.size();
+  }
+
+  private void findUsed(KeyIndex keys) {
+    keys.forEachLease(
+        id -> {
+          if (id != 0 && allows(id)) {
+            table.set(table.find(id, 0), HAS_KEYS, 1);
+          }
+        });
+  }
+
+  private boolean hasKeys(long row) {
+    return table.get(row, HAS_KEYS) != 0;
   }
 
   private boolean is(long id, LongPredicate test) {
@@ -101,14 +145,8 @@ final class LeaseIndex {
   /** Removes the granted leases without keys, if there are too many. */
   void thinOut(KeyIndex keys) {
     if (granted > MOST_GRANTED) {
-      LongPredicate unused = row -> table.get(row, STATE) == UNUSED;
-      keys.forEachLease(
-          id -> {
-            if (is(id, unused)) {
-              table.set(table.find(id, 0), STATE, USED);
-            }
-          });
-      table.removeIf(unused);
+      findUsed(keys);
+      table.removeIf(row -> table.get(row, STATE) == GRANTED && !hasKeys(row));
     }
   }
 

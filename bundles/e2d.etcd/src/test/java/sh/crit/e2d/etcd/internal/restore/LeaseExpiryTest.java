@@ -24,6 +24,9 @@ import sh.crit.e2d.etcd.internal.testing.EtcdTools;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.etcd.KnownLeases.Fate;
+import sh.crit.e2d.spi.etcd.KnownLeases.Lease;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /**
@@ -42,6 +45,7 @@ class LeaseExpiryTest {
   private static Path snapshot;
 
   @TempDir Path dir;
+  private KnownLeases known = KnownLeases.NONE;
   private final List<RealEtcd> started = new ArrayList<>();
 
   @BeforeAll
@@ -52,7 +56,7 @@ class LeaseExpiryTest {
       // The lease of one hour has the lowest ID, so that the IDs are not in the order of the times.
       living.grant(0x10, 3600);
       for (int lease = 0x11; lease < 0x20; lease++) {
-        living.grant(lease, 10);
+        living.grant(lease, lease == 0x15 ? 200 : 10);
       }
       fill(source.clientUrl);
       snapshot = EtcdTools.snapshot(source.clientUrl, shared.resolve("snapshot.db"));
@@ -100,7 +104,8 @@ class LeaseExpiryTest {
       try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
         boolean first = member.name.equals(names[0]);
         restorer.restore(
-            new Order(snapshot, first, prepared, member.name, founders, "fresh", 1000, age));
+            new Order(
+                snapshot, first, prepared, member.name, founders, "fresh", 1000, age, 9000, known));
         assertTrue(first || Files.notExists(dataDir.resolve("e2d/scratch")), "no etcd is needed");
         assertEquals(List.of("prepared"), RestoreBench.names(prepared.getParent()));
         restorer.adopt(prepared);
@@ -132,6 +137,26 @@ class LeaseExpiryTest {
     assertEquals(1, contents.size(), contents.toString());
     assertEquals(
         before, Files.getLastModifiedTime(shared), "the backup may be on a read-only disk");
+  }
+
+  /** The first founder uses a scratch etcd, and the others the writer. */
+  @Test
+  void whatIsKnownOfSingleLeasesOverrulesTheAge() throws Exception {
+    known =
+        new KnownLeases(
+            List.of(
+                new Lease(0x10, 3600, Fate.EXPIRED),
+                new Lease(0x15, 200, Fate.ALIVE),
+                new Lease(0x99, 500, Fate.ALIVE),
+                new Lease(0x9a, 500, Fate.YOUNG)),
+            true);
+
+    for (RealEtcd member : restored(AGE, "a", "b", "c")) {
+      assertEquals(List.of("/apart", "/kept/let-go", "/short/first/15"), keys(member));
+      assertEquals(
+          List.of("0000000000000015", "0000000000000099", "found 2 leases"),
+          EtcdTools.etcdctl(member.clientUrl, "lease", "list").lines().sorted().toList());
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.etcd.internal.testing.EtcdTools;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Restores real snapshots with the real tool, and starts real etcds on them. */
@@ -112,6 +114,59 @@ class RestoreTest {
     assertTrue(ended.getMessage().contains("has been compacted"), ended.getMessage());
     String value = EtcdTools.etcdctl(member.clientUrl, "get", "/key/last", "--print-value-only");
     assertEquals("last\n", value);
+  }
+
+  private RealEtcd restoredAlone(String name, long bump, long revision) throws Exception {
+    RealEtcd member = new RealEtcd(name, dir, "http");
+    started.add(member);
+    List<Ballot.Founder> founders = List.of(new Ballot.Founder(name, member.peerUrl));
+    try (EtcdRestorer restorer = RestoreBench.restorer(dir.resolve("node"))) {
+      restorer.restore(
+          new Order(
+              snapshot,
+              true,
+              member.dataDir,
+              name,
+              founders,
+              "fresh",
+              bump,
+              Duration.ZERO,
+              revision,
+              KnownLeases.NONE));
+    }
+    // This runs bbolt's own check of all pages.
+    String tool = EtcdTools.hasEtcdutl() ? "etcdutl" : "etcdctl";
+    member.tool(tool, "snapshot", "status", member.dataDir.resolve("member/snap/db").toString());
+    return member.foundAlone().awaitServing();
+  }
+
+  @Test
+  void anAgreedRevisionIsSetWithAnyToolAndCancelsOldWatches() throws Exception {
+    long before = EtcdTools.content(source.clientUrl).revision();
+
+    RealEtcd member = restoredAlone("a", BUMP, 7 * BUMP);
+
+    assertEquals(7 * BUMP, member.status().revision());
+    AssertionError ended =
+        assertThrows(
+            AssertionError.class, () -> member.etcdctl("watch", "/key/last", "--rev=" + before));
+    assertTrue(ended.getMessage().contains("has been compacted"), ended.getMessage());
+    assertEquals(source.etcdctl("get", "", "--prefix"), member.etcdctl("get", "", "--prefix"));
+    member.putMany("/more/", 200);
+    member.stop();
+    assertEquals(7 * BUMP + 200, member.foundAlone().awaitServing().status().revision());
+  }
+
+  @Test
+  void aDatabaseBeyondTheAgreedRevisionIsRaisedAsByTheTool() throws Exception {
+    assumeTrue(EtcdTools.hasEtcdutl(), "the tool of this etcd cannot raise a revision");
+    RealEtcd byTool = restoredAlone("a", BUMP, 0);
+    RealEtcd byE2d = restoredAlone("b", BUMP, 5);
+    for (RealEtcd member : List.of(byTool, byE2d)) {
+      member.putMany("/more/", 1);
+    }
+
+    assertEquals(EtcdTools.content(byTool.clientUrl), EtcdTools.content(byE2d.clientUrl));
   }
 
   @Test

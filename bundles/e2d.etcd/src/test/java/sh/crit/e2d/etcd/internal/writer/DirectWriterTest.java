@@ -40,6 +40,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 
 /** The writer's limits and refusals, on databases that the test makes. */
@@ -250,8 +251,8 @@ class DirectWriterTest {
       writer.grant(1, 5);
       writer.grant(1, 500);
       writer.apply(revision(2, put("a", 1, 1, 2, 1), put("b", 1, 1, 2, 1), put("c", 1, -1, 2, 1)));
-      assertEquals(0, writer.expire(Duration.ofMillis(4999)));
-      assertEquals(2, writer.expire(Duration.ofSeconds(5)));
+      assertEquals(0, writer.expire(Duration.ofMillis(4999), KnownLeases.NONE));
+      assertEquals(2, writer.expire(Duration.ofSeconds(5), KnownLeases.NONE));
       assertEquals(4, writer.revision());
       writer.finish(result, OldRevisions.DROP, share -> {});
     }

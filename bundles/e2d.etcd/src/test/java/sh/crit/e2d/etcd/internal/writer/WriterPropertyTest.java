@@ -39,6 +39,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Feed;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
@@ -210,7 +211,8 @@ class WriterPropertyTest {
     }
     Path result = newFile();
     try (DirectWriter writer = Databases.writer(database, Long.MAX_VALUE).orElseThrow()) {
-      assertEquals(revoked, writer.expire(Duration.ofSeconds(RandomClient.SHORT_SECONDS)));
+      assertEquals(
+          revoked, writer.expire(Duration.ofSeconds(RandomClient.SHORT_SECONDS), KnownLeases.NONE));
       writer.finish(result, OldRevisions.KEEP_IF_ROOM, share -> {});
     }
     Path expected = snapshot(etcd);

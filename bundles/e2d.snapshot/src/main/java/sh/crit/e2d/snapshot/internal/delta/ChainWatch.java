@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
@@ -22,8 +21,6 @@ import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 
 /**
@@ -41,7 +38,6 @@ final class ChainWatch implements AutoCloseable {
   /** How soon a request to store the changes is noticed. */
   private static final Duration GLANCE = Duration.ofMillis(50);
 
-  private static final long UNKNOWN_TTL = 0;
   private static final String NO_SHA256 = "0".repeat(64);
 
   private final Recorder.Sources sources;
@@ -49,6 +45,7 @@ final class ChainWatch implements AutoCloseable {
   private final ChainRecording.RecentTimes times;
   private final Set<String> earlierBackups;
   private final EtcdChanges.Feed feed;
+  private final LeaseTtls leases;
   private ChainRecording chain;
   private boolean provisional;
   private Optional<ChainSwitch> next = Optional.empty();
@@ -70,6 +67,7 @@ final class ChainWatch implements AutoCloseable {
     this.times = times;
     this.earlierBackups = listing.entries().stream().map(Entry::id).collect(Collectors.toSet());
     this.chain = chain;
+    this.leases = new LeaseTtls(sources);
     this.feed = sources.changes().watch(sources.member().endpoint(), chain.from(), DEADLINE);
   }
 
@@ -127,24 +125,12 @@ final class ChainWatch implements AutoCloseable {
         && (provisional || !chain.isPending(wanted.getAsLong()))) {
       boolean glances = !provisional && !chain.idle() && GLANCE.compareTo(left) < 0;
       Optional<Revision> revision = feed.next(glances ? GLANCE : left);
-      if (revision.isPresent()) {
-        take(revision.get());
+      if (revision.isPresent() && chain.take(revision.get(), times)) {
+        leases.take(revision.get(), chain);
       }
       left = Duration.between(clock.instant(), end);
     }
-  }
-
-  private void take(Revision revision) throws E2dException {
-    if (!chain.take(revision, times)) {
-      return;
-    }
-    for (Change change : revision.changes()) {
-      if (change instanceof Put put && put.lease() != 0 && !chain.knows(put.lease())) {
-        String endpoint = sources.member().endpoint();
-        OptionalLong ttl = sources.changes().grantedTtl(endpoint, put.lease(), DEADLINE);
-        chain.lease(put.lease(), ttl.orElse(UNKNOWN_TTL));
-      }
-    }
+    leases.confirm(chain);
   }
 
   /** Whether there are changes that have to be stored now. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.RestoreTerms;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
@@ -26,12 +27,12 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
    * Changes to apply.
    *
    * @param directory for chunks that wait for their turn, and for large revisions
-   * @param keepsEverything see {@link EtcdChanges.Replay#keepEverything}
+   * @param rules those of the version of e2d whose result is wanted
    * @param progress receives the last revision that works: before the first change, and after each
    *     revision
    */
   public record Job(
-      Store store, Point point, Path directory, boolean keepsEverything, LongConsumer progress) {}
+      Store store, Point point, Path directory, RestoreTerms.Replay rules, LongConsumer progress) {}
 
   /** Returns the unpacked size of the chunks that a state needs. */
   public static long bytes(Point point) {
@@ -54,10 +55,10 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
    *     result
    */
   public long replay(Job job, EtcdChanges.Replay target, long begin) throws E2dException {
-    if (job.keepsEverything()) {
+    if (job.rules() == RestoreTerms.Replay.EVERYTHING) {
       target.keepEverything();
     }
-    Run run = new Run(target, begin, job.point(), job.progress());
+    Run run = new Run(target, begin, job);
     job.progress().accept(begin);
     List<Chunk> needed = needed(job.point(), begin);
     try (ChunkCopies.Kept kept = copies.take();
@@ -108,18 +109,20 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
     private final Point point;
     private final Map<Long, Long> ttls = new HashMap<>();
     private final LongConsumer progress;
+    private final boolean regrants;
     private long reached;
 
-    Run(EtcdChanges.Replay replay, long begin, Point point, LongConsumer progress) {
-      this.progress = progress;
+    Run(EtcdChanges.Replay replay, long begin, Job job) {
+      this.progress = job.progress();
+      this.regrants = job.rules() == RestoreTerms.Replay.LATEST_TTL;
       this.replay = replay;
       this.reached = begin;
-      this.point = point;
+      this.point = job.point();
     }
 
     @Override
     public void lease(long id, long ttlSeconds) {
-      ttls.put(id, ttlSeconds > 0 ? ttlSeconds : UNKNOWN_TTL_SECONDS);
+      ttls.put(id, ttlSeconds);
     }
 
     /**
@@ -135,13 +138,21 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
 
       for (Change change : revision.changes()) {
         if (change instanceof Put put && put.lease() != 0) {
-          replay.grant(put.lease(), ttls.getOrDefault(put.lease(), UNKNOWN_TTL_SECONDS));
+          grant(put.lease(), ttls.getOrDefault(put.lease(), 0L));
         }
       }
       require(point, revision.number(), applied(revision));
 
       reached = revision.number();
       progress.accept(reached);
+    }
+
+    private void grant(long lease, long ttlSeconds) throws E2dException {
+      if (ttlSeconds > 0 && regrants) {
+        replay.regrant(lease, ttlSeconds);
+      } else {
+        replay.grant(lease, ttlSeconds > 0 ? ttlSeconds : UNKNOWN_TTL_SECONDS);
+      }
     }
 
     private long applied(Revision revision) throws E2dException {

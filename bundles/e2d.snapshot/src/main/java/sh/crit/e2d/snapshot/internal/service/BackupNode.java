@@ -24,6 +24,8 @@ import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.delta.Replayer;
 import sh.crit.e2d.snapshot.internal.delta.Spans;
+import sh.crit.e2d.snapshot.internal.lease.LeaseRecorder;
+import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
@@ -76,6 +78,7 @@ public final class BackupNode {
   private final Optional<MergeRounds> merging;
   private final List<Schedule> schedules = new CopyOnWriteArrayList<>();
   private final LeaderBackups leader;
+  private final LeaseRounds leases;
 
   /**
    * The services that it uses.
@@ -123,6 +126,7 @@ public final class BackupNode {
     recorder = recorder(new Recorder.Sources(turns::open, chains, chunks, parts.changes(), member));
     recording = recorder.map(r -> recordingLoop(r, turns));
     check = recorder.map(r -> recordingCheck(known, chunks));
+    leases = leaseRounds(known, chunks, parts);
     merging = merging(known, new ChunkMerger(chains, chunks, timing));
     service =
         new SnapshotService(known, tools(known, fetcher, chains, points, pruner, cores), timing);
@@ -166,6 +170,15 @@ public final class BackupNode {
         .map(r -> new MergeRounds(known, merger, member, r.reach()::stored, leads, traffic));
   }
 
+  private LeaseRounds leaseRounds(KnownStore known, ChunkStore chunks, Parts parts) {
+    LeaseStore records = new LeaseStore(chunks);
+    return new LeaseRounds(
+        new LeaseRecorder(known::open, records, parts.changes(), member, timing),
+        leads,
+        status,
+        timing);
+  }
+
   private BackupRepair repair() {
     Optional<Schedule.Work> backUp =
         settings.interval().isZero() ? Optional.empty() : Optional.of(leader::now);
@@ -198,7 +211,11 @@ public final class BackupNode {
     BackupMaker maker =
         new BackupMaker(
             settings, member, majority, points, parts.cipher(), cores, timing, random::nextInt);
-    recorder.ifPresent(present -> maker.onBegin(present::flush));
+    maker.onBegin(
+        revision -> {
+          recorder.ifPresent(present -> present.flush(revision));
+          leases.noteBackup();
+        });
     return maker;
   }
 
@@ -280,6 +297,7 @@ public final class BackupNode {
     tester.clean();
     service.watch();
     repair.start();
+    leases.start();
     glanceSoon();
     if (!settings.interval().isZero()) {
       leader.start(this::schedule, leads, status);
@@ -355,6 +373,7 @@ public final class BackupNode {
   /** Must be called after all threads have ended. */
   public void close() {
     schedules.forEach(Schedule::close);
+    leases.close();
     check.ifPresent(RecordingCheck::close);
     recording.ifPresent(RecordingLoop::close);
     traffic.own().save();

@@ -22,12 +22,15 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
 import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
 import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
+import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
@@ -319,6 +322,37 @@ public final class BackupOffers implements Backups {
   @Override
   public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
     return fetchFor(Fetcher.Purpose.MIXED_CLUSTER, id, to, progress);
+  }
+
+  @Override
+  public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException {
+    return fetchFor(Fetcher.Purpose.FIRST_TTL_CLUSTER, id, to, progress);
+  }
+
+  @Override
+  public Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
+    PointId wanted = PointId.parse(id);
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.listing();
+      Entry base = catalog.find(listing, wanted.id());
+      Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
+      LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
+      return Optional.of(LeaseFates.basis(records, catalog.store(), point, now, rewinds));
+    }
+  }
+
+  @Override
+  public long highestRevision() throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return RevisionMark.highest(catalog);
+    }
+  }
+
+  @Override
+  public void noteRevision(long revision) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      RevisionMark.raise(catalog, revision);
+    }
   }
 
   private Fetched fetchFor(Fetcher.Purpose purpose, String id, Path to, RestoreMeter progress)

@@ -69,6 +69,7 @@ final class BackupStatus {
     MERGING("small chunks of changes pile up: "),
     DRILL("the last restore test failed: "),
     CHANGES("changes between backups are not stored: "),
+    LEASES("renewals of leases are not stored, so a restore may end living ones: "),
     PUBLISHING(""),
     READING("this node cannot read the backups: ");
 
@@ -226,6 +227,10 @@ final class BackupStatus {
   private boolean isToldElsewhere(Topic topic) {
     return switch (topic) {
       case READING -> !problem(Topic.BACKUP).isEmpty();
+      case LEASES ->
+          !problem(Topic.BACKUP).isEmpty()
+              || !problem(Topic.CHANGES).isEmpty()
+              || !problem(Topic.READING).isEmpty();
       case DRILL -> incidents.keySet().stream().anyMatch(what -> what.endsWith(problem(topic)));
       default -> false;
     };

@@ -22,6 +22,7 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -68,7 +69,9 @@ record Copier(
         }
       }
       Entry entry = placed(listing, before, described(from, wanted, progress));
-      return Views.of(there.store(), copy(from, wanted.object(), entry, there, progress));
+      Entry copied = copy(from, wanted.object(), entry, there, progress);
+      LeaseStore.copy(from.store(), there.store(), wanted.origin().clusterId());
+      return Views.of(there.store(), copied);
     }
   }
 

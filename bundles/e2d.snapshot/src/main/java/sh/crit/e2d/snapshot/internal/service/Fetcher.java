@@ -21,6 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.Permissions;
@@ -67,6 +68,10 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
      * The same, overruled by {@link DatabaseWriter#keepEverything} for founders of an earlier e2d.
      */
     MIXED_CLUSTER(2, OldRevisions.DROP),
+    /**
+     * The same as the first, for founders of an e2d that keeps the first time to live of a lease.
+     */
+    FIRST_TTL_CLUSTER(2, OldRevisions.DROP),
     /** A data directory for a single etcd, in which people may look at earlier revisions. */
     DIRECTORY(1, OldRevisions.KEEP_IF_ROOM),
     /** A restore test checks every byte in the store, and spares the disk of the serving etcd. */
@@ -80,6 +85,14 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
     Purpose(int spare, OldRevisions old) {
       this.spare = spare;
       this.old = old;
+    }
+
+    private Replay rules() {
+      return switch (this) {
+        case MIXED_CLUSTER -> Replay.EVERYTHING;
+        case FIRST_TTL_CLUSTER -> Replay.FIRST_TTL;
+        case CLUSTER, DIRECTORY, TEST -> Replay.LATEST_TTL;
+      };
     }
   }
 
@@ -106,7 +119,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
           store,
           point,
           to.toAbsolutePath().getParent(),
-          purpose == Purpose.MIXED_CLUSTER,
+          purpose.rules(),
           revision -> {
             reached.set(revision);
             share.accept(Math.min(1, (revision - begin) / all));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.client.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
@@ -67,7 +68,7 @@ class ReplayerTest {
               E2dException.class,
               () ->
                   inEtcd.replay(
-                      new Replayer.Job(store, point, dir, false, progress),
+                      new Replayer.Job(store, point, dir, Replay.LATEST_TTL, progress),
                       scratch.endpoint(),
                       () -> true))
           .code();

@@ -23,9 +23,8 @@ public final class BoltBucket {
     this.root = root;
   }
 
-  /** Returns the offset of its root page in the file. */
-  long position() {
-    return root.position();
+  BoltPage rootPage() {
+    return root;
   }
 
   /** Returns the value of a key; empty when there is none. */

@@ -127,6 +127,10 @@ public final class BoltFile implements AutoCloseable {
     return meta.pages();
   }
 
+  long transaction() {
+    return meta.transaction();
+  }
+
   /** Returns the page with this number after a check of its header. */
   BoltPage page(long number) throws IOException, CorruptDataException {
     if (number < 2 || number >= meta.pages()) {

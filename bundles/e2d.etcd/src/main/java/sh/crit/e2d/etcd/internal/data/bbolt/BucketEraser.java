@@ -29,7 +29,7 @@ public final class BucketEraser {
       if (found.isEmpty() || found.get().lastKey().isEmpty()) {
         return false;
       }
-      header = found.get().position();
+      header = found.get().rootPage().position();
     }
     try (FileChannel channel = FileChannel.open(database, StandardOpenOption.WRITE)) {
       ByteBuffer leafWithoutElements = ByteBuffer.allocate(2 * Short.BYTES);

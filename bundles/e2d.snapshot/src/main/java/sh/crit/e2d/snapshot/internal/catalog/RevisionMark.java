@@ -1,0 +1,67 @@
+package sh.crit.e2d.snapshot.internal.catalog;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.storage.Condition;
+
+/**
+ * The highest revision that a restore has begun with or has replaced. A restored cluster can be
+ * lost before its first backup, and backups can be deleted.
+ */
+public final class RevisionMark {
+  private static final Pattern CONTENT = Pattern.compile("\\{\"revision\":(\\d{1,17})}\\s*");
+
+  /** A stray name must not use up all revisions. */
+  private static final long IMPLAUSIBLE = 100_000_000_000_000_000L;
+
+  private RevisionMark() {}
+
+  private static String name(Catalog catalog) {
+    return catalog.names().folder() + "revision.json";
+  }
+
+  /**
+   * Returns the highest revision that the mark or the name of any backup or chunk tells, of any
+   * timeline. Damaged objects count too, because clients have seen their revisions.
+   */
+  public static long highest(Catalog catalog) throws E2dException {
+    BackupObjectNames names = catalog.names();
+    Stream<Long> backups =
+        catalog.store().list(names.folder()).stream()
+            .flatMap(o -> names.idOfSidecar(o.name()).or(() -> names.idOfObject(o.name())).stream())
+            .map(BackupObjectNames::revision);
+    Stream<Long> chunks =
+        catalog.store().list(names.changes()).stream()
+            .flatMap(object -> names.place(object.name()).stream())
+            .map(BackupObjectNames.Place::from);
+    return Stream.concat(backups, chunks)
+        .filter(r -> r < IMPLAUSIBLE)
+        .reduce(read(catalog), Math::max);
+  }
+
+  /** Returns 0 if there is none, or if it is damaged. */
+  private static long read(Catalog catalog) throws E2dException {
+    try {
+      return Optional.of(CONTENT.matcher(SmallObjects.read(catalog.store(), name(catalog))))
+          .filter(Matcher::matches)
+          .map(found -> Long.parseLong(found.group(1)))
+          .orElse(0L);
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.STORAGE_UNUSABLE);
+      return 0;
+    }
+  }
+
+  /** Stores a revision, unless a higher one is there. */
+  public static void raise(Catalog catalog, long revision) throws E2dException {
+    if (read(catalog) < revision) {
+      SmallObjects.write(
+          catalog.store(), name(catalog), "{\"revision\":" + revision + "}\n", Condition.NONE);
+    }
+  }
+}

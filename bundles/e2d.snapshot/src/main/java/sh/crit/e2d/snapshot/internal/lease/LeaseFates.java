@@ -1,0 +1,99 @@
+package sh.crit.e2d.snapshot.internal.lease;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
+import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.etcd.KnownLeases.Fate;
+import sh.crit.e2d.spi.snapshot.Backups.Basis;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Tells from a cluster's record which of its leases a restored state still has. Times are
+ * milliseconds since 1970.
+ *
+ * @param revision of the state
+ * @param asOf the time of the state's last write, or of its backup
+ * @param now the time of the restore
+ * @param rewinds whether later states are given up on purpose
+ */
+public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
+  /** See {@link sh.crit.e2d.spi.snapshot.Backups#basis}. */
+  public static Basis basis(
+      LeaseStore records, Store store, Point state, Instant now, boolean rewinds)
+      throws E2dException {
+    Entry backup = state.chain().base();
+    Optional<Instant> asOf = state.chain().time(state.revision());
+    Optional<LeaseRecord> record =
+        backup.asOf().isEmpty()
+            ? Optional.empty()
+            : records.read(store, backup.origin().clusterId());
+    if (record.isEmpty()) {
+      return new Basis(state.revision(), asOf, KnownLeases.NONE, 0);
+    }
+    return new LeaseFates(
+            state.revision(), asOf.orElseThrow().toEpochMilli(), now.toEpochMilli(), rewinds)
+        .of(record.get(), backup.asOf().get().toEpochMilli());
+  }
+
+  Basis of(LeaseRecord record, long backupMillis) {
+    Moment last = record.last();
+    long slack = revision < last.revision() ? 0 : LeaseTracker.excessMillis(record.period());
+    long latest = latestRenewal(record);
+    List<KnownLeases.Lease> known =
+        record.leases().stream()
+            .filter(lease -> tellsOfTheState(record, lease))
+            .map(
+                lease -> new KnownLeases.Lease(lease.id(), lease.ttlSeconds(), fate(lease, latest)))
+            .toList();
+    return new Basis(
+        revision,
+        Optional.of(Instant.ofEpochMilli(asOf + slack)),
+        new KnownLeases(known, last.millis() >= backupMillis),
+        last.millis());
+  }
+
+  /**
+   * A lease that had ended before the state is another one with the same ID. One that had run out
+   * by then was renewed unseen, and so may any other have been if the recording had stopped.
+   */
+  private boolean tellsOfTheState(LeaseRecord record, Lease lease) {
+    long current =
+        record.last().millis()
+            + LeaseRecorder.CONFIRMED.toMillis()
+            + 3 * record.period().toMillis();
+    boolean outdated = revision > record.last().revision() && asOf > current;
+    return (!lease.hasEnded() || revision < lease.until())
+        && lease.deadline() >= (outdated ? now : asOf - LeaseTracker.TOLERANCE_MILLIS);
+  }
+
+  /**
+   * Renewals after the state do not count if the cluster goes back on purpose. A client that has
+   * released a lock since then would get it back, and keep it for as long as its lease lives.
+   */
+  private long latestRenewal(LeaseRecord record) {
+    if (!rewinds || revision >= record.last().revision()) {
+      return now;
+    }
+    return record.moments().stream()
+        .filter(moment -> moment.revision() <= revision)
+        .mapToLong(moment -> moment.millis() + record.period().toMillis())
+        .reduce(asOf, Math::max);
+  }
+
+  /** A lease that is younger than the state is not granted, so that its client notices the loss. */
+  private Fate fate(Lease lease, long latestRenewal) {
+    if (Math.min(lease.deadline(), latestRenewal + lease.ttlMillis()) <= now) {
+      return Fate.EXPIRED;
+    }
+    if (lease.hasEnded()) {
+      return Fate.REVOKED;
+    }
+    return lease.since() > revision ? Fate.YOUNG : Fate.ALIVE;
+  }
+}

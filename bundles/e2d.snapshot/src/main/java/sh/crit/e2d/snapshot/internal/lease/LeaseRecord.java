@@ -1,0 +1,107 @@
+package sh.crit.e2d.snapshot.internal.lease;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The leases of a cluster at one time. Neither backups nor changes tell when a lease was renewed or
+ * revoked. All times are milliseconds since 1970.
+ *
+ * @param moments the last times at which the cluster was seen at its latest revisions, oldest
+ *     first; the last one is that of this record
+ * @param period until the next look at the leases
+ * @param leases those that are alive, and those that have ended but may be in a state to restore
+ */
+record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<Lease> leases) {
+  /** Keeps a record, and the asking for it, small beside the heap. */
+  static final int MOST_LEASES = 100_000;
+
+  static final int MOST_MOMENTS = 60;
+
+  private static final byte[] MAGIC = "E2LEASE\n".getBytes(StandardCharsets.US_ASCII);
+  private static final int VERSION = 1;
+
+  record Moment(long revision, long millis) {}
+
+  /**
+   * One lease.
+   *
+   * @param deadline by when it runs out, unless it is renewed after the next look
+   * @param since a revision at which it was first seen
+   * @param until a revision at which it had ended; 0 while it is alive
+   */
+  record Lease(long id, long ttlSeconds, long deadline, long since, long until) {
+    long ttlMillis() {
+      return ttlSeconds * 1000;
+    }
+
+    boolean hasEnded() {
+      return until != 0;
+    }
+  }
+
+  LeaseRecord {
+    moments = List.copyOf(moments);
+    leases = List.copyOf(leases);
+  }
+
+  Moment last() {
+    return moments.get(moments.size() - 1);
+  }
+
+  void writeTo(DataOutputStream out) throws IOException {
+    out.write(MAGIC);
+    out.writeInt(VERSION);
+    out.writeLong(clusterId);
+    out.writeLong(period.toMillis());
+    out.writeInt(moments.size());
+    for (Moment moment : moments) {
+      out.writeLong(moment.revision());
+      out.writeLong(moment.millis());
+    }
+    out.writeInt(leases.size());
+    for (Lease lease : leases) {
+      out.writeLong(lease.id());
+      out.writeLong(lease.ttlSeconds());
+      out.writeLong(lease.deadline());
+      out.writeLong(lease.since());
+      out.writeLong(lease.until());
+    }
+  }
+
+  /** Reads a record to its end. */
+  static LeaseRecord readFrom(DataInputStream in) throws IOException {
+    if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC) || in.readInt() != VERSION) {
+      throw new IOException("it is not a record of leases of a known version");
+    }
+    long clusterId = in.readLong();
+    Duration period = Duration.ofMillis(in.readLong());
+    List<Moment> moments = new ArrayList<>();
+    for (int left = count(in, MOST_MOMENTS); left > 0; left--) {
+      moments.add(new Moment(in.readLong(), in.readLong()));
+    }
+    List<Lease> leases = new ArrayList<>();
+    for (int left = count(in, MOST_LEASES); left > 0; left--) {
+      leases.add(
+          new Lease(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong()));
+    }
+    if (moments.isEmpty() || in.read() >= 0) {
+      throw new IOException("it has the wrong length");
+    }
+    return new LeaseRecord(clusterId, moments, period, leases);
+  }
+
+  private static int count(DataInputStream in, int most) throws IOException {
+    int count = in.readInt();
+    if (count < 0 || count > most) {
+      throw new IOException("it has a wrong count");
+    }
+    return count;
+  }
+}

@@ -1,0 +1,119 @@
+package sh.crit.e2d.snapshot.internal.lease;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
+import sh.crit.e2d.spi.crypto.FinishingOutputStream;
+import sh.crit.e2d.spi.crypto.SealFormat;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.Upload;
+
+/**
+ * Keeps the latest {@link LeaseRecord} of each cluster beside its backups, encrypted if they are.
+ * Safe for several threads.
+ */
+public record LeaseStore(ChunkStore chunks) {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseStore.class);
+  private static final String OPERATION = "snapshot.leases";
+
+  /** Twice the largest record. */
+  private static final int MOST_BYTES = 8 << 20;
+
+  private static String name(Store store, long clusterId) {
+    return store.newest() + ".leases/" + HexId.format(clusterId);
+  }
+
+  void write(Store store, LeaseRecord record) throws E2dException {
+    String url = store.url(name(store, record.clusterId()));
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    ByteArrayOutputStream stored = new ByteArrayOutputStream();
+    try (FinishingOutputStream sealed = chunks.seal(url, false, stored)) {
+      try (DataOutputStream out =
+          new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(packed)))) {
+        record.writeTo(out);
+      }
+      packed.writeTo(sealed);
+      sealed.finish();
+    } catch (IOException e) {
+      throw Failures.of(OPERATION, url, e);
+    }
+    upload(store, record.clusterId(), stored.toByteArray());
+  }
+
+  /** Copies the record of a cluster to another store as it is, if there is one. */
+  public static void copy(Store from, Store to, long clusterId) throws E2dException {
+    Optional<byte[]> stored = download(from, clusterId);
+    if (stored.isPresent()) {
+      upload(to, clusterId, stored.get());
+    }
+  }
+
+  private static void upload(Store store, long clusterId, byte[] bytes) throws E2dException {
+    String name = name(store, clusterId);
+    try (Upload upload = store.write(name)) {
+      upload.stream().write(bytes);
+      upload.complete(Condition.NONE);
+    } catch (IOException e) {
+      throw Failures.ofStore(OPERATION, store.url(name), "cannot be written", e);
+    }
+  }
+
+  /** Returns empty also if it may not be read, because backups are of use without it. */
+  private static Optional<byte[]> download(Store store, long clusterId) throws E2dException {
+    String name = name(store, clusterId);
+    try (InputStream in = store.read(name, 0)) {
+      return Optional.of(in.readNBytes(MOST_BYTES));
+    } catch (IOException e) {
+      throw Failures.ofStore(OPERATION, store.url(name), "cannot be read", e);
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.STORAGE_UNUSABLE);
+      LOG.debug("there is no record of leases to read", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Returns empty if there is none, or if it is damaged or not authentic. */
+  Optional<LeaseRecord> read(Store store, long clusterId) throws E2dException {
+    Optional<byte[]> stored = download(store, clusterId);
+    if (stored.isEmpty()) {
+      return Optional.empty();
+    }
+    String url = store.url(name(store, clusterId));
+    try (DataInputStream in =
+        new DataInputStream(
+            new BufferedInputStream(new GZIPInputStream(open(url, stored.get()))))) {
+      return Optional.of(LeaseRecord.readFrom(in)).filter(r -> r.clusterId() == clusterId);
+    } catch (IOException | E2dException e) {
+      LOG.warn("{} is ignored, so leases age from the last write: {}", url, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private InputStream open(String url, byte[] stored) throws IOException, E2dException {
+    InputStream in = new ByteArrayInputStream(stored);
+    if (SealFormat.of(stored).equals(Optional.of(SealFormat.SEALED))) {
+      return chunks.cipher().open(SealFormat.SEALED, Restore.key(chunks.caKey(), url), url, in);
+    }
+    if (chunks.encrypted()) {
+      throw new IOException("it is not encrypted");
+    }
+    return in;
+  }
+}

@@ -1,0 +1,143 @@
+package sh.crit.e2d.snapshot.internal.lease;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
+import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
+import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
+
+/**
+ * Makes records from the looks at the leases during one term of a leader. One thread at a time.
+ *
+ * <p>The cluster is lost between two looks. If a client is due to renew its lease by then, the
+ * record assumes that it does: a lock that comes back for a few seconds too long harms less than
+ * one that its holder loses.
+ */
+final class LeaseTracker {
+  /** etcd tells whole seconds, and its answer takes time. */
+  static final long TOLERANCE_MILLIS = 2000;
+
+  private static final Duration SHORTEST_PERIOD = Duration.ofSeconds(10);
+
+  /** Each lease takes a request, so this limits them to 50 a second. */
+  private static final Duration PERIOD_PER_LEASE = Duration.ofMillis(20);
+
+  private final long clusterId;
+  private final List<Moment> moments = new ArrayList<>();
+  private Map<Long, Tracked> tracked = new HashMap<>();
+
+  /**
+   * A lease with the deadline that etcd has told.
+   *
+   * @param pace the time between its last two renewals that were seen; 0 if there were none, and
+   *     {@link #FORMER} for a lease of the record of an earlier term
+   * @param seen when it was last alive, at the latest
+   */
+  private record Tracked(Lease lease, long pace, long seen) {
+    /** An election renews all leases, which says nothing of their clients. */
+    static final long FORMER = -1;
+  }
+
+  /**
+   * @param before the cluster's last record
+   */
+  LeaseTracker(long clusterId, Optional<LeaseRecord> before) {
+    this.clusterId = clusterId;
+    before.ifPresent(
+        record -> {
+          moments.addAll(record.moments());
+          for (Lease lease : record.leases()) {
+            tracked.put(lease.id(), new Tracked(lease, Tracked.FORMER, record.last().millis()));
+          }
+        });
+  }
+
+  /**
+   * By how much a period exceeds the usual one. Renewals in that time are never held against a
+   * lease.
+   */
+  static long excessMillis(Duration period) {
+    return Math.max(0, period.minus(SHORTEST_PERIOD).toMillis());
+  }
+
+  /**
+   * Takes a look.
+   *
+   * @param now read after the leases
+   */
+  LeaseRecord look(List<LiveLease> living, Moment now) {
+    Map<Long, Tracked> next = new HashMap<>();
+    living.forEach(lease -> next.put(lease.id(), alive(lease, tracked.remove(lease.id()), now)));
+    tracked.values().stream()
+        .map(gone -> gone.lease().hasEnded() ? gone : ended(gone, now))
+        // After that time, it is gone by the age of any state that has it.
+        .filter(gone -> gone.seen() + gone.lease().ttlMillis() > now.millis())
+        .sorted(Comparator.comparingLong(gone -> -gone.seen()))
+        .limit(Math.min(LeaseRecord.MOST_LEASES - living.size(), 1000 + living.size()))
+        .forEach(gone -> next.put(gone.lease().id(), gone));
+    tracked = next;
+    moments.removeIf(earlier -> earlier.revision() >= now.revision());
+    moments.add(now);
+    moments.subList(0, Math.max(0, moments.size() - LeaseRecord.MOST_MOMENTS)).clear();
+    Duration paced = PERIOD_PER_LEASE.multipliedBy(living.size());
+    Duration period = paced.compareTo(SHORTEST_PERIOD) > 0 ? paced : SHORTEST_PERIOD;
+    List<Lease> leases =
+        next.values().stream()
+            .map(lease -> expected(lease, now.millis(), period))
+            .sorted(Comparator.comparingLong(Lease::id))
+            .toList();
+    return new LeaseRecord(clusterId, moments, period, leases);
+  }
+
+  /** Keeps the deadline of a lease that was not renewed, so that the record stays the same. */
+  private static Tracked alive(LiveLease live, Tracked before, Moment now) {
+    long deadline = live.deadline().toEpochMilli();
+    if (before == null
+        || before.lease().hasEnded()
+        || before.lease().ttlSeconds() != live.ttlSeconds()) {
+      return new Tracked(
+          new Lease(live.id(), live.ttlSeconds(), deadline, now.revision(), 0), 0, now.millis());
+    }
+    long gained = deadline - before.lease().deadline();
+    if (before.pace() != Tracked.FORMER && Math.abs(gained) <= TOLERANCE_MILLIS) {
+      return new Tracked(before.lease(), before.pace(), now.millis());
+    }
+    long pace = before.pace() == Tracked.FORMER ? 0 : Math.max(0, gained);
+    return new Tracked(withDeadline(before.lease(), deadline), pace, now.millis());
+  }
+
+  private static Tracked ended(Tracked gone, Moment now) {
+    Lease was = gone.lease();
+    return new Tracked(
+        new Lease(was.id(), was.ttlSeconds(), was.deadline(), was.since(), now.revision()),
+        0,
+        now.millis());
+  }
+
+  private static Lease expected(Tracked each, long now, Duration period) {
+    Lease lease = each.lease();
+    if (lease.hasEnded()) {
+      return lease;
+    }
+    long renewal = lease.deadline() - lease.ttlMillis() + each.pace();
+    // The pace is known only to about one period.
+    boolean due =
+        each.pace() > 0
+            && renewal >= now - TOLERANCE_MILLIS
+            && renewal <= now + 2 * period.toMillis();
+    return withDeadline(
+        lease,
+        due
+            ? now + period.toMillis() + lease.ttlMillis()
+            : lease.deadline() + excessMillis(period));
+  }
+
+  private static Lease withDeadline(Lease lease, long deadline) {
+    return new Lease(lease.id(), lease.ttlSeconds(), deadline, lease.since(), lease.until());
+  }
+}
