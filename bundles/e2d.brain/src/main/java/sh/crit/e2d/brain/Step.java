@@ -25,7 +25,10 @@ public sealed interface Step {
     ClusterReading basis();
   }
 
-  /** Promise a ballot: save the promise, then announce it. */
+  /**
+   * Promise a ballot: decide the terms of its restore if it has none, save the promise, and then
+   * announce it.
+   */
   record Vote(Ballot ballot) implements Step {
     @Override
     public String describe() {

@@ -105,7 +105,7 @@ final class BackupChoice {
     Optional<Offer> own = KnownBackups.ownBest(context);
     boolean blindly =
         context.clusterPeers().stream()
-            .filter(p -> proposal(p).anyMatch(ballot::equals))
+            .filter(p -> proposal(p).anyMatch(ballot::isSame))
             .anyMatch(p -> p.backup().isEmpty());
     if (blindly) {
       return own.isPresent()

@@ -89,7 +89,7 @@ final class Founding {
                 f ->
                     Stream.concat(context.present().stream(), context.silent().stream())
                         .filter(p -> p.name().equals(f.name()))
-                        .anyMatch(p -> p.founding().current().filter(ballot::equals).isPresent()));
+                        .anyMatch(p -> p.founding().current().filter(ballot::isSame).isPresent()));
   }
 
   /**
@@ -220,7 +220,7 @@ final class Founding {
                 .isPresent()
             && peers.stream()
                 .flatMap(p -> p.founding().current().stream())
-                .allMatch(b -> b.equals(own.get()) || b.number() < own.get().number());
+                .allMatch(b -> b.isSame(own.get()) || b.number() < own.get().number());
     if (standing) {
       return awaitVotes(context, peers, own.get(), builder);
     }
@@ -275,7 +275,7 @@ final class Founding {
         Stream.concat(
                 peers.stream()
                     .filter(p -> own.includes(p.peerUrl()))
-                    .filter(p -> p.founding().current().filter(own::equals).isEmpty())
+                    .filter(p -> p.founding().current().filter(own::isSame).isEmpty())
                     .map(p -> "the promise of " + p.name()),
                 BackupChoice.contradictions(context, peers).stream())
             .toList();

@@ -2,6 +2,7 @@ package sh.crit.e2d.standby.internal;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,6 +198,26 @@ final class FollowedBackups implements Backups {
   @Override
   public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
     return of(id).fetchEverything(plain(id), to, progress);
+  }
+
+  @Override
+  public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException {
+    return of(id).fetchWithFirstTtls(plain(id), to, progress);
+  }
+
+  @Override
+  public Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
+    return of(id).basis(plain(id), now, rewinds);
+  }
+
+  @Override
+  public long highestRevision() throws E2dException {
+    return own.highestRevision();
+  }
+
+  @Override
+  public void noteRevision(long revision) throws E2dException {
+    own.noteRevision(revision);
   }
 
   @Override

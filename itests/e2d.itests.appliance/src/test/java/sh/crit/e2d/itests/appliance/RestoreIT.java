@@ -108,12 +108,14 @@ class RestoreIT {
     }
     ready(disks.toUri() + ThreeNodes.OWN_HOST + "/", "");
     Node node = cluster.first();
-    lease(node, "lock", 60);
     lease(node, "lasting", 36_000);
+    lease(node, "lock", 10);
+    Instant runsOut = Instant.now().plusSeconds(12);
     String before = cluster.fillAndBackUp();
     String id = cluster.clusterId();
 
     cluster.loseAll();
+    await().atMost(Node.PATIENCE).until(() -> Instant.now().isAfter(runsOut));
     cluster.runAndServe();
 
     assertEquals(withoutLock(before), withoutLock(cluster.content()));

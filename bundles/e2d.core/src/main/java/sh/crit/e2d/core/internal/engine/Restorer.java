@@ -44,6 +44,15 @@ public interface Restorer {
   }
 
   /**
+   * Returns the ballot of a restore as this node promises it, with all that shapes the database.
+   *
+   * @throws E2dException if that cannot be decided now, or the restore would do harm
+   */
+  default Ballot withTerms(Ballot ballot) throws E2dException {
+    return ballot;
+  }
+
+  /**
    * Fetches the backup of the ballot and prepares this founder's data from it, beside the data
    * directory. Replaces leftovers of an earlier attempt.
    */

@@ -24,7 +24,7 @@ final class StartSteps {
   }
 
   void addTo(StepTable table) {
-    table.on(Step.Vote.class, (step, run) -> run.save(run.state().withVote(step.ballot())));
+    table.on(Step.Vote.class, (step, run) -> vote(step.ballot(), run));
     table.on(Step.Prove.class, (step, run) -> parts.restorer().prove(step.backup().id()));
     table.on(
         Step.Prepare.class, (step, run) -> parts.restorer().prepare(step.ballot(), run.name()));
@@ -39,6 +39,11 @@ final class StartSteps {
     table.on(
         Step.RestartEtcd.class,
         (step, run) -> new EtcdRestart(parts, StepRunner.STOP_TIMEOUT).run(step, run.name()));
+  }
+
+  private void vote(Ballot ballot, StepRun run) throws E2dException {
+    Ballot promise = ballot.restores() ? parts.restorer().withTerms(ballot) : ballot;
+    run.save(run.state().withVote(promise));
   }
 
   /**

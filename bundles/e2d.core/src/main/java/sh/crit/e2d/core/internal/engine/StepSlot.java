@@ -73,7 +73,7 @@ final class StepSlot {
 
   /** The others may read, copy or load the whole database. */
   private static boolean isBrief(Step step) {
-    return step instanceof Step.Vote
+    return (step instanceof Step.Vote vote && !vote.ballot().restores())
         || step instanceof Step.Uncommit
         || step instanceof Step.TakeLeadership
         || step instanceof Step.MembershipChange;

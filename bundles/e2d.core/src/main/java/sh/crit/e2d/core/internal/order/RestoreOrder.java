@@ -18,7 +18,6 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
 import sh.crit.e2d.core.internal.engine.RestoreOffers;
 import sh.crit.e2d.core.internal.engine.Restorer;
-import sh.crit.e2d.core.internal.restore.TimeShift;
 import sh.crit.e2d.spi.order.OversizedBackup;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
@@ -212,17 +211,8 @@ final class RestoreOrder {
       effects.add(
           CurrentCluster.label(member) + " moves its data aside and starts with the backup");
     }
-    effects.add("the restored cluster has a new cluster ID" + revisions(cluster, backup));
+    effects.add("the restored cluster has a new cluster ID and higher revisions");
     return effects;
-  }
-
-  /** Each restore since the backup has raised the revision about as much as this one will. */
-  private String revisions(CurrentCluster cluster, Restorer.Known backup) throws E2dException {
-    long restored = backup.revision() + TimeShift.bumpAt(control.seenWithData().wallMillis());
-    return restored > cluster.reading().revision()
-        ? " and higher revisions"
-        : ", and its revisions may be lower than those that clients have seen: restart all"
-            + " clients afterwards, or their watches miss changes";
   }
 
   /**

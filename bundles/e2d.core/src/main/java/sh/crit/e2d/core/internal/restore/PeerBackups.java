@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Description;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Format;
@@ -78,21 +80,9 @@ final class PeerBackups {
    *     may have it is silent, otherwise this node's own failure
    */
   String prove(String backup, E2dException own) throws E2dException {
-    Holder holder = find(backup, own);
+    Holder holder = find(backup, own, database -> true);
     LOG.info("backup {} was verified by {}", backup, holder.node().name());
     return holder.database().storageVersion();
-  }
-
-  /** Whether a founder keeps all leases and revisions of the changes, so that all of them must. */
-  boolean needsEverything(Ballot ballot) {
-    return heard.get().stream()
-        .anyMatch(
-            node -> ballot.includes(node.peerUrl()) && keepsEverything(node, ballot.backup()));
-  }
-
-  /** Every version that leaves out leases or revisions of changes also sends vitals. */
-  private static boolean keepsEverything(NodeInfo node, String backup) {
-    return backup.contains("@") && node.vitals().isEmpty();
   }
 
   /**
@@ -101,9 +91,11 @@ final class PeerBackups {
    * @param to a file that does not exist yet; deleted after a failure
    * @param own why this node cannot read the backup
    */
-  Backups.Fetched fetch(String backup, Path to, E2dException own, RestoreMeter progress)
+  Backups.Fetched fetch(Ballot ballot, Path to, E2dException own, RestoreMeter progress)
       throws E2dException {
-    Holder holder = find(backup, own);
+    String backup = ballot.backup();
+    Replay wanted = TermsDecider.replay(ballot, heard.get());
+    Holder holder = find(backup, own, found -> !backup.contains("@") || fits(found, wanted));
     Description database = holder.database();
     LOG.info("downloading backup {} from {}: {}", backup, holder.node().name(), own.getMessage());
     RestoreSpace.require(to, database.bytes(), backup);
@@ -122,21 +114,28 @@ final class PeerBackups {
     }
   }
 
+  /** An earlier version does not say how it applies changes, but never does it the current way. */
+  private static boolean fits(Description database, Replay wanted) {
+    return database.replay() == null ? wanted != Replay.LATEST_TTL : database.replay() == wanted;
+  }
+
   /**
    * Nodes that do not announce the backup may have it too, because a node whose etcd runs announces
    * none. Earlier versions are asked last, because they cannot write what the other founders do.
    */
-  private Holder find(String backup, E2dException own) throws E2dException {
+  private Holder find(String backup, E2dException own, Predicate<Description> fits)
+      throws E2dException {
     Map<Integer, List<NodeInfo>> rounds = new TreeMap<>();
     for (NodeInfo node : heard.get()) {
       int round =
-          (keepsEverything(node, backup) ? 2 : 0) + (announced(node, backup).isEmpty() ? 1 : 0);
+          (TermsDecider.keepsEverything(node, backup) ? 2 : 0)
+              + (announced(node, backup).isEmpty() ? 1 : 0);
       rounds.computeIfAbsent(round, unused -> new ArrayList<>()).add(node);
     }
     List<String> refusals = new ArrayList<>();
     List<String> silent = new ArrayList<>();
     for (List<NodeInfo> nodes : rounds.values()) {
-      Optional<Holder> holder = ask(backup, nodes, refusals, silent);
+      Optional<Holder> holder = ask(backup, nodes, fits, refusals, silent);
       if (holder.isPresent()) {
         return holder.get();
       }
@@ -151,7 +150,11 @@ final class PeerBackups {
   }
 
   private Optional<Holder> ask(
-      String backup, List<NodeInfo> nodes, List<String> refusals, List<String> silent)
+      String backup,
+      List<NodeInfo> nodes,
+      Predicate<Description> fits,
+      List<String> refusals,
+      List<String> silent)
       throws E2dException {
     Map<NodeInfo, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
     for (NodeInfo node : nodes) {
@@ -165,7 +168,10 @@ final class PeerBackups {
         try {
           Description database = gson.fromJson(reply.text(), Description.class);
           Backups.Fetched unused = database.fetched();
-          return Optional.of(new Holder(node, database));
+          if (fits.test(database)) {
+            return Optional.of(new Holder(node, database));
+          }
+          refusals.add(node.name() + " would send another database than the founders agreed on");
         } catch (RuntimeException e) {
           // The parsers' messages quote the peer's text, with the control characters it escaped.
           refusals.add(node.name() + " gave an unreadable answer");

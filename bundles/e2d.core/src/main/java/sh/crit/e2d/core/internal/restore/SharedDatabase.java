@@ -26,6 +26,7 @@ import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.spi.gossip.Gossip;
@@ -81,7 +82,7 @@ final class SharedDatabase implements AutoCloseable {
   private volatile Optional<Ready> ready = Optional.empty();
   private volatile Optional<Demand> demand = Optional.empty();
 
-  private record Ready(String backup, boolean everything, Backups.Fetched fetched, String sha256) {}
+  private record Ready(String backup, Replay replay, Backups.Fetched fetched, String sha256) {}
 
   private record Demand(String backup, long atNanos) {}
 
@@ -91,9 +92,15 @@ final class SharedDatabase implements AutoCloseable {
    * @param asOf see {@link Backups.Fetched}, ISO-8601; empty if unknown
    * @param sha256 of the whole file
    * @param storageVersion etcd's; empty if unknown, and earlier versions do not send it
+   * @param replay how the changes were applied; null from earlier versions
    */
   record Description(
-      long bytes, boolean hashed, String asOf, String sha256, String storageVersion) {
+      long bytes,
+      boolean hashed,
+      String asOf,
+      String sha256,
+      String storageVersion,
+      Replay replay) {
     Description {
       storageVersion = storageVersion == null ? "" : storageVersion;
     }
@@ -109,11 +116,11 @@ final class SharedDatabase implements AutoCloseable {
 
   /** Where this node reads backups. */
   interface Source {
-    /** Like {@link Backups#fetch}, or {@link Backups#fetchEverything}. */
-    Backups.Fetched fetch(String backup, Path to, boolean everything) throws E2dException;
+    /** Like {@link Backups#fetch}, or its variants for earlier versions. */
+    Backups.Fetched fetch(String backup, Path to, Replay replay) throws E2dException;
 
-    /** Whether the founders of this ballot need everything. */
-    boolean needsEverything(Ballot ballot);
+    /** How the founders of this ballot apply changes. */
+    Replay replay(Ballot ballot);
 
     String storageVersion(Path database) throws E2dException;
   }
@@ -220,14 +227,14 @@ final class SharedDatabase implements AutoCloseable {
   }
 
   private Ready fetched(String backup, Optional<Ballot> ballot) throws E2dException {
-    boolean everything = ballot.filter(source::needsEverything).isPresent();
+    Replay replay = ballot.map(source::replay).orElse(Replay.LATEST_TTL);
     if (ready
         .filter(r -> r.backup().equals(backup))
-        .filter(r -> ballot.isEmpty() || r.everything() == everything)
+        .filter(r -> ballot.isEmpty() || r.replay() == replay || !backup.contains("@"))
         .isEmpty()) {
       discard();
-      Backups.Fetched fetched = source.fetch(backup, file, everything);
-      ready = Optional.of(new Ready(backup, everything, fetched, ""));
+      Backups.Fetched fetched = source.fetch(backup, file, replay);
+      ready = Optional.of(new Ready(backup, replay, fetched, ""));
     }
     return ready.orElseThrow();
   }
@@ -267,7 +274,7 @@ final class SharedDatabase implements AutoCloseable {
     try {
       Ready database = fetched(backup, ballotOf(asker, backup));
       if (database.sha256().isEmpty()) {
-        database = new Ready(backup, database.everything(), database.fetched(), Sha256.of(file));
+        database = new Ready(backup, database.replay(), database.fetched(), Sha256.of(file));
         ready = Optional.of(database);
         LOG.info("backup {} is ready for the nodes that cannot read it themselves", backup);
       }
@@ -279,7 +286,8 @@ final class SharedDatabase implements AutoCloseable {
               fetched.hashed(),
               asOf,
               database.sha256(),
-              source.storageVersion(file)));
+              source.storageVersion(file),
+              database.replay()));
     } catch (IOException e) {
       discard();
       throw refused(backup, "cannot be read again: " + e);

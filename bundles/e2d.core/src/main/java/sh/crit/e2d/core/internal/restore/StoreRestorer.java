@@ -17,9 +17,11 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
@@ -46,6 +48,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final SharedDatabase shared;
   private final PeerBackups peers;
   private final RestoreReadiness readiness;
+  private final AgreedLeases leases;
+  private final RestoreSurvey survey;
+  private final TermsDecider terms;
   private final Listener listener;
   private final RunningRestores running;
   private final Supplier<Optional<Observation>> seen;
@@ -96,6 +101,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.running = new RunningRestores(others.nanos());
     this.seen = others.seen();
     this.peers = new PeerBackups(others.questions(), others.heard());
+    this.leases = new AgreedLeases(files.restoreLeases(), others.questions(), others.heard());
+    this.survey = new RestoreSurvey(backups, others, leases);
+    this.terms = new TermsDecider(survey, leases, restore, others.heard());
     this.shared =
         new SharedDatabase(
             files.restoreDatabase(),
@@ -133,22 +141,24 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   private final class OwnStore implements SharedDatabase.Source {
     @Override
-    public Backups.Fetched fetch(String backup, Path to, boolean everything) throws E2dException {
-      if (everything) {
+    public Backups.Fetched fetch(String backup, Path to, Replay replay) throws E2dException {
+      if (replay == Replay.EVERYTHING) {
         LOG.info("a founder has an earlier e2d, so all leases and revisions of {} stay", backup);
       }
       return running.follow(
           backup,
           Phase.APPLYING,
           progress ->
-              everything
-                  ? backups().fetchEverything(backup, to, progress)
-                  : backups().fetch(backup, to, progress));
+              switch (replay) {
+                case EVERYTHING -> backups().fetchEverything(backup, to, progress);
+                case FIRST_TTL -> backups().fetchWithFirstTtls(backup, to, progress);
+                case LATEST_TTL, UNDECIDED -> backups().fetch(backup, to, progress);
+              });
     }
 
     @Override
-    public boolean needsEverything(Ballot ballot) {
-      return peers.needsEverything(ballot);
+    public Replay replay(Ballot ballot) {
+      return TermsDecider.replay(ballot, terms.heard().get());
     }
 
     @Override
@@ -187,6 +197,11 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     return backups.get().isPresent();
   }
 
+  @Override
+  public Ballot withTerms(Ballot ballot) throws E2dException {
+    return terms.decide(ballot);
+  }
+
   /** Reads the backup from this node's store or, if that fails, from a node that can read it. */
   @Override
   public void prepare(Ballot ballot, String name) throws E2dException {
@@ -216,10 +231,11 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             });
     if (unreadable.isPresent()) {
       Path database = directory.prepared(ballot).resolveSibling("received.db");
-      Backups.Fetched fetched = peers.fetch(ballot.backup(), database, unreadable.get(), progress);
+      Backups.Fetched fetched = peers.fetch(ballot, database, unreadable.get(), progress);
       make(ballot, name, database, fetched, progress);
       RestoreWorkspace.delete(database);
     }
+    survey.note(ballot.terms().revision(), unreadable.isEmpty());
   }
 
   private void make(
@@ -247,7 +263,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             ballot.founders(),
             ballot.token(),
             TimeShift.bump(ballot),
-            TimeShift.age(ballot, fetched)));
+            TimeShift.agreedAge(ballot, fetched.asOf()),
+            ballot.terms().revision(),
+            leases.obtain(ballot.terms().leases())));
     marker(ballot).writeTo(directory.prepared(ballot));
     listener.restoring(ballot.backup(), database, fetched);
   }
@@ -319,6 +337,14 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
       versions.put(backup, peers.prove(backup, unreadable.get()));
     }
     restore.requireSupported(versions.get(backup));
+    // The data that is moved aside for it may have revisions that no store knows of.
+    survey.note(seen.get().map(StoreRestorer::revision).orElse(0L), unreadable.isEmpty());
+  }
+
+  private static long revision(Observation seen) {
+    return Math.max(
+        seen.cluster().value().map(ClusterReading::revision).orElse(0L),
+        seen.etcd().data().value().map(DataDescriptor::revision).orElse(0L));
   }
 
   @Override
@@ -328,11 +354,14 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         backup,
         () -> Standbys.isFollowed(backup) ? backups().bytes(backup) : find(backup).bytes());
     readiness.requireSupport(others, backup, versions.getOrDefault(backup, ""));
+    long now = seen.get().map(Observation::wallMillis).orElse(0L);
+    terms.requirePossible(new Ballot(0, "", List.of(), backup, 0, now), others);
   }
 
   @Override
   public void adopt(Ballot ballot) throws E2dException {
     restore.adopt(directory.prepared(ballot));
+    leases.release();
     directory.clear();
   }
 
@@ -375,7 +404,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     return backups.get().orElseThrow(() -> notStarted());
   }
 
-  private static E2dException notStarted() {
+  static E2dException notStarted() {
     return new E2dException(
         ErrorCode.FAILED,
         "core.restore",
@@ -387,5 +416,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   public void close() {
     shared.close();
     readiness.close();
+    survey.close();
+    leases.close();
   }
 }

@@ -33,6 +33,9 @@ public final class FileStateStore implements StateStore {
    */
   private static final int SCHEMA_WITH_TIME = 2;
 
+  /** The same while it may still restore one by terms that earlier versions do not know. */
+  private static final int SCHEMA_WITH_TERMS = 3;
+
   private final Path file;
   private Optional<NodeState> onDisk = Optional.empty();
   private final Gson gson = new GsonBuilder().setPrettyPrinting().create();
@@ -77,7 +80,7 @@ public final class FileStateStore implements StateStore {
   }
 
   private NodeState checked(Document document) throws E2dException {
-    if (document == null || document.schema() < SCHEMA || document.schema() > SCHEMA_WITH_TIME) {
+    if (document == null || document.schema() < SCHEMA || document.schema() > SCHEMA_WITH_TERMS) {
       throw unusable("is empty or of another version", null);
     }
     return new NodeState(
@@ -164,8 +167,10 @@ public final class FileStateStore implements StateStore {
    * file.
    */
   private static int schema(FoundingRecord founding) {
-    boolean restores =
-        !founding.committed() && founding.current().filter(b -> b.time() != 0).isPresent();
-    return restores ? SCHEMA_WITH_TIME : SCHEMA;
+    Optional<Ballot> open = founding.current().filter(b -> !founding.committed());
+    if (open.filter(b -> b.terms().bindAll()).isPresent()) {
+      return SCHEMA_WITH_TERMS;
+    }
+    return open.filter(b -> b.time() != 0).isPresent() ? SCHEMA_WITH_TIME : SCHEMA;
   }
 }

@@ -14,9 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.BackupProblems;
@@ -63,20 +61,6 @@ class RestoreOrderTest {
     assertEquals(Optional.empty(), bench.state.rewind(), "no restore is offered");
     assertFalse(bench.backups.done.contains("prove b7"), "nothing is read");
     return e.getMessage();
-  }
-
-  @Test
-  void thePlanWarnsIfTheRevisionWouldFall() throws Exception {
-    othersAreHeard();
-    assertTrue(bench.plan(Kind.RESTORE, "b7").toString().contains("and higher revisions"));
-
-    List<Member> members = bench.etcds.reading.orElseThrow().members();
-    String url = members.get(0).clientUrls().get(0);
-    bench.etcds.reading =
-        Optional.of(new ClusterReading(0xc1, members, 1, 3, 9_341_230_622_211L, url));
-
-    String plan = bench.plan(Kind.RESTORE, "b7").toString();
-    assertTrue(plan.contains("restart all clients"), plan);
   }
 
   @Test

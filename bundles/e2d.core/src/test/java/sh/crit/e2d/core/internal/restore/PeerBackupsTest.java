@@ -36,6 +36,8 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.RestoreTerms;
+import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.Observations;
@@ -65,8 +67,7 @@ class PeerBackupsTest {
   private Optional<Ballot> promised = Optional.of(BALLOT);
   private Optional<Ballot> promisedByAsker = Optional.of(BALLOT);
   private boolean etcdRuns;
-  private boolean mixed;
-  private final List<Boolean> kept = new ArrayList<>();
+  private final List<Replay> kept = new ArrayList<>();
   private BackupState offered = holds().orElseThrow();
   private Optional<ClusterReading> cluster = Optional.empty();
   private UnaryOperator<Reply> onTheWay = reply -> reply;
@@ -91,7 +92,7 @@ class PeerBackupsTest {
 
   private Backups.Fetched fetch(String backup, Path to) throws E2dException {
     fetched.add(backup);
-    if (!backup.equals("b1")) {
+    if (!backup.startsWith("b1")) {
       throw new E2dException(ErrorCode.NOT_FOUND, "test", backup, "no backup " + backup);
     }
     try {
@@ -104,14 +105,14 @@ class PeerBackupsTest {
 
   private class Store implements SharedDatabase.Source {
     @Override
-    public Backups.Fetched fetch(String backup, Path to, boolean everything) throws E2dException {
-      kept.add(everything);
+    public Backups.Fetched fetch(String backup, Path to, Replay replay) throws E2dException {
+      kept.add(replay);
       return PeerBackupsTest.this.fetch(backup, to);
     }
 
     @Override
-    public boolean needsEverything(Ballot ballot) {
-      return mixed;
+    public Replay replay(Ballot ballot) {
+      return TermsDecider.replay(ballot, List.of());
     }
 
     @Override
@@ -207,38 +208,58 @@ class PeerBackupsTest {
   private E2dException refused(String backup) {
     Path to = dir.resolve("got.db");
     E2dException e =
-        assertThrows(E2dException.class, () -> peers.fetch(backup, to, lacking, progress));
+        assertThrows(
+            E2dException.class,
+            () ->
+                peers.fetch(
+                    new Ballot(1, "t-1", BALLOT.founders(), backup), to, lacking, progress));
     assertFalse(Files.exists(to), "the file is deleted");
     return e;
   }
 
   @Test
   void receivesTheWholeBackupWithItsDescription() throws Exception {
-    Backups.Fetched got = peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
+    Backups.Fetched got = peers.fetch(BALLOT, dir.resolve("got.db"), lacking, progress);
     assertEquals(100, progress.view().orElseThrow().phasePercent());
 
     assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
     assertEquals(fetch("b1", dir.resolve("again")), got);
   }
 
+  private static Ballot withChanges(RestoreTerms terms) {
+    return new Ballot(1, "t-1", BALLOT.founders(), "b1@9").with(terms);
+  }
+
   @Test
   void whatWasOnlyVerifiedIsWrittenAgainForFoundersThatNeedEverything() throws Exception {
-    mixed = true;
     promised = Optional.empty();
     promisedByAsker = Optional.empty();
-    assertEquals("3.7.0", peers.prove("b1", lacking));
+    assertEquals("3.7.0", peers.prove("b1@9", lacking));
+    promised = Optional.of(withChanges(RestoreTerms.earlier(Replay.EVERYTHING)));
+    peers.fetch(promised.get(), dir.resolve("got.db"), lacking, progress);
+    assertEquals(List.of(Replay.LATEST_TTL, Replay.EVERYTHING), kept);
+  }
 
-    promised = Optional.of(BALLOT);
-    peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
-
-    assertEquals(List.of(false, true), kept);
+  @Test
+  void aDatabaseThatWasWrittenByOtherRulesIsNotTaken() {
+    Ballot ballot = withChanges(new RestoreTerms(Replay.LATEST_TTL, 77, 0, ""));
+    promised = Optional.of(ballot);
+    onTheWay =
+        r -> new Reply(r.outcome(), r.text().replace(",\"replay\":\"LATEST_TTL\"", ""), r.bytes());
+    E2dException e =
+        assertThrows(
+            E2dException.class,
+            () -> peers.fetch(ballot, dir.resolve("got.db"), lacking, progress));
+    assertTrue(
+        e.getMessage().endsWith("n1 would send another database than the founders agreed on"),
+        e.getMessage());
   }
 
   @Test
   void comesWholeFromANodeThatOnlySendsText() throws Exception {
     bytes.clear();
 
-    peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
+    peers.fetch(BALLOT, dir.resolve("got.db"), lacking, progress);
 
     assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
   }
@@ -255,12 +276,12 @@ class PeerBackupsTest {
   /** The backup is unpacked once, also for n1's own restore, and kept while others download it. */
   @Test
   void unpacksTheBackupOnceForAll() throws Exception {
-    peers.fetch("b1", dir.resolve("one.db"), lacking, progress);
+    peers.fetch(BALLOT, dir.resolve("one.db"), lacking, progress);
     assertEquals(
         Optional.empty(),
         shared.use(
             "b1", Optional.empty(), (file, known) -> assertEquals(database.length, known.bytes())));
-    peers.fetch("b1", dir.resolve("two.db"), lacking, progress);
+    peers.fetch(BALLOT, dir.resolve("two.db"), lacking, progress);
 
     assertEquals(List.of("b1"), fetched);
     clock.addAndGet(Duration.ofMinutes(1).toNanos());
@@ -289,7 +310,7 @@ class PeerBackupsTest {
     AtomicLong count = new AtomicLong();
     onTheWay = r -> count.incrementAndGet() == 5 ? new Reply(Outcome.SILENT, "is late") : r;
 
-    peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
+    peers.fetch(BALLOT, dir.resolve("got.db"), lacking, progress);
 
     assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
   }
@@ -334,7 +355,8 @@ class PeerBackupsTest {
     assertEquals(
         damaged,
         assertThrows(
-            E2dException.class, () -> peers.fetch("b1", dir.resolve("got.db"), damaged, progress)));
+            E2dException.class,
+            () -> peers.fetch(BALLOT, dir.resolve("got.db"), damaged, progress)));
   }
 
   /** They would unpack and keep the backup for nothing. */
@@ -347,7 +369,7 @@ class PeerBackupsTest {
             file,
             new Store() {
               @Override
-              public Backups.Fetched fetch(String backup, Path to, boolean everything)
+              public Backups.Fetched fetch(String backup, Path to, Replay replay)
                   throws E2dException {
                 throw full;
               }
@@ -390,7 +412,7 @@ class PeerBackupsTest {
     promised = Optional.empty();
     promisedByAsker = Optional.of(new Ballot(1, "t-1", List.of(N2), "b1"));
 
-    peers.fetch("b1", dir.resolve("got.db"), lacking, progress);
+    peers.fetch(BALLOT, dir.resolve("got.db"), lacking, progress);
 
     assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
   }
@@ -412,7 +434,7 @@ class PeerBackupsTest {
   void aFounderGetsItOnlyUntilItsMemberHasStarted() throws Exception {
     etcdRuns = true;
     cluster = clusterWithN2At(List.of());
-    peers.fetch("b1", dir.resolve("late.db"), lacking, progress);
+    peers.fetch(BALLOT, dir.resolve("late.db"), lacking, progress);
 
     cluster = clusterWithN2At(List.of("http://10.0.0.2:2379"));
     assertTrue(refused("b1").getMessage().contains("only to nodes that restore it"));

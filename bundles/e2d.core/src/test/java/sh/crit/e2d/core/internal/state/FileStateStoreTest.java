@@ -16,6 +16,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.RecoveryRecord;
+import sh.crit.e2d.api.model.RestoreTerms;
 import sh.crit.e2d.brain.NodeState;
 
 class FileStateStoreTest {
@@ -81,6 +82,13 @@ class FileStateStoreTest {
 
     new FileStateStore(file).save(promised.withCommitted(true));
     assertTrue(Files.readString(file).contains("\"schema\": 1"), "the backup has become the data");
+
+    RestoreTerms terms = new RestoreTerms(RestoreTerms.Replay.LATEST_TTL, 99, 5, "ab");
+    NodeState bound =
+        promised.withVote(new Ballot(5, "e2d-x-5", BALLOT.founders(), "b1", 0, 17, terms));
+    new FileStateStore(file).save(bound);
+    assertTrue(Files.readString(file).contains("\"schema\": 3"), "nor one with terms");
+    assertEquals(bound, new FileStateStore(file).load());
   }
 
   @ParameterizedTest
@@ -90,7 +98,7 @@ class FileStateStoreTest {
         "{",
         "[]",
         "null",
-        "{\"schema\":3,\"name\":\"a\",\"votes\":[]}",
+        "{\"schema\":4,\"name\":\"a\",\"votes\":[]}",
         "{\"schema\":1,\"name\":\"a\"}",
         "{\"schema\":1,\"name\":\"a\",\"votes\":[{\"number\":1}]}"
       })

@@ -1,0 +1,151 @@
+package sh.crit.e2d.core.internal.restore;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.gossip.Questions.Asker;
+import sh.crit.e2d.spi.gossip.Questions.Outcome;
+import sh.crit.e2d.spi.gossip.Questions.Reply;
+
+/**
+ * The list of leases that a ballot names by its hash. Each founder has it on its disk before it
+ * promises, so the restore does not depend on what becomes of the store's record. It holds no keys.
+ * Safe for several threads.
+ */
+final class AgreedLeases implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AgreedLeases.class);
+
+  /** Asks for a piece of a list, by its hash and an offset. A short piece is the last. */
+  private static final String TOPIC = "restore-leases";
+
+  private static final Duration PIECE = Duration.ofSeconds(10);
+
+  /** Far above the longest list. */
+  private static final int MOST_BYTES = 8 << 20;
+
+  private final Path file;
+  private final Questions questions;
+  private final Supplier<List<NodeInfo>> heard;
+  private final Gossip.Subscription answering;
+  private volatile byte[] offered = {};
+
+  AgreedLeases(Path file, Questions questions, Supplier<List<NodeInfo>> heard) {
+    this.file = file;
+    this.questions = questions;
+    this.heard = heard;
+    this.answering = questions.answerWithBytes(TOPIC, Asker.ANYBODY, (from, text) -> piece(text));
+  }
+
+  /** Keeps a list for a ballot that is being made, and returns its hash; empty for none. */
+  String offer(KnownLeases leases) {
+    if (leases.equals(KnownLeases.NONE)) {
+      return "";
+    }
+    byte[] bytes = leases.toBytes();
+    offered = bytes;
+    return Sha256.of(bytes);
+  }
+
+  /**
+   * Returns the list with a hash, and has it on the disk afterwards.
+   *
+   * @throws E2dException UNREACHABLE if no node provides it
+   */
+  KnownLeases obtain(String hash) throws E2dException {
+    if (hash.isEmpty()) {
+      return KnownLeases.NONE;
+    }
+    Optional<byte[]> saved = saved().filter(bytes -> hasHash(bytes, hash));
+    if (saved.isPresent()) {
+      return KnownLeases.of(saved.get());
+    }
+    byte[] bytes =
+        Optional.of(offered)
+            .filter(own -> hasHash(own, hash))
+            .or(
+                () ->
+                    heard.get().stream()
+                        .map(node -> download(node, hash))
+                        .filter(got -> hasHash(got, hash))
+                        .findFirst())
+            .orElseThrow(() -> missing("no other node provides the agreed list of leases"));
+    try {
+      Files.deleteIfExists(file);
+      DurableFile.create(file, bytes);
+    } catch (IOException e) {
+      throw RestoreWorkspace.unusable(file, e);
+    }
+    return KnownLeases.of(bytes);
+  }
+
+  /** Frees the memory. The file stays, because a founder that is late may still ask for it. */
+  void release() {
+    offered = new byte[0];
+  }
+
+  private static boolean hasHash(byte[] bytes, String hash) {
+    return bytes.length > 0 && Sha256.of(bytes).equals(hash);
+  }
+
+  private Optional<byte[]> saved() {
+    try {
+      return Optional.of(Files.readAllBytes(file));
+    } catch (IOException e) {
+      LOG.debug("this node has no list of leases: {}", e.toString());
+      return Optional.empty();
+    }
+  }
+
+  private byte[] download(NodeInfo node, String hash) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (int size = Questions.MAX_CONTENT_BYTES;
+        size == Questions.MAX_CONTENT_BYTES && all.size() < MOST_BYTES; ) {
+      Reply reply = questions.ask(node, TOPIC, hash + " " + all.size(), PIECE).join();
+      byte[] piece = new byte[reply.outcome() == Outcome.ANSWERED ? reply.bytes().remaining() : 0];
+      reply.bytes().duplicate().get(piece);
+      all.writeBytes(piece);
+      size = piece.length;
+    }
+    return all.toByteArray();
+  }
+
+  private ByteBuffer piece(String question) throws E2dException {
+    String[] words = question.split(" ", 2);
+    if (words.length != 2 || !words[1].matches("\\d{1,8}")) {
+      throw new E2dException(ErrorCode.BAD_USAGE, "core.restore", "", "not a valid request");
+    }
+    byte[] bytes =
+        Optional.of(offered)
+            .filter(own -> hasHash(own, words[0]))
+            .or(() -> saved().filter(own -> hasHash(own, words[0])))
+            .orElseThrow(() -> missing("has no such list of leases"));
+    int from = Math.min(bytes.length, Integer.parseInt(words[1]));
+    return ByteBuffer.wrap(bytes, from, Math.min(bytes.length - from, Questions.MAX_CONTENT_BYTES))
+        .slice();
+  }
+
+  private static E2dException missing(String why) {
+    return new E2dException(ErrorCode.UNREACHABLE, "core.restore", "", why);
+  }
+
+  @Override
+  public void close() {
+    answering.close();
+  }
+}

@@ -1,0 +1,264 @@
+package sh.crit.e2d.core.internal.restore;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.gossip.Questions.Asker;
+import sh.crit.e2d.spi.gossip.Questions.Outcome;
+import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.spi.snapshot.Backups;
+
+/**
+ * Finds out what the nodes and their stores know for the terms of a restore, and tells the other
+ * nodes what this one knows. Safe for several threads.
+ */
+final class RestoreSurvey implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreSurvey.class);
+
+  /** Asks for the highest revision that a node has seen. Only versions that know terms answer. */
+  private static final String SEEN = "restore-revision";
+
+  /** Asks for the {@link Finding} in a node's store for a ballot. */
+  private static final String STORE = "restore-basis";
+
+  private static final Duration QUICK = Duration.ofSeconds(5);
+  private static final Duration READING = Duration.ofMinutes(1);
+
+  private final Supplier<Optional<Backups>> backups;
+  private final Questions questions;
+  private final Supplier<Optional<Observation>> seen;
+  private final LongSupplier nanos;
+  private final AgreedLeases leases;
+  private final Gson gson = new Gson();
+  private final AtomicLong highestSeen = new AtomicLong();
+
+  /** A store may hang, and other questions to this node still need a thread. */
+  private final Semaphore readings = new Semaphore(1);
+
+  private final Gossip.Subscription telling;
+  private final Gossip.Subscription reading;
+
+  /**
+   * What one store knows.
+   *
+   * @param highest revision
+   * @param state null if it does not have the backup
+   */
+  record Finding(long highest, State state) {}
+
+  /** See {@link Backups.Basis}. The leases are named by their hash. */
+  record State(long revision, long ageMillis, String leases, long leasesSeen) {}
+
+  /**
+   * What all know.
+   *
+   * @param highest revision, of any node or store
+   * @param state from the store with the latest record of leases; empty if none has the backup
+   * @param failure why no store has answered; empty if one has
+   */
+  record Result(long highest, Optional<State> state, Optional<E2dException> failure) {}
+
+  RestoreSurvey(
+      Supplier<Optional<Backups>> backups, StoreRestorer.Peers peers, AgreedLeases leases) {
+    this.backups = backups;
+    this.questions = peers.questions();
+    this.seen = peers.seen();
+    this.nanos = peers.nanos();
+    this.leases = leases;
+    this.telling = questions.answer(SEEN, Asker.ANYBODY, unused -> "" + highestSeen.get());
+    this.reading = questions.answer(STORE, Asker.ANYBODY, this::answer);
+  }
+
+  /** Remembers a revision that clients may have seen, also in the store if that is possible. */
+  void note(long revision, boolean inStore) {
+    highestSeen.accumulateAndGet(revision, Math::max);
+    try {
+      if (inStore && revision > 0 && backups.get().isPresent()) {
+        backups.get().get().noteRevision(revision);
+      }
+    } catch (E2dException e) {
+      LOG.info("the store does not learn of revision {}: {}", revision, e.getMessage());
+    }
+  }
+
+  /** Whether a node was heard so recently that it is worth waiting for its answer. */
+  boolean isPresent(NodeInfo node) {
+    return seen.get().stream()
+        .flatMap(s -> s.peers().sightings().stream())
+        .filter(sighting -> sighting.info().instance().equals(node.instance()))
+        .anyMatch(sighting -> nanos.getAsLong() - sighting.heardNanos() < QUICK.toNanos());
+  }
+
+  /** Asks the nodes for the revisions that they have seen; earlier versions do not know that. */
+  Map<NodeInfo, Reply> greet(List<NodeInfo> nodes) {
+    return ask(nodes, SEEN, "", QUICK);
+  }
+
+  /**
+   * Reads each store once that is known to have backups. Only if none has this one, the others are
+   * tried, which may take long to fail.
+   *
+   * @param greeted the result of {@link #greet}
+   */
+  Result of(Ballot ballot, Map<NodeInfo, Reply> greeted) throws E2dException {
+    Optional<BackupState> own =
+        seen.get().flatMap(s -> s.backup().value()).filter(RestoreSurvey::holds);
+    List<NodeInfo> current =
+        greeted.keySet().stream()
+            .filter(n -> greeted.get(n).outcome() == Outcome.ANSWERED)
+            .toList();
+    List<NodeInfo> first = withOtherStores(current, own);
+    List<Finding> findings = new ArrayList<>();
+    Optional<E2dException> failure = read(ballot, own.isPresent(), first, findings);
+    if (findings.stream().allMatch(finding -> finding.state() == null)) {
+      List<NodeInfo> rest = current.stream().filter(node -> !first.contains(node)).toList();
+      failure = failure.isPresent() ? failure : read(ballot, own.isEmpty(), List.of(), findings);
+      if (findings.stream().allMatch(finding -> finding.state() == null)) {
+        Optional<E2dException> unused = read(ballot, false, rest, findings);
+      }
+    }
+    long ofNodes =
+        greeted.values().stream()
+            .mapToLong(RestoreSurvey::number)
+            .reduce(highestSeen.get(), Math::max);
+    return new Result(
+        findings.stream().mapToLong(Finding::highest).reduce(ofNodes, Math::max),
+        findings.stream()
+            .flatMap(f -> Optional.ofNullable(f.state()).stream())
+            .max(Comparator.comparingLong(State::leasesSeen)),
+        failure.filter(e -> findings.isEmpty()));
+  }
+
+  private static boolean holds(BackupState store) {
+    return store.kind() == BackupState.Kind.HOLDS;
+  }
+
+  private static List<NodeInfo> withOtherStores(List<NodeInfo> nodes, Optional<BackupState> own) {
+    List<String> known = new ArrayList<>(own.map(BackupState::store).stream().toList());
+    List<NodeInfo> others = new ArrayList<>();
+    for (NodeInfo node : nodes) {
+      Optional<String> store = node.backup().filter(RestoreSurvey::holds).map(BackupState::store);
+      if (store.filter(s -> s.isEmpty() || !known.contains(s)).isPresent()) {
+        known.add(store.get());
+        others.add(node);
+      }
+    }
+    return others;
+  }
+
+  private static long number(Reply reply) {
+    return reply.outcome() == Outcome.ANSWERED && reply.text().matches("\\d{1,17}")
+        ? Long.parseLong(reply.text())
+        : 0;
+  }
+
+  /** Adds the findings, and returns why this node's own store has failed. */
+  private Optional<E2dException> read(
+      Ballot ballot, boolean own, List<NodeInfo> nodes, List<Finding> findings)
+      throws E2dException {
+    Optional<E2dException> failure = Optional.empty();
+    try {
+      if (own) {
+        findings.add(inOwnStore(ballot));
+      }
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      failure = Optional.of(e);
+    }
+    ask(nodes, STORE, gson.toJson(ballot), READING)
+        .forEach((node, reply) -> parse(node, reply).ifPresent(findings::add));
+    return failure;
+  }
+
+  private Optional<Finding> parse(NodeInfo node, Reply reply) {
+    try {
+      return Optional.of(reply)
+          .filter(r -> r.outcome() == Outcome.ANSWERED)
+          .map(r -> gson.fromJson(r.text(), Finding.class));
+    } catch (JsonParseException e) {
+      LOG.debug("{} gave an unreadable answer", node.name());
+      return Optional.empty();
+    }
+  }
+
+  private Map<NodeInfo, Reply> ask(List<NodeInfo> nodes, String topic, String text, Duration time) {
+    Map<NodeInfo, CompletableFuture<Reply>> asked = new LinkedHashMap<>();
+    nodes.forEach(node -> asked.put(node, questions.ask(node, topic, text, time)));
+    Map<NodeInfo, Reply> replies = new LinkedHashMap<>();
+    asked.forEach((node, reply) -> replies.put(node, reply.join()));
+    return replies;
+  }
+
+  private String answer(String question) throws E2dException {
+    if (!readings.tryAcquire()) {
+      throw refusal(ErrorCode.REFUSED_FOR_NOW, "is still reading its store");
+    }
+    try {
+      return gson.toJson(inOwnStore(gson.fromJson(question, Ballot.class)));
+    } catch (JsonParseException e) {
+      throw refusal(ErrorCode.BAD_USAGE, "not a valid request");
+    } finally {
+      readings.release();
+    }
+  }
+
+  /** What is wrong with the backup itself is left to its restore, which knows what to do then. */
+  private Finding inOwnStore(Ballot ballot) throws E2dException {
+    Backups store = backups.get().orElseThrow(StoreRestorer::notStarted);
+    Optional<Backups.Basis> basis = Optional.empty();
+    try {
+      basis =
+          store.basis(ballot.backup(), Instant.ofEpochMilli(ballot.time()), ballot.instead() != 0);
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.UNREACHABLE || e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      LOG.debug("this node's store does not have backup {}", ballot.backup(), e);
+    }
+    long highest = Math.max(store.highestRevision(), basis.map(Backups.Basis::revision).orElse(0L));
+    return new Finding(highest, basis.map(found -> state(ballot, found)).orElse(null));
+  }
+
+  private State state(Ballot ballot, Backups.Basis basis) {
+    return new State(
+        basis.revision(),
+        TimeShift.age(ballot, basis.asOf()).toMillis(),
+        leases.offer(TimeShift.agesLeases(ballot) ? basis.leases() : KnownLeases.NONE),
+        basis.leasesSeen());
+  }
+
+  private static E2dException refusal(ErrorCode code, String why) {
+    return new E2dException(code, "core.restore", "", why);
+  }
+
+  @Override
+  public void close() {
+    telling.close();
+    reading.close();
+  }
+}
