@@ -33,7 +33,7 @@ public sealed interface Step {
     @Override
     public String describe() {
       return "vote for founding cluster "
-          + ballot.token()
+          + ballot.name()
           + " of "
           + names(ballot)
           + (ballot.restores() ? " with backup " + ballot.backup() : "");
@@ -45,7 +45,7 @@ public sealed interface Step {
     @Override
     public String describe() {
       return "found cluster "
-          + ballot.token()
+          + ballot.name()
           + " of "
           + names(ballot)
           + (ballot.restores() ? " with backup " + ballot.backup() : "");
@@ -59,7 +59,7 @@ public sealed interface Step {
   record Prepare(Ballot ballot) implements Step {
     @Override
     public String describe() {
-      return "fetch and verify backup " + ballot.backup() + " for cluster " + ballot.token();
+      return "fetch and verify backup " + ballot.backup() + " for cluster " + ballot.name();
     }
   }
 
@@ -89,7 +89,7 @@ public sealed interface Step {
   record Uncommit(Ballot ballot) implements Step {
     @Override
     public String describe() {
-      return "revert the commitment to " + ballot.token() + ": etcd never wrote any data";
+      return "revert the commitment to " + ballot.name() + ": etcd never wrote any data";
     }
   }
 

@@ -75,6 +75,11 @@ public record Ballot(
         : with(other.terms).equals(other);
   }
 
+  /** The token as people may see it. */
+  public String name() {
+    return FoundingNames.withoutClusterToken(token);
+  }
+
   /** Whether the founders start with a backup. */
   public boolean restores() {
     return !backup.isEmpty();

@@ -50,6 +50,7 @@ public record NodeInfo(
     Optional<Vitals> vitals) {
   /** Messages of earlier versions do not have all fields. */
   public NodeInfo {
+    reason = reason == null ? null : FoundingNames.withoutClusterToken(reason);
     recovery = recovery == null ? Optional.empty() : recovery;
     recoveries = recoveries == null ? List.of() : List.copyOf(recoveries);
     stance = stance == null ? Optional.empty() : stance;

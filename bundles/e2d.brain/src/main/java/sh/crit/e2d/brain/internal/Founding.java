@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.FoundingNames;
 import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -266,7 +267,7 @@ final class Founding {
    */
   private static String token(RuleContext context, long number) {
     String order = InPlaceRestore.decidedOrder(context).map(r -> "-" + r.mark()).orElse("");
-    return context.spec().clusterToken() + "-" + context.self().instance() + "-" + number + order;
+    return FoundingNames.PREFIX + "-" + context.self().instance() + "-" + number + order;
   }
 
   private static Decision awaitVotes(
@@ -281,7 +282,7 @@ final class Founding {
             .toList();
     return builder.wait(
         NodeStatus.FOUNDING,
-        "proposed to found cluster " + own.token(),
+        "proposed to found cluster " + own.name(),
         without.isEmpty() ? List.of("a majority of the founders") : without);
   }
 
@@ -303,7 +304,7 @@ final class Founding {
         .ifPresent(waits::add);
     return builder.wait(
         NodeStatus.FOUNDING,
-        own.map(b -> "promised to found cluster " + b.token()).orElse("all nodes are present"),
+        own.map(b -> "promised to found cluster " + b.name()).orElse("all nodes are present"),
         waits);
   }
 }

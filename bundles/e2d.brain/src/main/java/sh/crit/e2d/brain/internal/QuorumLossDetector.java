@@ -181,7 +181,7 @@ record QuorumLossDetector(
                 .filter(p -> p.data().isAbsent())
                 .map(NodeInfo::founding)
                 .filter(QuorumLossDetector::mayFound))
-        .map(f -> "the end of the founding of " + f.current().orElseThrow().token());
+        .map(f -> "the end of the founding of " + f.current().orElseThrow().name());
   }
 
   /** A node that promised a founding and has not started may still start it. */

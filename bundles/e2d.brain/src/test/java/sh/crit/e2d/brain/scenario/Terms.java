@@ -131,7 +131,7 @@ final class Terms {
     if (head.length != 2 || !head[0].matches("[1-9][0-9]*")) {
       throw words.error("a ballot is written number/proposer, like 3/n1");
     }
-    String token = "t-i" + node(words, head[1]) + "-" + head[0];
+    String token = "e2d-i" + node(words, head[1]) + "-" + head[0];
     words.expect("of");
     List<Ballot.Founder> founders =
         Arrays.stream(words.take("founders, comma-separated").split(","))

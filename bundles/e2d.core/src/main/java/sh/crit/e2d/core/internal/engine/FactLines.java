@@ -35,7 +35,7 @@ final class FactLines {
             b ->
                 lines.add(
                     "promise: "
-                        + b.token()
+                        + b.name()
                         + (b.restores() ? " with backup " + b.backup() : "")
                         + (seen.state().founding().committed()
                             ? ", committed"

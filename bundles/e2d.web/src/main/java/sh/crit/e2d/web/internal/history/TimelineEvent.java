@@ -1,6 +1,7 @@
 package sh.crit.e2d.web.internal.history;
 
 import java.time.Instant;
+import sh.crit.e2d.api.model.FoundingNames;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
 
@@ -29,9 +30,9 @@ public record TimelineEvent(
   public TimelineEvent {
     node = cut(node);
     kind = cut(kind);
-    text = cut(text);
-    detail = cut(detail);
-    outcome = cut(outcome);
+    text = FoundingNames.withoutClusterToken(cut(text));
+    detail = FoundingNames.withoutClusterToken(cut(detail));
+    outcome = FoundingNames.withoutClusterToken(cut(outcome));
   }
 
   /** The event of a mass deletion. Its detail is the command that brings the keys back. */

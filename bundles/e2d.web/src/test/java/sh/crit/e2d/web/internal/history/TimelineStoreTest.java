@@ -94,4 +94,16 @@ class TimelineStoreTest {
 
     assertFalse(Files.exists(dir.resolve("gone")));
   }
+
+  @Test
+  void theClusterTokenInEventsOfAnEarlierVersionIsNotShown(@TempDir Path earlier) throws Exception {
+    String rest = "-7d4bcd0c-d4fd-4f6a-9cba-5c6419edf289-1";
+    Files.writeString(
+        earlier.resolve("events.jsonl"),
+        "{\"time\":1,\"text\":\"found cluster my-token%s of n1\"}\n".formatted(rest));
+
+    assertEquals(
+        "found cluster e2d" + rest + " of n1",
+        new TimelineStore(earlier, Runnable::run).events(Instant.EPOCH).get(0).text());
+  }
 }
