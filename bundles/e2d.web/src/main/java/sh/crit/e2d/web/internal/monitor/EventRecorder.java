@@ -11,6 +11,7 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.PastOrderView;
+import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 
@@ -27,7 +28,7 @@ final class EventRecorder {
   private Object newest = "";
   private Set<TimelineEvent> known = Set.of();
   private String cause = "";
-  private long term;
+  private List<String> leadership = List.of();
   private List<String> ailing = List.of();
 
   /** The time before which healings are not new. It counts only for the first look. */
@@ -51,13 +52,25 @@ final class EventRecorder {
       timeline.add(
           new TimelineEvent(now, node, TimelineEvent.STATE, headline.text(), "", headline.level()));
     }
-    if (cluster.serves() && cluster.term() != term) {
-      term = cluster.term();
-      String leader = cluster.leader().orElseThrow().name();
-      timeline.add(new TimelineEvent(now, node, TimelineEvent.LEADER, leader, "term " + term, ""));
+    if (cluster.serves()) {
+      recordLeader(cluster, now);
     }
     recordAilments(cluster.status().ailments(), now);
     return recordActions(appliance, node);
+  }
+
+  /** A restored cluster counts its terms anew, and its members have the former names. */
+  private void recordLeader(ClusterState cluster, long now) {
+    StatusView status = cluster.status();
+    String leader = cluster.leader().orElseThrow().name();
+    String term =
+        "term "
+            + cluster.term()
+            + (status.clusterId().isEmpty() ? "" : " of cluster " + status.clusterId());
+    if (!leadership.equals(List.of(leader, term))) {
+      leadership = List.of(leader, term);
+      timeline.add(new TimelineEvent(now, status.node(), TimelineEvent.LEADER, leader, term, ""));
+    }
   }
 
   private void recordAilments(List<Ailment> ailments, long now) {

@@ -20,6 +20,7 @@ final class SampleCluster {
   final Map<Integer, MemberView.Role> members = new TreeMap<>();
   final Map<Integer, MemberStatus> etcds = new HashMap<>();
   final Map<Integer, PeerReports.Peer> peers = new TreeMap<>();
+  String clusterId = "c1";
   NodeStatus state = NodeStatus.RUNNING;
   NodeReport own = NodeReport.NONE;
   List<String> warnings = List.of();
@@ -87,7 +88,7 @@ final class SampleCluster {
             "n1",
             state,
             "own reason",
-            "c1",
+            clusterId,
             3,
             listed,
             "",
