@@ -83,7 +83,7 @@ groups:
       - alert: E2dCertificateExpires
         expr: >-
           e2d_certificate_expiry_time_seconds{job="e2d"} - time() < 86400
-          unless e2d_certificate_problem{job="e2d", certificate=~"client .*"} == 0
+          unless e2d_certificate_problem{job="e2d"} == 0
         for: 1h
         labels: {severity: critical}
         annotations:
@@ -93,9 +93,11 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "the client certificate {{ $labels.client }} ends within 30 days, or its authority is replaced; see e2d certs list"
+          summary: "the client certificate {{ $labels.client }} ends soon, or its authority is replaced; see e2d certs list"
       - alert: E2dClientCertificateExpires
-        expr: max by (client, id) (e2d_client_certificate_expiry_time_seconds{job="e2d"}) - time() < 3 * 86400
+        expr: >-
+          max by (client, id) (e2d_client_certificate_expiry_time_seconds{job="e2d"}) - time() < 3 * 86400
+          unless max by (client, id) (e2d_client_certificate_problem{job="e2d"}) == 0
         for: 10m
         labels: {severity: critical}
         annotations:

@@ -71,20 +71,25 @@ class CertificatesIT {
         TrustingClient.with(ours.cert("late"), ours.key("late")).assertKeptOut(host, port);
       }
     }
-    issueAndRenewAClient(pki, ports);
+    issueAndRenewAClient(pki, ours, ports);
   }
 
-  private void issueAndRenewAClient(Path pki, Ports ports) throws Exception {
+  private void issueAndRenewAClient(Path pki, TestPki ours, Ports ports) throws Exception {
     Path shop = dir.resolve("shop");
     Path file = shop.resolve("client.crt");
     nodes
         .get(0)
         .bin("e2d", "certs", "issue", "client", "--days", "20", "--dir", shop.toString())
         .orFail();
+    assertTrue(nodes.get(1).bin("e2d", "certs", "list").orFail().contains("client"));
+
+    ours.issue("ending", TestPki.Form.PKCS8_EC, Instant.now().plusSeconds(3600));
+    String ending = ours.cert("ending").toString();
+    nodes.get(0).bin("e2d", "certs", "remember", ending);
     Commands.Result listed = nodes.get(1).bin("e2d", "certs", "list");
     assertTrue(listed.exit() == 1 && listed.out().contains("expires on"), listed.toString());
 
-    nodes.get(2).bin("e2d", "certs", "renew", file.toString(), "--days", "90").orFail();
+    nodes.get(2).bin("e2d", "certs", "renew", file.toString(), ending, "--days", "9").orFail();
     nodes.get(1).bin("e2d", "certs", "list").orFail();
     etcdctl(nodes.get(0).clientUrl("https"), pki, shop, "get", "a").orFail();
     TrustingClient.with(file, shop.resolve("client.key")).assertKeptOut(HOSTS.get(0), ports.peer());

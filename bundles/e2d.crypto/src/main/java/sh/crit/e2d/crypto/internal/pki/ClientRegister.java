@@ -39,7 +39,7 @@ import sh.crit.e2d.spi.etcd.EtcdKeys;
 final class ClientRegister implements ClientCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ClientRegister.class);
 
-  /** A certificate is reported for this long before its end, and after it. */
+  /** A certificate is reported for this long after its end, and for at most as long before it. */
   private static final Duration NOTICE = Duration.ofDays(30);
 
   private static final int ATTEMPTS = 5;
@@ -334,8 +334,11 @@ final class ClientRegister implements ClientCertificates {
         record.name(), record.id(), record.end().toString(), "", stored.contains(record), problem);
   }
 
+  /** A short life is reported only in its last third, so that a renewal ends the warning. */
   private boolean endsSoon(ClientRecord record) {
-    return !clock.instant().plus(NOTICE).isBefore(record.end());
+    long third = (record.notAfter() - record.notBefore()) / KeptCertificate.PARTS;
+    long notice = Math.max(0, Math.min(NOTICE.toSeconds(), third));
+    return !clock.instant().plusSeconds(notice).isBefore(record.end());
   }
 
   private boolean isRecent(ClientRecord record) {

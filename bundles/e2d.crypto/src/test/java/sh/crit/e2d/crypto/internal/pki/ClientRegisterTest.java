@@ -87,10 +87,11 @@ class ClientRegisterTest implements ClientRegister.SharedList {
 
   @Test
   void warnsThirtyDaysAheadUntilARenewalOrForAMonthAfterTheEnd() throws Exception {
-    Signed shop = tell(pki.client("shop", 31));
+    Signed shop = tell(pki.client("shop", 151));
+    pki.pass(Duration.ofDays(120));
     assertEquals(List.of(), node("n2").warnings());
     pki.pass(Duration.ofDays(1));
-    assertWarns("shop expires on 2026-02-01");
+    assertWarns("shop expires on 2026-06-01");
 
     tell(renewed(shop));
     assertEquals(List.of(), node("n2").warnings());
@@ -102,8 +103,18 @@ class ClientRegisterTest implements ClientRegister.SharedList {
   }
 
   @Test
+  void aShortLifeWarnsOnlyInItsLastThird() throws Exception {
+    tell(pki.client("shop", 3));
+    pki.pass(Duration.ofHours(47));
+    assertEquals(List.of(), node("n2").warnings());
+    pki.pass(Duration.ofHours(1));
+    assertWarns("shop expires on 2026-01-04");
+  }
+
+  @Test
   void aNamesakeHidesNoWarning() throws Exception {
     Signed first = tell(pki.client("shop", 5));
+    pki.pass(Duration.ofDays(4));
     tell(pki.client("shop", 100));
     assertWarns("shop expires");
     assertEquals(
