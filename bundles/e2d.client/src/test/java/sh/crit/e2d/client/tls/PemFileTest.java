@@ -94,7 +94,7 @@ class PemFileTest {
     Path file = write(Files.readString(pki.cert("a")) + "\n" + Files.readString(pki.caCert));
 
     assertEquals(
-        List.of("CN=a", "CN=test authority"),
+        List.of("CN=a", "CN=test CA"),
         PemFile.read(file).certificates().stream()
             .map(each -> each.getSubjectX500Principal().getName())
             .toList());

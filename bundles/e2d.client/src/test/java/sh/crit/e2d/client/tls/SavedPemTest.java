@@ -93,7 +93,7 @@ class SavedPemTest {
     for (X509Certificate each : PemFile.read(joined).chain()) {
       names.add(each.getSubjectX500Principal().getName());
     }
-    assertEquals(List.of("CN=a", "CN=test authority"), names);
+    assertEquals(List.of("CN=a", "CN=test CA"), names);
     assertEquals(Optional.of(cert + ca), PemFile.read(joined).chainForGo());
     assertEquals(Optional.of(ca + cert), PemFile.read(joined).authoritiesForGo());
   }

@@ -16,6 +16,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -44,7 +45,6 @@ public final class TestPki {
     SEC1_EC
   }
 
-  private static final X500Name ISSUER = new X500Name("CN=test authority");
   private static final Duration DAY = Duration.ofDays(1);
 
   private final Path dir;
@@ -56,12 +56,17 @@ public final class TestPki {
 
   /** Creates a CA and writes its certificate. */
   public TestPki(Path dir) throws Exception {
+    this(dir, "test CA");
+  }
+
+  /** Creates a CA with this common name. */
+  public TestPki(Path dir, String name) throws Exception {
     this.dir = Files.createDirectories(dir);
-    this.issuer = ISSUER;
+    this.issuer = new X500Name("CN=" + name);
     KeyPair pair = pair(Form.PKCS8_EC);
     this.authority = pair.getPrivate();
     this.caCert = dir.resolve("ca.crt");
-    JcaX509v3CertificateBuilder builder = builder(ISSUER, pair, Instant.now().plus(DAY));
+    JcaX509v3CertificateBuilder builder = builder(issuer, pair, Instant.now().plus(DAY));
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
     write(caCert, "CERTIFICATE", sign(builder).getEncoded());
   }
@@ -123,13 +128,33 @@ public final class TestPki {
     issue(name, Form.PKCS8_EC, Instant.now().plus(DAY), KeyPurposeId.id_kp_serverAuth);
   }
 
+  /** Writes NAME.crt and NAME.key, valid for both ends like all that Helm makes. */
+  public void issueLikeHelm(String name, String... addresses) throws Exception {
+    issue(
+        name,
+        Form.PKCS8_EC,
+        Instant.now().plus(DAY),
+        List.of(addresses),
+        KeyPurposeId.id_kp_serverAuth,
+        KeyPurposeId.id_kp_clientAuth);
+  }
+
   private void issue(String name, Form form, Instant end, KeyPurposeId... usages) throws Exception {
+    issue(name, form, end, List.of("127.0.0.1"), usages);
+  }
+
+  private void issue(
+      String name, Form form, Instant end, List<String> addresses, KeyPurposeId... usages)
+      throws Exception {
     KeyPair pair = pair(form);
     JcaX509v3CertificateBuilder builder = builder(new X500Name("CN=" + name), pair, end);
-    builder.addExtension(
-        Extension.subjectAlternativeName,
-        false,
-        new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")));
+    if (!addresses.isEmpty()) {
+      GeneralName[] names =
+          addresses.stream()
+              .map(each -> new GeneralName(GeneralName.iPAddress, each))
+              .toArray(GeneralName[]::new);
+      builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+    }
     builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(usages));
     write(cert(name), "CERTIFICATE", sign(builder).getEncoded());
     write(key(name), title(form), encoded(form, pair.getPrivate()));

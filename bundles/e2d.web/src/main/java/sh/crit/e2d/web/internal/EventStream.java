@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
 /** Sends one page its overviews as server-sent events. */
@@ -23,8 +24,9 @@ final class EventStream {
 
   private EventStream() {}
 
-  /** Blocks until the stream ends. */
-  static void serve(HttpExchange exchange, Viewers viewers, NameFilter names) throws IOException {
+  /** Blocks until the stream ends. The visitor's roles may change in the meantime. */
+  static void serve(HttpExchange exchange, Viewers viewers, Supplier<NameFilter> names)
+      throws IOException {
     String type = "text/event-stream; charset=utf-8";
     if (exchange.getRequestMethod().equals("HEAD")) {
       new Answer(Answer.OK, type, "").send(exchange);
@@ -48,7 +50,7 @@ final class EventStream {
   }
 
   /** JSON has no line ends within its strings, so no text can end an event or begin one. */
-  private static void write(OutputStream out, Viewers viewers, NameFilter names)
+  private static void write(OutputStream out, Viewers viewers, Supplier<NameFilter> names)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + LIFE.toNanos();
     String shown = "";
@@ -58,7 +60,7 @@ final class EventStream {
       shown = next.orElse(shown);
       String time = "event: time\ndata: " + System.currentTimeMillis() + "\n\n";
       out.write(
-          (time + next.map(json -> "data: " + names.apply(json) + "\n\n").orElse(""))
+          (time + next.map(json -> "data: " + names.get().apply(json) + "\n\n").orElse(""))
               .getBytes(UTF_8));
       out.flush();
     }

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.service.KeyNames;
 
 /**
- * Applies {@code page.keyNames}. Sentences pass it on their way out, so it also covers what other
- * nodes have said, and what was recorded while names were shown.
+ * Hides the names of keys from a visitor. Sentences pass it on their way out, so it also covers
+ * what other nodes have said, and what was recorded while names were shown.
  *
  * @param shown whether answers may name keys
  */

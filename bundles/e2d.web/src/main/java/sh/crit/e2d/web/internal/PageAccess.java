@@ -37,9 +37,33 @@ final class PageAccess {
   private static final int IP_ADDRESS = 7;
 
   private final PageTokens tokens;
+  private final KeyReaders readers;
+  private final boolean keyNames;
 
-  PageAccess(PageTokens tokens) {
+  /**
+   * @param keyNames whether anybody may see the names of keys
+   */
+  PageAccess(PageTokens tokens, KeyReaders readers, boolean keyNames) {
     this.tokens = tokens;
+    this.readers = readers;
+    this.keyNames = keyNames;
+  }
+
+  /**
+   * Decides whether an answer may name keys. A token comes from somebody who runs commands on a
+   * node, whereas every application has a certificate. Health is also served to strangers.
+   */
+  NameFilter names(HttpExchange exchange) {
+    if (exchange instanceof HttpsExchange secure) {
+      return new NameFilter(
+          keyNames
+              && (hasToken(secure)
+                  || certificate(secure.getSSLSession()).filter(readers::includes).isPresent()));
+    }
+    return new NameFilter(
+        keyNames
+            && isLocal(exchange.getLocalAddress(), exchange.getRemoteAddress())
+            && isOwnHost(exchange));
   }
 
   /** The answer for a request that does not get what it asks for; empty for one that does. */
@@ -106,9 +130,7 @@ final class PageAccess {
       exchange.getResponseHeaders().set("Location", "./");
       return Optional.of(Answer.text(303, "the page is at /"));
     }
-    if (hasCertificate(exchange.getSSLSession())
-        || token(IN_COOKIE, headers(exchange, "Cookie")).isPresent()
-        || token(BEARER, headers(exchange, "Authorization")).isPresent()) {
+    if (certificate(exchange.getSSLSession()).isPresent() || hasToken(exchange)) {
       return Optional.empty();
     }
     exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"e2d\"");
@@ -116,6 +138,11 @@ final class PageAccess {
         Answer.text(
             401,
             "this needs a client certificate of the cluster, or a token that has not expired; e2d page prints a link with one"));
+  }
+
+  private boolean hasToken(HttpExchange exchange) {
+    return token(IN_COOKIE, headers(exchange, "Cookie")).isPresent()
+        || token(BEARER, headers(exchange, "Authorization")).isPresent();
   }
 
   private static Stream<String> headers(HttpExchange exchange, String name) {
@@ -132,12 +159,13 @@ final class PageAccess {
   }
 
   /** The handshake has verified it, but a session may outlive it. */
-  private static boolean hasCertificate(SSLSession session) {
+  private static Optional<X509Certificate> certificate(SSLSession session) {
     try {
-      ((X509Certificate) session.getPeerCertificates()[0]).checkValidity();
-      return true;
+      X509Certificate client = (X509Certificate) session.getPeerCertificates()[0];
+      client.checkValidity();
+      return Optional.of(client);
     } catch (SSLPeerUnverifiedException | CertificateException e) {
-      return false;
+      return Optional.empty();
     }
   }
 }

@@ -25,15 +25,12 @@ final class Routes {
   private final Monitor monitor;
   private final PageAccess access;
   private final UsageAnswers usage;
-  private final NameFilter names;
 
-  Routes(
-      Answers answers, Monitor monitor, PageAccess access, UsageAnswers usage, NameFilter names) {
+  Routes(Answers answers, Monitor monitor, PageAccess access, UsageAnswers usage) {
     this.answers = answers;
     this.monitor = monitor;
     this.access = access;
     this.usage = usage;
-    this.names = names;
   }
 
   /**
@@ -72,19 +69,19 @@ final class Routes {
     if (refusal.isPresent()) {
       refusal.get().send(exchange);
     } else if (monitoring) {
-      names.apply(answers.of(path)).send(exchange);
+      access.names(exchange).apply(answers.of(path)).send(exchange);
     } else if (path.equals("/events")) {
-      EventStream.serve(exchange, monitor.viewers(), names);
+      EventStream.serve(exchange, monitor.viewers(), () -> access.names(exchange));
     } else if (path.equals("/usage")) {
       usage
-          .of(Objects.toString(exchange.getRequestURI().getRawQuery(), ""))
+          .of(Objects.toString(exchange.getRequestURI().getRawQuery(), ""), access.names(exchange))
           .sendCompressed(exchange);
     } else {
-      file.orElseGet(this::history).sendCompressed(exchange);
+      file.orElseGet(() -> history(access.names(exchange))).sendCompressed(exchange);
     }
   }
 
-  private Answer history() {
+  private Answer history(NameFilter names) {
     return monitor
         .history()
         .map(json -> new Answer(Answer.OK, Answer.JSON, names.apply(json)))

@@ -29,7 +29,6 @@ final class UsageAnswers {
   private static final int LONGEST_PREFIX = 500;
 
   private final Sources sources;
-  private final NameFilter names;
 
   /** Requests that wait for a count must not use up the threads of health and metrics. */
   private final Semaphore askers = new Semaphore(2);
@@ -69,9 +68,8 @@ final class UsageAnswers {
       List<Part> busiest,
       List<Part> namespaces) {}
 
-  UsageAnswers(Sources sources, NameFilter names) {
+  UsageAnswers(Sources sources) {
     this.sources = sources;
-    this.names = names;
   }
 
   /**
@@ -79,7 +77,7 @@ final class UsageAnswers {
    *
    * @param id that of a part; empty for all keys
    */
-  Answer of(String id) {
+  Answer of(String id, NameFilter names) {
     Optional<String> prefix = prefixOf(id);
     Optional<KeyUsage> usage = sources.usage();
     if (prefix.isEmpty()) {
@@ -96,7 +94,7 @@ final class UsageAnswers {
       return notice("Counting the keys…");
     }
     try {
-      return Answer.json(true, level(usage.get().recent(prefix.get())));
+      return Answer.json(true, level(usage.get().recent(prefix.get()), names));
     } catch (E2dException e) {
       return notice(
           e.code() == ErrorCode.REFUSED_FOR_NOW
@@ -122,29 +120,29 @@ final class UsageAnswers {
     return Answer.json(true, Map.of("notice", sentence));
   }
 
-  private Level level(UsageView view) {
+  private Level level(UsageView view, NameFilter names) {
     return new Level(
         names.shown(),
         view.time(),
         view.watchedSeconds(),
-        part(view.total()),
-        parts(view.parts()),
-        part(view.rest()),
-        parts(view.busiestParts()),
-        names.shown() ? parts(view.namespaces()) : List.of());
+        part(view.total(), names),
+        parts(view.parts(), names),
+        part(view.rest(), names),
+        parts(view.busiestParts(), names),
+        names.shown() ? parts(view.namespaces(), names) : List.of());
   }
 
-  private List<Part> parts(List<Share> shares) {
-    return shares.stream().map(this::part).toList();
+  private List<Part> parts(List<Share> shares, NameFilter names) {
+    return shares.stream().map(share -> part(share, names)).toList();
   }
 
-  private Part part(Share share) {
+  private Part part(Share share, NameFilter names) {
     String prefix = share.prefix();
     return new Part(
         prefix.endsWith("/") && prefix.length() <= LONGEST_PREFIX ? idOf(prefix) : "",
-        name(prefix),
-        name(share.resource()),
-        name(share.namespace()),
+        name(prefix, names),
+        name(share.resource(), names),
+        name(share.namespace(), names),
         share.keys(),
         share.liveBytes(),
         share.oldBytes(),
@@ -152,7 +150,7 @@ final class UsageAnswers {
         share.writesPerSecond());
   }
 
-  private String name(String name) {
+  private static String name(String name, NameFilter names) {
     return names.shown() ? TimelineEvent.cut(name) : "";
   }
 

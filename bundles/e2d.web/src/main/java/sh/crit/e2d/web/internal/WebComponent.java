@@ -28,6 +28,7 @@ import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.spi.crypto.ClusterKeys;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
@@ -55,6 +56,9 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
 
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile EtcdStatistics statistics;
+
+  @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
+  volatile EtcdUsers users;
 
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile KeyUsage usage;
@@ -115,6 +119,11 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   @Override
   public Optional<EtcdStatistics> statistics() {
     return Optional.ofNullable(statistics);
+  }
+
+  @Override
+  public Optional<EtcdUsers> users() {
+    return Optional.ofNullable(users);
   }
 
   @Override

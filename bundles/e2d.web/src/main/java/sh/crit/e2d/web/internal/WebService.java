@@ -69,12 +69,10 @@ final class WebService implements Monitoring, AutoCloseable {
                 Duration.ofMillis(config.alertAfterMillis()),
                 config.alertMassDeletions()),
             clock);
-    NameFilter names = new NameFilter(config.keyNames());
+    PageAccess access =
+        new PageAccess(tokens, new KeyReaders(sources, System::nanoTime), config.keyNames());
     answers = new Answers(sources, version, CACHED);
-    addServers(
-        config,
-        new Routes(
-            answers, monitor, new PageAccess(tokens), new UsageAnswers(sources, names), names));
+    addServers(config, new Routes(answers, monitor, access, new UsageAnswers(sources)));
     monitor.start();
     servers().forEach(WebServer::start);
   }

@@ -38,6 +38,7 @@ import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.web.internal.monitor.Sources;
@@ -49,6 +50,7 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   public final FakeStore store = new FakeStore();
   final FakeUsage usage = new FakeUsage();
   public volatile List<MassDeletionView> deletions = List.of();
+  volatile Optional<EtcdUsers> users = Optional.empty();
   public volatile boolean there = true;
   public volatile List<Ailment> ailments = List.of();
   public volatile Vitals vitals = Vitals.NONE;
@@ -111,6 +113,11 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   @Override
   public Optional<EtcdStatistics> statistics() {
     return Optional.of(this);
+  }
+
+  @Override
+  public Optional<EtcdUsers> users() {
+    return users;
   }
 
   @Override

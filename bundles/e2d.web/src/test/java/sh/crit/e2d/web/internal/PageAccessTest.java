@@ -17,11 +17,13 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -31,7 +33,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.PageView;
+import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.client.tls.ReloadingKeyManager;
 import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.spi.crypto.ClusterKeys;
@@ -47,6 +52,7 @@ class PageAccessTest {
   private final int localPort = FreePorts.next();
   private final int securePort = FreePorts.next();
   private final FileKeys keys = new FileKeys();
+  private final FakeSources sources = new FakeSources(KeyNames.quote("shop"));
   private TestPki pki;
   private Path caKey;
   private WebService service;
@@ -77,7 +83,7 @@ class PageAccessTest {
                 "key",
                 pki.key("server").toString()),
             dir,
-            new FakeSources(),
+            sources,
             Optional.of(keys));
   }
 
@@ -170,6 +176,61 @@ class PageAccessTest {
     }
     assertEquals(421, code(secure(own), "/", "Host: example.com"));
     assertThrows(IOException.class, () -> code(secure(foreign), "/", "Host: 127.0.0.1"));
+  }
+
+  /** The answer without its head, up to the first overview of a stream. */
+  private static String body(Socket socket, String path, String header) throws IOException {
+    try (socket) {
+      socket.setSoTimeout(60_000);
+      socket
+          .getOutputStream()
+          .write(("GET " + path + " HTTP/1.0\r\n" + header + "\r\n\r\n").getBytes(UTF_8));
+      return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
+          .lines()
+          .filter(line -> line.startsWith("{") || line.startsWith("data: {"))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+
+  @Test
+  void namesOfKeysAreForCertificatesThatReadAllKeysAndForTokens() throws Exception {
+    sources.deleteNamespace("shop");
+    sources.users =
+        Optional.of(
+            (url, client, time) -> client.getSubjectX500Principal().getName().equals("CN=server"));
+    KeyManager reader = new ReloadingKeyManager(pki.cert("server"), pki.key("server"));
+    KeyManager other = new ReloadingKeyManager(pki.cert("client"), pki.key("client"));
+    String host = "Host: localhost";
+    String token = URI.create(service.page().secureUrl()).getQuery().replace("token=", "");
+
+    for (String path : List.of("/events", "/history", "/usage", "/ready")) {
+      assertTrue(body(secure(reader), path, host).contains("shop"), path);
+      assertFalse(body(secure(other), path, host).contains("shop"), path);
+      assertTrue(
+          body(secure(other), path, host + "\r\nAuthorization: Bearer " + token).contains("shop"),
+          path);
+    }
+    assertTrue(body(plain(webPort), "/ready", host).contains("shop"));
+    assertFalse(body(plain(webPort), "/ready", "Host: etcd-1.example.com").contains("shop"));
+  }
+
+  @Test
+  void aVerdictOnACertificateLastsAShortTimeAndFailsWithEtcd() throws Exception {
+    X509Certificate client = PemFile.read(pki.cert("client")).chain().get(0);
+    AtomicLong nanos = new AtomicLong();
+    KeyReaders readers = new KeyReaders(sources, nanos::get);
+    sources.users = Optional.of((url, any, time) -> true);
+    assertTrue(readers.includes(client));
+
+    sources.users =
+        Optional.of(
+            (url, any, time) -> {
+              throw new E2dException(ErrorCode.NO_QUORUM, "etcd.roles", url, "no quorum");
+            });
+    assertTrue(readers.includes(client));
+    nanos.set(KeyReaders.CACHED.toNanos());
+    assertFalse(readers.includes(client));
   }
 
   @Test

@@ -57,15 +57,14 @@ class WebServerTest {
                 "1.2.3", new NodeFiles(dir), Duration.ZERO, false, List.of(), Duration.ZERO, false),
             InstantSource.system());
     monitor.start();
-    PageAccess access = new PageAccess(new PageTokens(Optional::empty, "", InstantSource.system()));
-    NameFilter names = new NameFilter(true);
+    PageAccess access =
+        new PageAccess(
+            new PageTokens(Optional::empty, "", InstantSource.system()),
+            new KeyReaders(sources, System::nanoTime),
+            true);
     Routes routes =
         new Routes(
-            new Answers(sources, "1.2.3", cached),
-            monitor,
-            access,
-            new UsageAnswers(sources, names),
-            names);
+            new Answers(sources, "1.2.3", cached), monitor, access, new UsageAnswers(sources));
     server =
         new WebServer(
             "listen.web",

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
@@ -14,6 +15,7 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.changes.ChangesClient;
+import sh.crit.e2d.etcd.internal.readonly.ClientTls;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.files.EtcdQuota;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -25,6 +27,7 @@ import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
 
 /** Manages the members of clusters, and provides the other clients over the same connections. */
 public final class EtcdClient implements EtcdCluster, AutoCloseable {
@@ -130,6 +133,13 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
   /** Returns the client for the lock on changes of the cluster; as {@link #content}. */
   EtcdLock lock() {
     return new LockClient(channels, any);
+  }
+
+  /** Returns the client for the users of an etcd with these flags; as {@link #content}. */
+  EtcdUsers users(String... flags) {
+    List<String> arguments =
+        Stream.ofNullable(flags).flatMap(Stream::of).map(flag -> "--" + flag).toList();
+    return new UsersClient(channels, new ClientTls(PemFiles.NONE, arguments));
   }
 
   /** Returns the client for figures of members; as {@link #content}. */

@@ -21,6 +21,7 @@ import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
 import sh.crit.e2d.spi.notice.WarningSource;
 
 /** Registers the services that talk to members, over one set of connections. */
@@ -45,6 +46,7 @@ public final class EtcdClusterComponent {
             context.registerService(EtcdStatistics.class, client.statistics(), null),
             context.registerService(EtcdStandby.class, client.standby(Duration.ofSeconds(3)), null),
             context.registerService(EtcdKeys.class, client.keys(config.flags()), null),
+            context.registerService(EtcdUsers.class, client.users(config.flags()), null),
             context.registerService(WarningSource.class, warnings, null),
             context.registerService(EtcdLock.class, client.lock(), null),
             context.registerService(EtcdCluster.class, client, null));

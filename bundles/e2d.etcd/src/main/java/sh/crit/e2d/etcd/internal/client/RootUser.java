@@ -95,7 +95,7 @@ final class RootUser implements WarningSource {
    * on where another has ended. One that is overtaken is refused, logs in, and begins again.
    */
   private boolean enable(AuthBlockingStub auth, String wanted) {
-    if (isEnabled(auth, wanted)) {
+    if (isEnabled(auth, ROOT, wanted)) {
       return false;
     }
     if (wanted.isEmpty()) {
@@ -119,11 +119,11 @@ final class RootUser implements WarningSource {
   }
 
   /** Asks by a login, because etcd 3.4 has no call for it. */
-  private static boolean isEnabled(AuthBlockingStub auth, String password) {
+  static boolean isEnabled(AuthBlockingStub auth, String name, String password) {
     try {
       var unused =
           auth.authenticate(
-              AuthenticateRequest.newBuilder().setName(ROOT).setPassword(password).build());
+              AuthenticateRequest.newBuilder().setName(name).setPassword(password).build());
       return true;
     } catch (StatusRuntimeException e) {
       if (says(e, "authentication is not enabled")) {

@@ -78,15 +78,31 @@ public record ClientTls(PemFiles pem, List<String> flags) {
     }
     X509Certificate client = (X509Certificate) socket.getSession().getPeerCertificates()[0];
     List<String> usages = client.getExtendedKeyUsage();
-    return agent -> usages == null || usages.contains(SERVER_AUTH) || usages.contains(ANY_USAGE);
+    boolean node =
+        (usages == null || usages.contains(SERVER_AUTH) || usages.contains(ANY_USAGE))
+            && namesAHost(client);
+    return agent -> node;
+  }
+
+  /** Helm can only make certificates that are also valid for servers, but they name no host. */
+  private static boolean namesAHost(X509Certificate client) throws GeneralSecurityException {
+    var names = client.getSubjectAlternativeNames();
+    return names != null && names.stream().anyMatch(name -> !name.get(1).equals("0.0.0.0"));
   }
 
   /** The common name of a client that is let in; empty if it needs no certificate. */
   String user(SSLSocket socket) throws IOException {
-    if (pem.caCert().isEmpty()) {
-      return "";
-    }
-    X509Certificate client = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+    return pem.caCert().isEmpty()
+        ? ""
+        : user((X509Certificate) socket.getSession().getPeerCertificates()[0]);
+  }
+
+  /**
+   * Returns the user that etcd takes from a verified certificate.
+   *
+   * @throws IOException if the flags keep the certificate out
+   */
+  public String user(X509Certificate client) throws IOException {
     try {
       if (isRevoked(client) || !hasAllowedHost(client)) {
         throw new SSLPeerUnverifiedException(client.getSubjectX500Principal() + " is not let in");

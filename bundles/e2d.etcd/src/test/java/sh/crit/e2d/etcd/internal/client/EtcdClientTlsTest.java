@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.internal.client;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,9 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.EtcdUser;
+import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
 
@@ -232,5 +237,40 @@ class EtcdClientTlsTest {
         assertThrows(E2dException.class, () -> client.status(etcd.clientUrl, TIME));
     assertEquals(ErrorCode.UNREACHABLE, refusal.code(), refusal.getMessage());
     return refusal;
+  }
+
+  @Test
+  void onlyARoleForAllKeysReadsThemOnceAuthenticationIsEnabled() throws Exception {
+    Map<String, String> grants =
+        Map.of("all", "read,,--prefix", "some", "read,/a,--from-key", "writer", "write,,--prefix");
+    asServer("user,add,root:secret", "user,add,server,--no-password", "role,add,root");
+    asServer("user,grant-role,server,root", "user,grant-role,root,root");
+    for (String name : grants.keySet()) {
+      asServer("user,add," + name + ",--no-password", "role,add," + name);
+      asServer("role,grant-permission," + name + "," + grants.get(name));
+      asServer("user,grant-role," + name + "," + name);
+    }
+    try (EtcdClient client = client(pki, "server")) {
+      assertTrue(readsAllKeys(client.users(), "unknown"));
+      assertFalse(readsAllKeys(client.users("client-cert-allowed-hostname=other"), "all"));
+      asServer("auth,enable");
+
+      for (String name : List.of("root", "all", "some", "writer", "unknown")) {
+        assertEquals(
+            List.of("root", "all").contains(name), readsAllKeys(client.users(), name), name);
+      }
+    }
+  }
+
+  private void asServer(String... calls) {
+    String files =
+        ",--cacert=%s,--cert=%s,--key=%s"
+            .formatted(pki.caCert, pki.cert("server"), pki.key("server"));
+    Stream.of(calls).forEach(call -> etcd.etcdctl((call + files).split(",", -1)));
+  }
+
+  private boolean readsAllKeys(EtcdUsers users, String name) throws Exception {
+    pki.issueForClient(name);
+    return users.readsAllKeys(etcd.clientUrl, PemFile.read(pki.cert(name)).chain().get(0), TIME);
   }
 }

@@ -214,6 +214,10 @@ class ReadOnlyGuardsTest {
     for (String call : List.of(add, "member remove 1", "member promote 1")) {
       assertRefused(() -> etcdctl("client", call));
     }
+    node.pki.issueLikeHelm("earlier");
+    node.pki.issueLikeHelm("chart", "0.0.0.0");
+    assertRefused(() -> etcdctl("earlier", add));
+    assertRefused(() -> etcdctl("chart", add));
     etcdctl("server", add);
     assertEquals(2, etcdctl("client", "member list").lines().count());
   }

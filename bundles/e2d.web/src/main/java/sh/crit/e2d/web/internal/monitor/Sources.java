@@ -10,6 +10,7 @@ import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 
@@ -23,6 +24,8 @@ public interface Sources {
   Optional<EtcdCluster> cluster();
 
   Optional<EtcdStatistics> statistics();
+
+  Optional<EtcdUsers> users();
 
   Optional<KeyUsage> usage();
 

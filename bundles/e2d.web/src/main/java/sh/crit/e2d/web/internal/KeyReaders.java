@@ -1,0 +1,58 @@
+package sh.crit.e2d.web.internal;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
+import sh.crit.e2d.web.internal.monitor.Sources;
+
+/**
+ * Knows which certificates may read all keys in etcd. Any thread; may block while etcd is asked.
+ */
+final class KeyReaders {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyReaders.class);
+
+  /** A visitor must not be able to ask etcd as often as they like. */
+  static final Duration CACHED = Duration.ofSeconds(10);
+
+  /** An open page gives up on a node that is silent for twice as long. */
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  private final Sources sources;
+  private final LongSupplier nanos;
+  private final Map<X509Certificate, Verdict> verdicts = new ConcurrentHashMap<>();
+
+  private record Verdict(boolean reads, long atNanos) {}
+
+  KeyReaders(Sources sources, LongSupplier nanos) {
+    this.sources = sources;
+    this.nanos = nanos;
+  }
+
+  /** Returns false also if etcd does not tell. */
+  boolean includes(X509Certificate client) {
+    long now = nanos.getAsLong();
+    verdicts.values().removeIf(each -> now - each.atNanos() >= CACHED.toNanos());
+    return verdicts.computeIfAbsent(client, any -> new Verdict(ask(client), now)).reads();
+  }
+
+  private boolean ask(X509Certificate client) {
+    Optional<EtcdUsers> users = sources.users();
+    Optional<Appliance> appliance = sources.appliance();
+    try {
+      return users.isPresent()
+          && appliance.isPresent()
+          && users.get().readsAllKeys(appliance.get().localStatus().clientUrl(), client, DEADLINE);
+    } catch (E2dException e) {
+      LOG.debug("the roles of a visitor are unknown: {}", e.getMessage());
+      return false;
+    }
+  }
+}
