@@ -85,6 +85,13 @@ final class EtcdPrograms implements EtcdProgram {
     return pid == 0 ? Optional.empty() : launch.of(pid);
   }
 
+  /** Warns while the running etcd may admit clients as members. */
+  Optional<String> peerPortWarning() {
+    return record()
+        .filter(LaunchRecord::servesPeersByTls)
+        .flatMap(was -> PeerPort.warning(settings.peer().caCert(), was.flags()));
+  }
+
   private Optional<LaunchRecord> last() {
     return LaunchRecord.last(settings.files().etcdLaunch());
   }

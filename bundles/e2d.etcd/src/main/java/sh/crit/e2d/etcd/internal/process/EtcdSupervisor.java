@@ -211,7 +211,10 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
 
   /** What is wrong with etcd's ports and with their clients. */
   List<String> warnings() {
-    return Stream.concat(settings.openPorts().stream(), rejected.warnings().stream()).toList();
+    return Stream.of(
+            settings.openPorts(), program.peerPortWarning().stream().toList(), rejected.warnings())
+        .flatMap(List::stream)
+        .toList();
   }
 
   @Override
