@@ -41,6 +41,9 @@ data:
         service: etcd-peers
         statefulSet: etcd
       type: kubernetes/pods
+    etcd:
+      flags:
+        peer-cert-allowed-cn: e2d-peer
     listen:
       web: 0.0.0.0:7981
     tls:

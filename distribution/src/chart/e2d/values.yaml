@@ -90,7 +90,8 @@ bitnami:
   # The minor version of the etcd in your image. It must be the one that the members run.
   etcdVersion: "3.5"
 
-# Any other key of e2d's configuration, such as {etcd: {flags: {quota-backend-bytes: 8GB}}}.
+# Any other key of e2d's configuration, such as {etcd: {flags: {quota-backend-bytes: 8GB}}}. If one holds a secret, such as
+# etcd.password or alerts.webhook, the configuration is kept in the secret FULLNAME-config instead of a ConfigMap.
 config: {}
 
 # The service for clients.

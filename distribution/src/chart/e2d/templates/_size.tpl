@@ -8,7 +8,7 @@ have a quorum even if none of those leaves the cluster in time. A pod is ready w
   {{- $size := int .Values.size -}}
   {{- $replicas := lookup "apps/v1" "StatefulSet" $namespace $name | dig "spec" "replicas" 0 -}}
   {{- /* A set that is scaled to zero still has its members. */ -}}
-  {{- $configured := lookup "v1" "ConfigMap" $namespace $name | dig "data" "e2d.yaml" "" | fromYaml | dig "cluster" "size" 0 -}}
+  {{- $configured := include "e2d.presentConfig" . | fromYaml | dig "cluster" "size" 0 -}}
   {{- $from := max $replicas $configured -}}
   {{- if gt $from $size -}}
     {{- $unready := list -}}

@@ -32,14 +32,32 @@ data: {{- toYaml $authority | nindent 2 }}
 {{- range $client := .Values.tls.clients }}
 {{- $secret := printf "%s-%s-tls" $name $client }}
 {{- $found := lookup "v1" "Secret" $.Release.Namespace $secret }}
-{{- $data := dict }}
-{{- if include "e2d.owns" (list $ $found) }}
-  {{- $data = $found.data }}
-{{- else if and $own (not $found) }}
-  {{- /* Nothing renews this certificate. So it does not end before the chart's authority, of whose end the nodes warn. */}}
+{{- $data := include "e2d.owns" (list $ $found) | empty | ternary dict $found.data }}
+{{- $replaced := and $data $authority (eq (get $data "ca.crt") (get $authority "ca.crt")) (include "e2d.namesNoAddress" (get $data "tls.crt")) }}
+{{- if or $replaced (and $own (not $found)) }}
+  {{- /*
+  Nothing renews this certificate. So it does not end before the chart's authority, of whose end the nodes warn. etcd's peer port
+  admits a certificate without any address, so this one names an address from which nobody connects.
+  */}}
   {{- $signer := buildCustomCert (get $authority "ca.crt") (get $authority "ca.key") }}
-  {{- $made := genSignedCertWithKey $client nil nil $days $signer (genPrivateKey "ecdsa") }}
+  {{- $made := genSignedCertWithKey $client (list "0.0.0.0") nil $days $signer (genPrivateKey "ecdsa") }}
   {{- $data = dict "ca.crt" (get $authority "ca.crt") "tls.crt" (b64enc $made.Cert) "tls.key" (b64enc $made.Key) }}
+{{- end }}
+{{- /* A secret that was replaced stays mutable, because a rollback writes the former certificate into it. */}}
+{{- $mutable := and $data $found (or $replaced (not $found.immutable)) }}
+{{- if $mutable }}
+---
+# An immutable secret can only be deleted and created anew, which Helm does with a hook.
+apiVersion: v1
+kind: Secret
+{{ include "e2d.metadata" (list $ $secret (dict "app.kubernetes.io/managed-by" "Helm")) }}
+  annotations:
+    helm.sh/hook: {{ if $replaced }}pre-upgrade,{{ end }}pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation
+    meta.helm.sh/release-name: {{ quote $.Release.Name }}
+    meta.helm.sh/release-namespace: {{ quote $.Release.Namespace }}
+type: kubernetes.io/tls
+data: {{- toYaml $data | nindent 2 }}
 {{- end }}
 {{- with $data }}
 ---
@@ -47,10 +65,17 @@ apiVersion: v1
 kind: Secret
 {{ include "e2d.metadata" (list $ $secret) }}
 type: kubernetes.io/tls
+{{- if not $mutable }}
 immutable: true
+{{- end }}
 data: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- /* Takes a certificate as a secret holds it. Helm cannot parse one, so this looks for the encoding of the address 0.0.0.0. */ -}}
+{{- define "e2d.namesNoAddress" -}}
+{{ if not (regexReplaceAll `-----[A-Z ]+-----|\s` (b64dec .) "" | b64dec | contains "\x87\x04\x00\x00\x00\x00") }}true{{ end }}
 {{- end }}
 
 {{- /* Takes a list of the context and an object. It is empty unless the object belongs to this release. */ -}}

@@ -37,6 +37,8 @@ kind: Certificate
 spec:
   commonName: {{ quote . }}
   secretName: {{ $name }}-{{ . }}-tls
+  # etcd's peer port admits a certificate without any address. Nobody connects from this one.
+  ipAddresses: [0.0.0.0]
   usages: [digital signature, client auth]
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
   issuerRef: {kind: Issuer, name: {{ quote $name }}}

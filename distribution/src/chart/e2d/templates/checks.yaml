@@ -109,6 +109,8 @@
 
 {{- with include "e2d.sizeProblem" . }}{{ $problems = append $problems . }}{{ end -}}
 
+{{- with include "e2d.configProblem" . }}{{ $problems = append $problems . }}{{ end -}}
+
 {{- range include "e2d.bitnamiProblems" . | splitList "\n" -}}
   {{- with trim . }}{{ $problems = append $problems . }}{{ end -}}
 {{- end -}}

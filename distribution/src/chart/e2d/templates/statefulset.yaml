@@ -125,7 +125,12 @@ spec:
             {{- end }}
       volumes:
         - name: config
+          {{- with include "e2d.configSecret" . }}
+          {{- /* Without a group of the pod, only root could read a file of the mode 0440. */}}
+          secret: {secretName: {{ quote . }}, defaultMode: {{ if or $.Values.tls.enabled ($.Values.podSecurityContext).fsGroup }}288{{ else }}292{{ end }}}
+          {{- else }}
           configMap: {name: {{ quote $name }}}
+          {{- end }}
         {{- if .Values.tls.enabled }}
         {{- include "e2d.authorityVolume" . | nindent 8 }}
         {{- end }}

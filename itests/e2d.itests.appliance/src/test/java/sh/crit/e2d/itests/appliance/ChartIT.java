@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.appliance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,16 +11,22 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -137,6 +144,73 @@ class ChartIT {
     assertRefused(helm.onChart("upgrade" + release), "authority is gone");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void anUpgradeReplacesACertificateWithoutAnAddress(int major) throws Exception {
+    Helm helm = new Helm(major, dir);
+    String release = " etcd -n earlier-" + major;
+    String secret = namespace("earlier-" + major) + "/secrets/etcd-client-tls";
+    helm.run("install" + release, Path.of("src/test/resources/chart/earlier")).orFail();
+    JsonElement earlier = data(secret);
+
+    helm.onChart("upgrade" + release).orFail();
+    JsonElement safe = data(secret);
+    assertNamesOnlyNobody(safe);
+    assertEquals(at(earlier, "ca.crt"), at(safe, "ca.crt"));
+    assertNotEquals(at(earlier, "tls.key"), at(safe, "tls.key"));
+    helm.onChart("upgrade" + release).orFail();
+    assertEquals(safe, data(secret));
+    helm.run("rollback" + release, 1).orFail();
+    assertEquals(earlier, data(secret));
+    helm.run("rollback" + release, 3).orFail();
+    assertEquals(safe, data(secret));
+
+    assertRefused(
+        helm.onChart("upgrade" + release, "--set", "extraEnv[0].name=E2D_PEER_CERT"), "both names");
+    assertRefused(
+        helm.onChart("upgrade" + release, "--set", "size=5,config.cluster.token=a"),
+        "size=3 first");
+  }
+
+  private static void assertNamesOnlyNobody(JsonElement secret) throws CertificateException {
+    InputStream pem = new ByteArrayInputStream(Base64.getDecoder().decode(text(secret, "tls.crt")));
+    X509Certificate client =
+        (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
+    assertEquals("[[7, 0.0.0.0]]", String.valueOf(client.getSubjectAlternativeNames()));
+  }
+
+  @Test
+  void noCertificateOfAClientOpensTheMembersPort() throws Exception {
+    List<JsonObject> objects = render("defaults");
+    assertNamesOnlyNobody(all(objects, "Secret").get(1).get("data"));
+    assertTrue(configuration(objects).contains("peer-cert-allowed-cn: e2d-peer"));
+    JsonObject ofCertManager = all(render("production"), "Certificate").get(1);
+    assertEquals("0.0.0.0", text(ofCertManager, "spec/ipAddresses"));
+
+    for (String values :
+        List.of(
+            "config.tls.peerCert=/a,config.tls.peerKey=/b",
+            "extraEnvFrom[0].secretRef.name=unseen",
+            "config.etcd.flags.peer-cert-allowed-hostname=a")) {
+      String rendered = helm4.onChart("template etcd", "--set", values).orFail();
+      assertFalse(rendered.contains("allowed-cn"), values);
+    }
+  }
+
+  @Test
+  void secretsOfTheConfigurationAreOnlyInASecret() {
+    Stream<String> hidden = Keys.all().stream().filter(Key::hidden).map(Key::fullName);
+    Stream<String> others =
+        Stream.of(
+            "discovery.type=a,config.discovery.matches.apiToken", "etcd.flags.discovery-password");
+    for (String key : Stream.concat(hidden, others).toList()) {
+      Commands.Result rendered =
+          helm4.onChart("template etcd", "--set", "config." + key + "=http://zebra");
+      assertFalse(rendered.orFail().contains("zebra"), key);
+      assertTrue(configuration(Helm.objects(rendered)).contains("zebra"), key);
+    }
+  }
+
   @Test
   void aParentWithALongNameHoldsTwoClusters(@TempDir Path parent) throws Exception {
     Files.copy(Helm.chart(), Files.createDirectory(parent.resolve("charts")).resolve("e2d.tgz"));
@@ -171,8 +245,7 @@ class ChartIT {
   @Test
   void textStaysText() {
     List<JsonObject> objects = render("production");
-    Map<String, Map<String, Object>> config =
-        new Yaml().load(text(first(objects, "ConfigMap"), "data/e2d.yaml"));
+    Map<String, Map<String, Object>> config = new Yaml().load(configuration(objects));
     assertEquals("0123", config.get("cluster").get("token"));
     assertEquals("echo '{{ .Values }}' \"$HOME\": #yes", config.get("alerts").get("command"));
     assertEquals(
@@ -196,7 +269,7 @@ class ChartIT {
   void rulesAndDashboardSeeOnlyTheirCluster() {
     List<JsonObject> objects = render("production");
     for (JsonObject object :
-        List.of(first(objects, "PrometheusRule"), all(objects, "ConfigMap").get(1))) {
+        List.of(first(objects, "PrometheusRule"), first(objects, "ConfigMap"))) {
       String queries = object.toString().replace("\\", "");
       String narrowed = "{namespace=\"production\", service=\"etcd-peers\", job=";
       assertTrue(queries.contains(narrowed), queries);
@@ -254,10 +327,23 @@ class ChartIT {
     environment.put("E2D_HOST", "127.0.0.1");
     environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
     environment.put("KUBERNETES_SERVICE_PORT", Integer.toString(server.port));
-    String config = below(root, text(first(objects, "ConfigMap"), "data/e2d.yaml"));
+    String config = below(root, configuration(objects));
     Commands.run(
             List.of(Distribution.bin("e2d"), "config", "validate", "-c", "-"), environment, config)
         .orFail();
+  }
+
+  /** The file of the nodes, from the object that the pods mount. */
+  private static String configuration(List<JsonObject> objects) {
+    JsonElement volume = at(template(objects), "spec/volumes").getAsJsonArray().get(0);
+    if (volume.getAsJsonObject().has("configMap")) {
+      return text(first(objects, "ConfigMap"), "data/e2d.yaml");
+    }
+    return all(objects, "Secret").stream()
+        .filter(each -> text(each, "metadata/name").equals(text(volume, "secret/secretName")))
+        .map(each -> new String(Base64.getDecoder().decode(text(each, "data/e2d.yaml")), UTF_8))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static String below(Path root, String text) {

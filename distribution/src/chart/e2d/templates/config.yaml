@@ -24,9 +24,21 @@ as a secret, is set in the pod's environment instead.
 {{- if .Values.bitnami.tokenSecret -}}
   {{- $_ := merge $config (dict "etcd" (dict "flags" (dict "auth-token" (include "e2d.authToken" .)))) -}}
 {{- end -}}
+{{- if and .Values.tls.enabled (not (.Values.config).discovery) (not (include "e2d.peerRule" .)) (not (include "e2d.otherPeerCert" .)) -}}
+  {{- /* Certificates cannot be revoked, and those that earlier charts gave to clients would open the members' port. */ -}}
+  {{- $_ := merge $config (dict "etcd" (dict "flags" (dict "peer-cert-allowed-cn" "e2d-peer"))) -}}
+{{- end -}}
+{{- $file := mergeOverwrite (.Values.config | default dict | deepCopy) $config | toYaml -}}
 apiVersion: v1
+{{- with include "e2d.configSecret" . }}
+kind: Secret
+{{ include "e2d.metadata" (list $ .) }}
+data:
+  e2d.yaml: {{ print $file "\n" | b64enc | quote }}
+{{- else }}
 kind: ConfigMap
 {{ include "e2d.metadata" (list . (include "e2d.name" .)) }}
 data:
   e2d.yaml: |
-    {{- mergeOverwrite (.Values.config | default dict | deepCopy) $config | toYaml | nindent 4 }}
+    {{- $file | nindent 4 }}
+{{- end }}
