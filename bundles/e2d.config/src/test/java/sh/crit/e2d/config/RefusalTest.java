@@ -1,9 +1,11 @@
 package sh.crit.e2d.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,7 +40,7 @@ class RefusalTest {
             + " letters, digits, - _ and .",
         "name: '' | 1: name: \"\" has characters that are not allowed, or none; use up to 128"
             + " letters, digits, - _ and .",
-        "clusterToken: ü | 1: clusterToken: ü has characters that are not allowed, or none; use up"
+        "clusterToken: ü | 1: clusterToken: has characters that are not allowed, or none; use up"
             + " to 128 letters, digits, - _ and .",
         "dataDir: '' | 1: dataDir: \"\" is empty; write a path",
         "dataDir: data | 1: dataDir: data is relative; write an absolute path",
@@ -242,5 +244,16 @@ class RefusalTest {
   void variable(String variable, String value, String expected) {
     String first = Loading.problems("", Map.of(variable, value)).get(0);
     assertEquals("environment: " + variable + ": " + expected, first);
+  }
+
+  @Test
+  void aPasswordThatLooksLikeATagIsNotRepeated() {
+    String problems =
+        Loading.problems(
+                "apiVersion: e2d.crit.sh/v1beta1\netcd:\n  user: a\n  password: !hush\n", Map.of())
+            .toString();
+
+    assertTrue(
+        problems.contains("put the value in quotes") && !problems.contains("hush"), problems);
   }
 }

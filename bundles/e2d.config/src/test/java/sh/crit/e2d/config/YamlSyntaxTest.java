@@ -43,7 +43,10 @@ class YamlSyntaxTest {
             2,
             "this line has no key; write a colon and a space after the key, as in \"name:"
                 + " node-1\""),
-        Arguments.of("name: *a", 1, "not readable as YAML at column 7: found undefined alias a"),
+        Arguments.of(
+            "name: *a",
+            1,
+            "a value begins with *, which YAML takes for an alias; put it in quotes"),
         Arguments.of(
             "- a\n- b\n", 1, "a list is not a configuration; write lines like \"key: value\""),
         Arguments.of(

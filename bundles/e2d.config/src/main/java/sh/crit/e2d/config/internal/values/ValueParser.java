@@ -102,10 +102,11 @@ public final class ValueParser {
     parsed.put(key, value);
   }
 
-  /** Reports a problem with a scalar key: its value, then the message. */
+  /** Reports a problem with a scalar key: its value unless that is secret, then the message. */
   void refuse(Key<?> key, Scalar value, String message) {
     invalid.add(key);
-    problems.error(value.origin(), MessageText.quoted(value.text()) + " " + message);
+    String shown = key.hidden() ? "" : MessageText.quoted(value.text()) + " ";
+    problems.error(value.origin(), shown + message);
   }
 
   /** Reports a problem with a key, without its value. */

@@ -53,7 +53,11 @@ final class NodeValues {
     if (!tag.getValue().startsWith(Tag.PREFIX)) {
       return refuse(
           origin,
-          "the tag " + MessageText.printable(tag.getValue()) + " is not supported; remove it");
+          shape == ValueShape.SECRET
+              ? "begins with !, which YAML takes for a tag; put the value in quotes"
+              : "the tag "
+                  + MessageText.printable(tag.getValue())
+                  + " is not supported; remove it");
     }
     if (tag.equals(Tag.NULL)) {
       return refuse(
