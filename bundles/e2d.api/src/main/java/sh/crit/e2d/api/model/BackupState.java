@@ -15,8 +15,14 @@ import java.util.Optional;
  *     otherwise empty
  * @param rejected backups that turned out to be unusable, or that this node cannot get from any
  *     node
+ * @param choice present if the operator has to choose the state that is restored, or has done so
  */
-public record BackupState(Kind kind, Optional<Offer> newest, String store, List<String> rejected) {
+public record BackupState(
+    Kind kind,
+    Optional<Offer> newest,
+    String store,
+    List<String> rejected,
+    Optional<Choice> choice) {
   /** The store was not read yet, or does not answer. */
   public static final BackupState UNKNOWN = new BackupState(Kind.UNKNOWN, Optional.empty());
 
@@ -49,6 +55,12 @@ public record BackupState(Kind kind, Optional<Offer> newest, String store, List<
     newest = newest == null ? Optional.empty() : newest;
     store = store == null ? "" : store;
     rejected = rejected == null ? List.of() : List.copyOf(rejected);
+    choice = choice == null ? Optional.empty() : choice;
+  }
+
+  /** For a store about which the operator is not asked. */
+  public BackupState(Kind kind, Optional<Offer> newest, String store, List<String> rejected) {
+    this(kind, newest, store, rejected, Optional.empty());
   }
 
   /** For a store of this node only, without rejected backups. */
@@ -58,12 +70,42 @@ public record BackupState(Kind kind, Optional<Offer> newest, String store, List<
 
   /** The same for a store that other nodes use too. */
   public BackupState in(String sharedStore) {
-    return new BackupState(kind, newest, sharedStore, rejected);
+    return new BackupState(kind, newest, sharedStore, rejected, choice);
   }
 
   /** The same with rejected backups. */
   public BackupState rejecting(List<String> backups) {
-    return new BackupState(kind, newest, store, backups);
+    return new BackupState(kind, newest, store, backups, choice);
+  }
+
+  /** The same with the operator's part in it. */
+  public BackupState with(Choice asked) {
+    return new BackupState(kind, newest, store, rejected, Optional.of(asked));
+  }
+
+  /** Whether the newest backup is restored only if the operator chooses it. */
+  public boolean awaitsChoice() {
+    return choice.filter(asked -> asked.required() && !asked.made()).isPresent();
+  }
+
+  /** Whether the operator has chosen what is offered as the newest backup. */
+  public boolean isChosen() {
+    return choice.filter(Choice::made).isPresent();
+  }
+
+  /**
+   * The operator's choice of the state that is restored.
+   *
+   * @param newest the state that would be restored otherwise
+   * @param why what speaks against that one, with the commands that choose; one line
+   * @param required whether the nodes wait for it; otherwise they try the newest state meanwhile
+   * @param made whether the operator has chosen
+   */
+  public record Choice(Offer newest, String why, boolean required, boolean made) {
+    /** The same after the operator has chosen. */
+    public Choice answered() {
+      return new Choice(newest, why, required, true);
+    }
   }
 
   /** What a node can know about its backups. */

@@ -93,7 +93,7 @@ final class BackupChoice {
     if (!ballot.restores() || kind(context) != Kind.HOLDS) {
       return ballot.restores() == (kind(context) == Kind.HOLDS);
     }
-    return isAsGoodAsOwn(context, ballot);
+    return !DoubtedStates.isPassedOver(context, ballot.backup()) && isAsGoodAsOwn(context, ballot);
   }
 
   /**
@@ -137,6 +137,12 @@ final class BackupChoice {
                   "the newest changes cannot be restored, and no writes are given up without an"
                       + " order",
                   choice.get()));
+    }
+    Optional<String> doubts = DoubtedStates.awaited(context);
+    if (doubts.isPresent() && kind(context) != Kind.DISREGARDED && ordered(context).isEmpty()) {
+      return Optional.of(
+          new DecisionBuilder(context, FoundingFromBackup.situation(context, true))
+              .wait("the newest state is not restored without an order", doubts.get()));
     }
     return context.seen().backup().value().isPresent() || KnownBackups.best(context).isPresent()
         ? Optional.empty()

@@ -77,7 +77,11 @@ final class FoundingFromBackup {
     BackupState.Kind kind = BackupChoice.kind(context);
     boolean another =
         kind == BackupState.Kind.HOLDS && !BackupChoice.wanted(context).equals(agreed.backup());
-    boolean prevented = agreed.instead() == 0 && RejectedChanges.prevent(context, agreed.backup());
+    boolean prevented =
+        agreed.instead() == 0
+            && (RejectedChanges.prevent(context, agreed.backup())
+                || (failed(context, agreed)
+                    && DoubtedStates.isPassedOver(context, agreed.backup())));
     return kind == BackupState.Kind.DISREGARDED
         || (prevented && !hasBegun(context, agreed))
         || (another

@@ -17,6 +17,10 @@ final class FresherBackup {
    * there is data to continue with.
    */
   static Optional<Offer> than(RuleContext context, QuorumLossDetector.Survivor freshest) {
+    return ahead(context, freshest).filter(o -> DoubtedStates.awaited(context, o).isEmpty());
+  }
+
+  private static Optional<Offer> ahead(RuleContext context, QuorumLossDetector.Survivor freshest) {
     return KnownBackups.best(
         KnownBackups.usable(context)
             .filter(offer -> offer.clusterId() == freshest.data().clusterId())
@@ -31,9 +35,11 @@ final class FresherBackup {
   /**
    * The store or node that may still have such a backup and has not answered; empty when all have.
    */
-  static Optional<String> unknown(RuleContext context) {
+  static Optional<String> unknown(RuleContext context, QuorumLossDetector.Survivor freshest) {
     boolean proven = context.memory().restoreProgress().proven().isPresent();
-    Optional<String> choice = RejectedChanges.awaited(context);
+    Optional<String> choice =
+        RejectedChanges.awaited(context)
+            .or(() -> ahead(context, freshest).flatMap(o -> DoubtedStates.awaited(context, o)));
     if (choice.isPresent()) {
       return choice;
     }

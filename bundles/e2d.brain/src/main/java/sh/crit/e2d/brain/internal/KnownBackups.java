@@ -47,13 +47,17 @@ final class KnownBackups {
 
   /**
    * The known backups that no node has rejected. A node that restores nothing does not know that a
-   * backup is damaged and still announces it, so the others announce which ones they rejected.
+   * backup is damaged and still announces it, so the others announce which ones they rejected. Once
+   * the operator has chosen, only that counts.
    */
   static Stream<Offer> usable(RuleContext context) {
-    return all(context).stream().filter(o -> !isRejected(context, o));
+    List<Offer> chosen = DoubtedStates.chosen(context);
+    return chosen.isEmpty()
+        ? all(context).stream().filter(o -> !isRejected(context, o))
+        : chosen.stream();
   }
 
-  private static boolean isRejected(RuleContext context, Offer offer) {
+  static boolean isRejected(RuleContext context, Offer offer) {
     return rejected(context).anyMatch(offer.id()::equals);
   }
 
@@ -122,7 +126,15 @@ final class KnownBackups {
   }
 
   private static boolean holds(BackupState state, String backup) {
-    return state.newest().filter(o -> o.id().equals(backup)).isPresent();
+    // A node that waits for the operator can read every state of its backup.
+    return state
+        .newest()
+        .map(Offer::id)
+        .filter(
+            id ->
+                id.equals(backup)
+                    || (state.awaitsChoice() && DoubtedStates.isOfSameBackup(id, backup)))
+        .isPresent();
   }
 
   /**

@@ -116,7 +116,8 @@ final class Recovery {
           .or(() -> own)
           .or(() -> invitation(loss));
     }
-    if (!loss.separated() && awaitsStore(context, before.sinceNanos().orElse(context.nowNanos()))) {
+    if (!loss.separated()
+        && awaitsStore(context, loss, before.sinceNanos().orElse(context.nowNanos()))) {
       return own;
     }
     long highest = ballots(context).mapToLong(RecoveryBallot::number).max().orElse(0);
@@ -162,8 +163,9 @@ final class Recovery {
    * Waits for a store that does not answer, but not forever, because there is data to continue
    * with.
    */
-  private static boolean awaitsStore(RuleContext context, long since) {
-    return FresherBackup.unknown(context).isPresent() && !isOverdue(context, since);
+  private static boolean awaitsStore(RuleContext context, QuorumLossDetector loss, long since) {
+    return FresherBackup.unknown(context, loss.freshest()).isPresent()
+        && !isOverdue(context, since);
   }
 
   private static boolean isOverdue(RuleContext context, long since) {
@@ -346,7 +348,9 @@ final class Recovery {
       RuleContext context, QuorumLossDetector loss, Optional<RecoveryBallot> own) {
     String freshest = loss.freshest().name();
     Optional<String> unknown =
-        own.isEmpty() && !loss.separated() ? FresherBackup.unknown(context) : Optional.empty();
+        own.isEmpty() && !loss.separated()
+            ? FresherBackup.unknown(context, loss.freshest())
+            : Optional.empty();
     if (unknown.isPresent()) {
       return unknown.get() + "; without it the cluster recovers from the data of " + freshest;
     }

@@ -21,17 +21,19 @@ final class RejectedChanges {
     return all.stream().filter(id -> !all.contains(backup(id)));
   }
 
-  private static String backup(String state) {
+  static String backup(String state) {
     return state.split("@", 2)[0];
   }
 
   private static boolean isReplaced(RuleContext context, String state) {
-    return KnownBackups.usable(context).anyMatch(o -> backup(o.id()).equals(backup(state)));
+    return DoubtedStates.isPassedOver(context, state)
+        || KnownBackups.usable(context).anyMatch(o -> backup(o.id()).equals(backup(state)));
   }
 
   /** Whether a node offers an earlier state instead, so that the others need not offer any. */
   static boolean areLeftOut(RuleContext context) {
-    return rejected(context).anyMatch(state -> isReplaced(context, state));
+    return !DoubtedStates.chosen(context).isEmpty()
+        || rejected(context).anyMatch(state -> isReplaced(context, state));
   }
 
   /** The rejected state, while nothing else may be restored in its place. */

@@ -147,11 +147,19 @@ final class Terms {
   static BackupState backup(Words words) {
     BackupState told = kind(words);
     String store = words.accept("in") ? words.take("a store") : "";
-    return told.in(store)
+    return asked(told, words)
+        .in(store)
         .rejecting(
             words.accept("rejects")
                 ? List.of(words.take("backups, comma-separated").split(","))
                 : List.of());
+  }
+
+  private static BackupState asked(BackupState told, Words words) {
+    boolean made = words.accept("chosen");
+    return made || words.accept("doubted")
+        ? told.with(new BackupState.Choice(told.newest().orElseThrow(), "former users", true, made))
+        : told;
   }
 
   private static BackupState kind(Words words) {

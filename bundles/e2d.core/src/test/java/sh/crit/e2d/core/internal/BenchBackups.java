@@ -18,6 +18,9 @@ public final class BenchBackups implements Restorer {
   public String problem = "";
   public Optional<E2dException> failure = Optional.empty();
 
+  /** What the operator is asked. */
+  public Optional<BackupState.Choice> choice = Optional.empty();
+
   /** The error when the backup is verified. */
   public Optional<E2dException> unproven = Optional.empty();
 
@@ -33,6 +36,11 @@ public final class BenchBackups implements Restorer {
   @Override
   public Optional<String> withheld() {
     return withheld;
+  }
+
+  @Override
+  public Optional<BackupState.Choice> choice() {
+    return choice;
   }
 
   @Override

@@ -47,6 +47,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
 
   private static final Type VITALS = new TypeToken<Optional<Vitals>>() {}.getType();
   private static final Type OFFER = new TypeToken<Optional<BackupState.Offer>>() {}.getType();
+  private static final Type CHOICE = new TypeToken<Optional<BackupState.Choice>>() {}.getType();
 
   /** What could forge a line of a log, or steer a terminal. Names and tokens never have it. */
   private static final Pattern UNPRINTABLE =
@@ -66,6 +67,8 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           .registerTypeAdapter(BACKUP, reader(BackupState.class))
           .registerTypeAdapter(OFFER, writer())
           .registerTypeAdapter(OFFER, reader(BackupState.Offer.class))
+          .registerTypeAdapter(CHOICE, writer())
+          .registerTypeAdapter(CHOICE, reader(BackupState.Choice.class))
           .registerTypeAdapter(VITALS, writer())
           .registerTypeAdapter(VITALS, vitals())
           .create();

@@ -64,6 +64,20 @@ class GossipMessageTest {
                       "b8", 7, -1, 6, Long.MAX_VALUE, 1_766_000_000_000L, true))));
 
   @Test
+  void aChoiceIsSentOnlyIfThereIsOne() throws IOException {
+    String plain = text(GossipMessage.of(5, FULL));
+    BackupState.Choice choice =
+        new BackupState.Choice(
+            FULL.backup().orElseThrow().newest().orElseThrow(), "why", true, false);
+    String asked =
+        plain.replace("\"rejected\":[]", "\"rejected\":[],\"choice\":" + new Gson().toJson(choice));
+
+    assertEquals(-1, plain.indexOf("choice"));
+    assertEquals(Optional.of(choice), decode(asked).node().backup().orElseThrow().choice());
+    assertEquals(asked, text(decode(asked)));
+  }
+
+  @Test
   void vitalsOfALaterVersionAreUnknownAndTheRestIsRead() throws IOException {
     String known = new Gson().toJson(Vitals.NONE);
     String later =

@@ -61,6 +61,17 @@ public interface EtcdContent {
     return 0;
   }
 
+  /**
+   * The same, after waiting a moment for the file to include what etcd has applied.
+   *
+   * @param revision that the file must have
+   * @param index of the raft log, which the file need not reach: not every entry is written to it
+   * @return 0 also if the file lacks the revision for too long
+   */
+  default long authVersion(Path database, long revision, long index) throws E2dException {
+    return authVersion(database);
+  }
+
   /** A snapshot that is being received; must be closed. */
   interface Snapshot extends AutoCloseable {
     /**

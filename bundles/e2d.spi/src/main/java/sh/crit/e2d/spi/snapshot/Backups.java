@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /**
@@ -43,9 +44,19 @@ public interface Backups {
   /**
    * The ID of the backup that {@link #newest} last refused to offer without an operator's order,
    * because it is not encrypted although backups have to be. Or, as {@code ID@REVISION}, the last
-   * state that works of a backup whose changes cannot all be applied.
+   * state that works of a backup whose changes cannot all be applied. Or the state that waits for a
+   * {@link #choice}.
    */
   default Optional<String> withheld() {
+    return Optional.empty();
+  }
+
+  /**
+   * The choice that the operator was last given, as when the newest keys can be had only with
+   * former users. While it is required and not made, {@link #newest} fails with its words. {@link
+   * #release} makes it, with any state in the store. Returns at once.
+   */
+  default Optional<BackupState.Choice> choice() {
     return Optional.empty();
   }
 

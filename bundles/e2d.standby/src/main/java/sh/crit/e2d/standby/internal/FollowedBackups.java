@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.RestoreMeter;
@@ -178,6 +179,11 @@ final class FollowedBackups implements Backups {
   @Override
   public Optional<String> withheld() {
     return own.withheld();
+  }
+
+  @Override
+  public Optional<BackupState.Choice> choice() {
+    return own.choice();
   }
 
   @Override

@@ -2,6 +2,7 @@ package sh.crit.e2d.core.internal.engine;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeInfo;
@@ -53,7 +54,11 @@ final class Announcement {
   private static Optional<BackupState> backup(
       EngineConfig config, Observation seen, Optional<Decision> decision) {
     List<String> rejected =
-        decision.map(d -> d.memory().restoreProgress().rejected()).orElse(List.of());
+        Stream.concat(
+                decision.stream().flatMap(d -> d.memory().restoreProgress().rejected().stream()),
+                seen.backup().value().flatMap(Announcement::passedOver).stream())
+            .distinct()
+            .toList();
     return seen.etcd().running()
         ? Optional.empty()
         : Optional.of(
@@ -62,6 +67,15 @@ final class Announcement {
                 .orElse(seen.backup().isPending() ? BackupState.READING : BackupState.UNKNOWN)
                 .in(config.sharedStore())
                 .rejecting(rejected));
+  }
+
+  /** Earlier versions know of no choice, and would insist on the state that was not chosen. */
+  private static Optional<String> passedOver(BackupState store) {
+    return store
+        .choice()
+        .filter(BackupState.Choice::made)
+        .map(choice -> choice.newest().id())
+        .filter(id -> store.newest().filter(chosen -> chosen.id().equals(id)).isEmpty());
   }
 
   /** Recoveries that the data proves to have happened. */

@@ -183,12 +183,28 @@ final class Observer {
 
   private BackupState askStore(EngineConfig config) throws E2dException {
     try {
-      Optional<BackupState.Offer> newest = parts.restorer().newest();
+      BackupState state = readStore();
       storeFailed = false;
-      return newest.map(BackupState::holds).orElse(BackupState.EMPTY).in(config.sharedStore());
+      return state.in(config.sharedStore());
     } catch (E2dException | RuntimeException | Error e) {
       storeFailed = parts.restorer().isReady();
       throw e;
+    }
+  }
+
+  /** A state that waits for the operator is announced, so that no node restores a lesser one. */
+  private BackupState readStore() throws E2dException {
+    Restorer restorer = parts.restorer();
+    try {
+      BackupState state = restorer.newest().map(BackupState::holds).orElse(BackupState.EMPTY);
+      return restorer.choice().filter(BackupState.Choice::made).map(state::with).orElse(state);
+    } catch (E2dException e) {
+      return restorer
+          .choice()
+          .filter(asked -> asked.why().equals(e.getMessage()))
+          .map(asked -> BackupState.holds(asked.newest()).with(asked))
+          .filter(BackupState::awaitsChoice)
+          .orElseThrow(() -> e);
     }
   }
 

@@ -35,7 +35,12 @@ public interface Restorer {
     return Optional.empty();
   }
 
-  /** Lets {@link #newest} offer the backup that was {@link #withheld}. */
+  /** The choice of a state that the operator was last given. Does not block. */
+  default Optional<BackupState.Choice> choice() {
+    return Optional.empty();
+  }
+
+  /** Lets {@link #newest} offer the backup that was {@link #withheld}, or makes the choice. */
   default void release(String backup) throws E2dException {}
 
   /** Whether backups can be read at all; not before the bundle for it has started. */

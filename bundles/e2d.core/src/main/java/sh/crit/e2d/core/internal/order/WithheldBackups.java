@@ -1,13 +1,18 @@
 package sh.crit.e2d.core.internal.order;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.BackupState.Choice;
 import sh.crit.e2d.core.internal.engine.Restorer;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** Lets nodes without a cluster restore a backup that they refuse until an operator orders it. */
 final class WithheldBackups {
+  private static final String ONE_ORDER =
+      "nothing is deleted in the store, and the other nodes need no order of their own";
+
   private final NodeControl control;
   private final Restorer restorer;
 
@@ -18,6 +23,10 @@ final class WithheldBackups {
 
   /** Makes the plan; empty if this node does not wait for such an order. */
   Optional<PreparedOrder> prepare(String backup) throws E2dException {
+    Optional<Choice> choice = restorer.choice().filter(any -> RestoreOrder.isDown(control));
+    if (choice.isPresent()) {
+      return Optional.of(answer(restorer.find(backup), choice.get()));
+    }
     Optional<String> withheld = restorer.withheld().filter(any -> RestoreOrder.isDown(control));
     if (withheld.filter(state -> state.contains("@")).isPresent()) {
       return Optional.of(choose(restorer.find(backup), restorer.find(withheld.get())));
@@ -25,6 +34,29 @@ final class WithheldBackups {
     return withheld.filter(base(backup)::equals).isPresent()
         ? Optional.of(release(backup))
         : Optional.empty();
+  }
+
+  /**
+   * Lets the nodes restore any state, if there are doubts about the newest or it cannot be read.
+   */
+  private PreparedOrder answer(Restorer.Known chosen, Choice asked) throws E2dException {
+    control.requireNoCluster(control.seen());
+    List<String> effects = new ArrayList<>();
+    effects.add("the nodes restore " + chosen.id());
+    warning(chosen).ifPresent(effects::add);
+    if (!chosen.id().equals(asked.newest().id())) {
+      effects.add(
+          "everything written after revision %s is lost (the store reaches %s)"
+              .formatted(chosen.revision(), asked.newest().id()));
+    }
+    effects.add(ONE_ORDER);
+    return releasing(chosen.id(), effects);
+  }
+
+  private static Optional<String> warning(Restorer.Known state) {
+    return Optional.of(state.problem())
+        .filter(problem -> !problem.isEmpty())
+        .map(problem -> "warning: " + state.id() + ": " + problem);
   }
 
   /**
@@ -56,13 +88,15 @@ final class WithheldBackups {
                   + " an earlier revision of it: e2d restore %s")
               .formatted(base(works.id()), works.revision(), works.id()));
     }
-    List<String> effects =
-        List.of(
-            "the nodes restore %s, because the changes after revision %s cannot be applied"
-                .formatted(chosen.id(), works.revision()),
-            "everything written after revision %s is lost (the store reaches revision %s)"
-                .formatted(chosen.revision(), restorer.find("").revision()),
-            "nothing is deleted in the store, and the other nodes need no order of their own");
+    List<String> effects = new ArrayList<>();
+    effects.add(
+        "the nodes restore %s, because the changes after revision %s cannot be applied"
+            .formatted(chosen.id(), works.revision()));
+    warning(chosen).ifPresent(effects::add);
+    effects.add(
+        "everything written after revision %s is lost (the store reaches revision %s)"
+            .formatted(chosen.revision(), restorer.find("").revision()));
+    effects.add(ONE_ORDER);
     return releasing(chosen.id(), effects);
   }
 

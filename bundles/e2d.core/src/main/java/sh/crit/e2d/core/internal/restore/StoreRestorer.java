@@ -188,6 +188,11 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   }
 
   @Override
+  public Optional<BackupState.Choice> choice() {
+    return backups.get().flatMap(Backups::choice);
+  }
+
+  @Override
   public void release(String backup) throws E2dException {
     backups().release(backup);
   }

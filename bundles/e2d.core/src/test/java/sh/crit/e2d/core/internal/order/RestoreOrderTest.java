@@ -14,6 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
@@ -133,6 +134,26 @@ class RestoreOrderTest {
     lost.order(Kind.RESTORE, "b7@12");
 
     assertTrue(lost.backups.done.contains("release b7@12"));
+  }
+
+  @Test
+  void aNodeThatHasDoubtsTakesAnyStateByOrder() throws Exception {
+    OrderBench lost = new OrderBench();
+    lost.preChangeBackup.configured = true;
+    BackupState.Offer newest = new BackupState.Offer("b7@20", 20, 1, 1, 1);
+    lost.backups.choice = Optional.of(new BackupState.Choice(newest, "choose", true, false));
+    lost.backups.withheld = Optional.of("b7@20");
+    lost.backups.problem = "has former users";
+
+    String all = lost.plan(Kind.RESTORE, "b7@20").toString();
+    assertTrue(all.contains("b7@20: has former users") && !all.contains("is lost"), all);
+    String less = lost.plan(Kind.RESTORE, "b6@11").toString();
+    assertTrue(less.contains("after revision 11 is lost (the store reaches b7@20)"), less);
+    assertFalse(lost.backups.done.toString().contains("release"), "a plan changes nothing");
+
+    lost.order(Kind.RESTORE, "b6@11");
+
+    assertTrue(lost.backups.done.contains("release b6@11"));
   }
 
   @Test

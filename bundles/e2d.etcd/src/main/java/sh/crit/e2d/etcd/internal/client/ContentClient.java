@@ -85,6 +85,11 @@ final class ContentClient implements EtcdContent {
   }
 
   @Override
+  public long authVersion(Path database, long revision, long index) throws E2dException {
+    return AuthReader.versionAfter(database, revision, index);
+  }
+
+  @Override
   public boolean mark(
       List<String> endpoints, String prefix, String marker, String value, Duration deadline)
       throws E2dException {

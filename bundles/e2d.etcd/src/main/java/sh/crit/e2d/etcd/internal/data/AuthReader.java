@@ -3,6 +3,7 @@ package sh.crit.e2d.etcd.internal.data;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -14,17 +15,53 @@ import sh.crit.e2d.files.FileErrors;
 public final class AuthReader {
   private static final int ATTEMPTS = 200;
 
+  /** etcd writes to its file every 100 milliseconds, if there is anything to write. */
+  private static final Duration NEXT_WRITE = Duration.ofMillis(250);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final long PAUSE_MILLIS = 10;
+
+  private record Reading(long version, long revision, long index) {}
+
   private AuthReader() {}
 
-  /** Implements {@link sh.crit.e2d.spi.etcd.EtcdContent#authVersion}. */
+  /** Implements {@link sh.crit.e2d.spi.etcd.EtcdContent#authVersion(Path)}. */
   public static long version(Path database) throws E2dException {
+    return read(database).version();
+  }
+
+  /** Implements {@link sh.crit.e2d.spi.etcd.EtcdContent#authVersion(Path, long, long)}. */
+  public static long versionAfter(Path database, long revision, long index) throws E2dException {
+    long begin = System.nanoTime();
+    for (long waited = 0; waited < PATIENCE.toNanos(); waited = System.nanoTime() - begin) {
+      Reading now = read(database);
+      if (now.revision() >= revision && (now.index() >= index || waited > NEXT_WRITE.toNanos())) {
+        return now.version();
+      }
+      try {
+        Thread.sleep(PAUSE_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+    }
+    return 0;
+  }
+
+  private static Reading read(Path database) throws E2dException {
+    DatabaseReader metadata = new DatabaseReader(database);
     String problem = database + " changes too fast to be read";
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       try (BoltFile file = BoltFile.open(database)) {
         Optional<BoltBucket> auth = file.root().bucket("auth");
-        long version = auth.isPresent() ? versionIn(auth.get()) : 0;
+        Optional<BoltBucket> meta = file.root().bucket("meta");
+        Reading reading =
+            new Reading(
+                auth.isPresent() ? versionIn(auth.get()) : 0,
+                metadata.revision(file.root(), meta),
+                metadata.number(meta, "consistent_index"));
         if (file.isUnchanged()) {
-          return version;
+          return reading;
         }
       } catch (CorruptDataException e) {
         // The file may have grown or changed under the reader.

@@ -52,8 +52,7 @@ public final class DatabaseReader {
         removed(root));
   }
 
-  private long number(Optional<BoltBucket> meta, String key)
-      throws IOException, CorruptDataException {
+  long number(Optional<BoltBucket> meta, String key) throws IOException, CorruptDataException {
     Optional<byte[]> value = meta.isEmpty() ? Optional.empty() : meta.get().get(key);
     if (value.isEmpty()) {
       return 0;

@@ -43,6 +43,19 @@ class AuthReaderTest {
     }
   }
 
+  @Test
+  void aChangeBeforeARevisionIsAwaited() throws Exception {
+    Path database = dir.resolve("data/member/snap/db");
+    try (RealEtcd etcd = new RealEtcd(EtcdBinaries.provided(), "n1", dir.resolve("data"))) {
+      etcd.foundAlone("--backend-batch-interval=500ms").awaitServing();
+      for (int role = 1; role <= 2; role++) {
+        etcd.call("auth/role/add", "{\"name\": \"r" + role + "\"}");
+        etcd.put("key", new byte[1]);
+        assertEquals(1 + 2 * role, AuthReader.versionAfter(database, 1 + role, 0));
+      }
+    }
+  }
+
   private static void expectChange(Path database, Runnable change) throws E2dException {
     long before = AuthReader.version(database);
     change.run();

@@ -31,6 +31,7 @@ public record BackupObjectNames(String newest) {
   private static final String ID =
       DAY + "T(?:[01]\\d|2[0-3])(?:[0-5]\\d){2}Z-[0-8]?\\d{1,18}-[0-9a-f]{8}";
   private static final Pattern SIDECAR = Pattern.compile("(" + ID + ")\\.json");
+  private static final Pattern USERS = Pattern.compile("(" + ID + ")\\.users");
   private static final Pattern OBJECT =
       Pattern.compile("(" + ID + ")\\.db(\\.enc)?(\\.gz|\\.zst)?");
   private static final Pattern CHUNK = Pattern.compile("([^/]+)/(\\d{8})-([0-8]\\d{18})\\.delta");
@@ -81,6 +82,15 @@ public record BackupObjectNames(String newest) {
 
   public String sidecar(String id) {
     return folder() + id + ".json";
+  }
+
+  /** The name of the {@link UsersNote} beside a backup. */
+  String usersNote(String id) {
+    return folder() + id + ".users";
+  }
+
+  Optional<String> idOfUsersNote(String name) {
+    return match(folder(), USERS, name).map(m -> m.group(1));
   }
 
   /** The names that the object of a backup can have. */

@@ -136,11 +136,23 @@ public final class Catalog implements AutoCloseable {
       Optional<String> id = names.idOfObject(object.name()).filter(i -> !described.contains(i));
       if (id.isPresent() && history.containsKey(names.sidecar(id.get()))) {
         addUndescribed(all, id.get(), object);
-      } else if (id.isPresent()) {
+      } else if (id.isPresent() || isLeftNote(object, history)) {
         orphans.add(object);
       }
     }
     return new Listing(there, all, broken, orphans);
+  }
+
+  private boolean isLeftNote(StoredObject object, Map<String, StoredObject> history) {
+    return names
+        .idOfUsersNote(object.name())
+        .filter(id -> !history.containsKey(names.sidecar(id)))
+        .isPresent();
+  }
+
+  /** Returns what a sidecar says, also if its backup is missing. */
+  Optional<Entry> description(StoredObject object, String id) throws E2dException {
+    return read(object, id).entry();
   }
 
   /** The published backup only matters if no sidecar names a timeline. */

@@ -109,13 +109,13 @@ record Sidecar(Store store, BackupObjectNames names) {
   }
 
   /** Appends the SHA-256 of all fields as the last one. */
-  private static String checked(String json) {
+  static String checked(String json) {
     String proven = json.substring(0, json.lastIndexOf('}')).stripTrailing();
     return proven + ",\n  \"check\": \"" + sha256(proven) + "\"\n}";
   }
 
   /** Whether the text has the right SHA-256. */
-  private static boolean isWhole(String json) {
+  static boolean isWhole(String json) {
     Matcher found = CHECKED.matcher(json);
     return found.matches() && sha256(found.group(1)).equals(found.group(2));
   }

@@ -5,8 +5,8 @@ import java.util.Optional;
 import sh.crit.e2d.api.service.BackupProblems;
 
 /**
- * Warns of changes that a member may have recorded while its data differed. They are restored all
- * the same, because most of them are right, and they may be the only copy of those writes.
+ * Warns of changes that a member may have recorded while its data differed. The operator may choose
+ * them all the same, because most of them are right, and they may be the only copy of those writes.
  */
 public final class SuspectChanges {
   private SuspectChanges() {}
@@ -27,14 +27,18 @@ public final class SuspectChanges {
     return Optional.of(warning(base, end));
   }
 
-  /** Returns the warning for a restore of a backup with its changes up to a revision, if any. */
-  public static Optional<String> upTo(Listing listing, Entry base, long last) {
+  /** Returns the first backup whose suspect changes a restore up to that revision would use. */
+  public static Optional<Entry> firstUsed(Listing listing, Entry base, long last) {
     return listing.entries().stream()
         .filter(e -> e.hasSuspectChanges() && revision(e) < last)
         .filter(
             e -> e.id().equals(base.id()) || (e.sameTimeline(base) && revision(e) > revision(base)))
-        .min(Comparator.comparingLong(SuspectChanges::revision))
-        .map(first -> warning(first, "to " + last));
+        .min(Comparator.comparingLong(SuspectChanges::revision));
+  }
+
+  /** Returns the warning for the changes from that backup up to a revision. */
+  public static String upTo(Entry first, long last) {
+    return warning(first, "to " + last);
   }
 
   private static long revision(Entry backup) {

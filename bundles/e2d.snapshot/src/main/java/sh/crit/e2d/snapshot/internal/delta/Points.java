@@ -56,7 +56,12 @@ public final class Points {
    */
   public Point find(Catalog catalog, String id, Instant at, OptionalLong running)
       throws E2dException {
-    Listing listing = catalog.confirmedListing();
+    return find(catalog, catalog.confirmedListing(), id, at, running);
+  }
+
+  /** The same in a listing that the caller needs too. */
+  public Point find(Catalog catalog, Listing listing, String id, Instant at, OptionalLong running)
+      throws E2dException {
     PointId wanted = PointId.parse(id);
     if (at != null && wanted.revision().isPresent()) {
       throw badUsage(id, "both a revision and a time are given; give only one");

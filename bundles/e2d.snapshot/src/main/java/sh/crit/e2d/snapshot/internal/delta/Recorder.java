@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
@@ -35,6 +36,7 @@ public final class Recorder {
   private final BackupRequests requests;
   private final ChainChoice choice;
   private Optional<ChainWatch> session = Optional.empty();
+  private Optional<UsersWatch> users = Optional.empty();
   private String beginning = "";
   private String lastProblem = "";
   private boolean etcdFailed; // since the last good turn
@@ -88,6 +90,11 @@ public final class Recorder {
   /** Makes a turn store nothing if the member has turned out to differ during it. Any thread. */
   public void discardWhile(BooleanSupplier contradicted) {
     this.contradicted = contradicted;
+  }
+
+  /** Makes it note changes of users and roles in the store. Must precede the first turn. */
+  public void watchUsers(MemberUsers ofMember) {
+    users = Optional.of(new UsersWatch(ofMember, sources.store()));
   }
 
   /** Makes the next turn look for a new backup. Any thread. */
@@ -193,6 +200,8 @@ public final class Recorder {
       endSession(); // the next leader's node reads these changes from its own member
       return;
     }
+    users.ifPresent(seen -> seen.look(watch));
+    noteUsers(watch);
     boolean search = choice.isSearchDue(watch);
     if (!watch.isDue() && !search && watch.next().isEmpty()) {
       report(watch.restorable());
@@ -218,9 +227,16 @@ public final class Recorder {
       if (search && !choice.follow(catalog, watch)) {
         endSession();
       } else if (watch.next().isPresent()) {
+        noteUsers(watch);
         watch.advance(catalog);
         report(watch.restorable());
       }
+    }
+  }
+
+  private void noteUsers(ChainWatch watch) throws E2dException {
+    if (users.isPresent()) {
+      users.get().note(watch);
     }
   }
 

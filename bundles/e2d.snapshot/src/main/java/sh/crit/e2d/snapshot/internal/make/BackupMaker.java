@@ -22,11 +22,13 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
+import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.ChainBarrier;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.pipeline.Backup;
@@ -160,12 +162,28 @@ public final class BackupMaker {
             : damageIncident(chain.filter(c -> fresh));
     Entry entry =
         fresh
-            ? store(catalog, now.on(timeline), source.memberId(), own.isEmpty(), progress)
+            ? store(
+                catalog,
+                withUsers(catalog, before, now.on(timeline)),
+                source.memberId(),
+                own.isEmpty(),
+                progress)
             : reuse(own.get(), now, progress);
     warnOfDoubts(entry, progress);
     Optional<Instant> storedUntil =
         chain.filter(c -> !fresh && stored < now.revision()).flatMap(c -> c.time(stored));
     return new Made(entry, fresh, publish(catalog, replacing, progress), incident, storedUntil);
+  }
+
+  /** If the users have changed, the store must tell so even if this backup fails or is lost. */
+  private Origin withUsers(Catalog catalog, Listing before, Origin state) {
+    Origin now = new MemberUsers(member, settings.files().database()).addTo(state);
+    try {
+      UsersNote.beforeBackup(catalog, before, now);
+    } catch (E2dException e) {
+      LOG.warn("the change of users and roles is not noted in the store: {}", e.getMessage());
+    }
+    return now;
   }
 
   private boolean hasOtherKeys(Optional<Entry> last, Origin now, long memberId)

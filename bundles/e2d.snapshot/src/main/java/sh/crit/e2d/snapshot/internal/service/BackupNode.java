@@ -30,6 +30,7 @@ import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.service.Schedule.Job;
@@ -142,7 +143,7 @@ public final class BackupNode {
     Parts parts = fetcher.parts();
     BackupReader reader = fetcher.reader();
     ChunkStore chunks = fetcher.replayer().chunks();
-    LatestWrites latest = new LatestWrites(known, member, points, recorder);
+    LatestWrites latest = new LatestWrites(known, users(), points, recorder);
     return new SnapshotService.Tools(
         maker(points, parts, cores),
         reader,
@@ -150,9 +151,13 @@ public final class BackupNode {
         pruner,
         tester,
         new Copier(known.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
-        new Unpacker(fetcher, points, parts.restore(), member, random::nextInt),
+        new Unpacker(fetcher, points, parts.restore(), users(), random::nextInt),
         new StoreOutlook(
             known, catalog -> service.refreshStatus(catalog), new Spans(chains), traffic, timing));
+  }
+
+  private MemberUsers users() {
+    return new MemberUsers(member, settings.files().database());
   }
 
   private MajorityCheck majorityCheck(KnownStore known) {
@@ -225,6 +230,7 @@ public final class BackupNode {
       return Optional.empty();
     }
     Recorder made = new Recorder(interval, sources, timing, () -> leader.soon(), status::recorded);
+    made.watchUsers(users());
     made.discardWhile(majority::isContradicted);
     made.onLoss(
         what -> {

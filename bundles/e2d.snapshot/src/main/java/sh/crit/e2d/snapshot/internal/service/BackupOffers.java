@@ -1,58 +1,48 @@
 package sh.crit.e2d.snapshot.internal.service;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupProblems;
-import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+import sh.crit.e2d.api.model.BackupState.Choice;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
-import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
-import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
 import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
-import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.snapshot.internal.pipeline.Report;
+import sh.crit.e2d.snapshot.internal.service.UnappliedChanges.Stuck;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.RestoreMeter;
-import sh.crit.e2d.spi.storage.Store;
-import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * Offers backups to core: the newest of the history, or an earlier one if that is damaged. Without
  * a history, another program's object at the published name is offered. A damaged backup is not
  * offered again until this process restarts. One with another key is, because the key must be
  * corrected: restoring an older backup instead would lose data without an order. For the same
- * reason nothing is offered after changes could not be applied, until the operator chooses a state.
+ * reason nothing is offered after changes could not be applied, or if there are {@link Doubts}
+ * about the newest state, until the operator chooses one.
  */
 public final class BackupOffers implements Backups {
   private static final Logger LOG = LoggerFactory.getLogger(BackupOffers.class);
-
-  /** After this time a replay is tried again whose failure may have been the machine's fault. */
-  private static final Duration PAUSE = Duration.ofMinutes(2);
 
   private final KnownStore known;
   private final boolean encrypted;
@@ -67,31 +57,10 @@ public final class BackupOffers implements Backups {
   /** Of all stores, also those that a standby follows. */
   private final AtomicLong answers;
 
-  private volatile Optional<String> withheld = Optional.empty();
-  private volatile Optional<String> refused = Optional.empty();
-  private volatile String released = "";
-  private volatile Optional<Stuck> stuck = Optional.empty();
-
-  /**
-   * Changes that cannot be applied.
-   *
-   * @param works the last state before them
-   * @param chosen what is restored instead; empty until the operator has said so
-   */
-  private record Stuck(PointId works, E2dException why, Optional<PointId> chosen, Instant since) {
-    /** Whether there is no point in another attempt now. */
-    boolean lasts(Instant now) {
-      boolean refused = why.getCause() instanceof E2dException cause && Failures.isDamage(cause);
-      return refused
-          || chosen.isPresent()
-          || Duration.between(since, now).abs().compareTo(PAUSE) < 0;
-    }
-
-    boolean prevents(PointId state) {
-      return state.id().equals(works.id())
-          && state.revision().orElse(0) > works.revision().orElse(0);
-    }
-  }
+  private final PlainBackups plain;
+  private final StateReader reader;
+  private final UnappliedChanges unapplied;
+  private final OperatorChoice choice = new OperatorChoice();
 
   BackupOffers(
       KnownStore known,
@@ -121,6 +90,9 @@ public final class BackupOffers implements Backups {
     this.marks = marks;
     this.points = points;
     this.unusable = known.status().unusable();
+    this.plain = new PlainBackups(encrypted);
+    this.reader = new StateReader(fetcher, plain);
+    this.unapplied = new UnappliedChanges(known.clock());
   }
 
   /** The offers of the store that a standby follows, in which nothing is deleted. */
@@ -177,10 +149,7 @@ public final class BackupOffers implements Backups {
     for (Entry entry : entries) {
       String reason = unusable.get(entry.id());
       if (reason == null) {
-        requireEncrypted(catalog, entry);
-        reportLoss(catalog, listing, entry);
-        Point best = applicable(catalog, listing, points.furthest(catalog, listing, entry));
-        return Optional.of(offer(unusable.containsKey(best.id()) ? Point.of(entry) : best));
+        return Optional.of(offer(restorable(catalog, listing, entry)));
       }
       reasons.add(reason);
     }
@@ -195,24 +164,71 @@ public final class BackupOffers implements Backups {
   }
 
   /**
-   * Returns the state itself unless its changes cannot be applied, and then the chosen one.
+   * Returns the last state after a backup, or what is restored instead.
    *
-   * @throws E2dException with the command that chooses one
+   * @throws E2dException with the commands by which the operator chooses one
    */
-  private Point applicable(Catalog catalog, Listing listing, Point furthest) throws E2dException {
-    Optional<Stuck> found = preventing(PointId.parse(furthest.id()));
-    if (found.isEmpty()) {
+  private Point restorable(Catalog catalog, Listing listing, Entry entry) throws E2dException {
+    plain.beforeOffer(catalog.store(), entry);
+    reportLoss(catalog, listing, entry);
+    Point furthest = points.furthest(catalog, listing, entry);
+    Optional<Stuck> stuck = unapplied.preventing(PointId.parse(furthest.id()));
+    if (stuck.isEmpty()) {
       reportBreak(furthest);
-      return furthest;
+      return decided(catalog, listing, usable(furthest));
     }
-    if (found.get().chosen().isEmpty()) {
-      throw found.get().why();
-    }
-    return points.at(catalog, listing, furthest.chain().base(), found.get().chosen().get());
+    PointId less = stuck.get().chosen().orElseThrow(stuck.get()::why);
+    Point works = usable(points.at(catalog, listing, furthest.chain().base(), less));
+    // The plan of the operator's order has named the doubts.
+    return followed ? decided(catalog, listing, works) : works;
   }
 
-  private Optional<Stuck> preventing(PointId state) {
-    return stuck.filter(s -> s.prevents(state) && s.lasts(known.clock().instant()));
+  /** After damage the backup is tried alone, so that all nodes learn whether that is damaged. */
+  private Point usable(Point state) {
+    return unusable.containsKey(state.id()) ? Point.of(state.chain().base()) : state;
+  }
+
+  /** Returns the newest state if there are no doubts about it, and otherwise the chosen one. */
+  private Point decided(Catalog catalog, Listing listing, Point newest) throws E2dException {
+    Optional<Point> chosen = chosen(catalog, listing, newest);
+    if (chosen.isPresent()) {
+      return chosen.get();
+    }
+    Doubts doubts = Doubts.about(newest, catalog, listing, Optional.empty());
+    if (doubts.warning().isEmpty()) {
+      choice.withdrawUnlessFailing(newest.id());
+      return newest;
+    }
+    String why =
+        followed
+            ? "backup %s %s; run e2d snapshot on the primary, or, if that is gone, restore it from %s"
+                .formatted(newest.id(), doubts.warning().get(), known.url())
+            : doubts.question().orElseThrow();
+    choice.ask(offer(newest), why, true);
+    throw new E2dException(ErrorCode.PRECONDITION_FAILED, "snapshot.newest", newest.id(), why);
+  }
+
+  private Optional<Point> chosen(Catalog catalog, Listing listing, Point newest)
+      throws E2dException {
+    Optional<PointId> state = choice.chosenOver(offer(newest));
+    Optional<Entry> base =
+        state.flatMap(id -> listing.entry(id.id())).filter(e -> !unusable.containsKey(e.id()));
+    if (base.isEmpty()) {
+      choice.forgetAnswer();
+      return Optional.empty();
+    }
+    plain.beforeOffer(catalog.store(), base.get());
+    Optional<Stuck> stuck = unapplied.preventing(state.get());
+    PointId wanted =
+        stuck.isEmpty() ? state.get() : stuck.get().chosen().orElseThrow(stuck.get()::why);
+    try {
+      return Optional.of(usable(points.at(catalog, listing, base.get(), wanted)));
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.SNAPSHOT_DAMAGED);
+      known.status().happened("the chosen state cannot be restored: " + e.getMessage());
+      choice.forgetAnswer();
+      return Optional.empty();
+    }
   }
 
   /** Nothing else shows that a later backup has been deleted. */
@@ -242,55 +258,46 @@ public final class BackupOffers implements Backups {
         : listing.bestFirst();
   }
 
-  /**
-   * Refuses plain backups if encryption is configured: anybody who can write to the store could
-   * choose the cluster's content with one.
-   */
-  private void requireEncrypted(Catalog catalog, Entry entry) throws E2dException {
-    boolean needed = encrypted && !entry.id().equals(released);
-    boolean lacks = needed && BackupReader.inspect(catalog.store(), entry).seal().isEmpty();
-    withheld = lacks ? Optional.of(entry.id()) : Optional.empty();
-    if (lacks) {
-      throw notEncrypted(catalog.store(), entry);
-    }
-  }
-
-  /** The same for a backup that is asked for by its ID, which may have been replaced since. */
-  private void requireEncrypted(Store store, Entry entry, Report found) throws E2dException {
-    if (encrypted && !entry.id().equals(released) && found.seal().isEmpty()) {
-      refused = Optional.of(entry.id());
-      throw notEncrypted(store, entry);
-    }
-  }
-
-  private static E2dException notEncrypted(Store store, Entry entry) {
-    String url = store.url(entry.object());
-    return new E2dException(
-        ErrorCode.BAD_CONFIGURATION,
-        "snapshot.newest",
-        url,
-        "%s: %s. If it is yours, run on each node: e2d restore %s"
-            .formatted(url, BackupProblems.NOT_ENCRYPTED, entry.id()));
-  }
-
   @Override
   public Optional<String> withheld() {
-    return withheld.or(() -> stuck.map(s -> s.works().toString())).or(() -> refused);
+    return plain
+        .withheld()
+        .or(() -> choice().filter(Choice::required).map(asked -> asked.newest().id()))
+        .or(() -> unapplied.lastWorking().map(PointId::toString))
+        .or(plain::refused);
+  }
+
+  /** Changes that cannot be applied have to be given up first, and so has the encryption. */
+  @Override
+  public Optional<Choice> choice() {
+    return choice
+        .current()
+        .filter(asked -> plain.withheld().isEmpty())
+        .filter(asked -> choice.subjects().stream().noneMatch(this::isStuck));
+  }
+
+  private boolean isStuck(PointId state) {
+    return unapplied.preventing(state).isPresent();
   }
 
   @Override
   public void release(String id) {
     PointId state = PointId.parse(id);
-    Optional<Stuck> found = stuck.filter(s -> s.works().id().equals(state.id()));
-    if (found.isEmpty()) {
-      released = state.id();
-      refused = Optional.empty();
-    } else if (!found.get().prevents(state)) {
-      stuck =
-          Optional.of(
-              new Stuck(
-                  found.get().works(), found.get().why(), Optional.of(state), found.get().since()));
-      known.status().happened("the operator chose %s, without the later writes".formatted(id));
+    Optional<Choice> asked = choice();
+    boolean stuck = unapplied.lastWorking().filter(w -> w.id().equals(state.id())).isPresent();
+    if (asked.isEmpty() && stuck) {
+      if (unapplied.choose(state)) {
+        known.status().happened("the operator chose %s, without the later writes".formatted(id));
+      }
+      return;
+    }
+    if (asked.isPresent()) {
+      choice.answer(state);
+      known.status().happened("the operator chose " + id);
+    }
+    // The backup of the question was offered, so it is encrypted if it has to be.
+    if (asked.filter(q -> PointId.parse(q.newest().id()).id().equals(state.id())).isEmpty()) {
+      plain.release(state.id());
     }
   }
 
@@ -333,7 +340,7 @@ public final class BackupOffers implements Backups {
   public Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
     PointId wanted = PointId.parse(id);
     try (Catalog catalog = known.open()) {
-      Listing listing = catalog.listing();
+      Listing listing = catalog.confirmedListing();
       Entry base = catalog.find(listing, wanted.id());
       Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
       LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
@@ -358,18 +365,20 @@ public final class BackupOffers implements Backups {
   private Fetched fetchFor(Fetcher.Purpose purpose, String id, Path to, RestoreMeter progress)
       throws E2dException {
     PointId wanted = PointId.parse(id);
-    Optional<Stuck> before = preventing(wanted);
+    Optional<Stuck> before = unapplied.preventing(wanted);
     if (before.isPresent()) {
       throw before.get().why();
     }
     pruner.reserve(wanted.id());
     try (Catalog catalog = known.open()) {
-      Fetched fetched = fetch(catalog, wanted, to, purpose, progress);
-      stuck = stuck.filter(s -> !s.prevents(wanted));
+      Fetched fetched = fetch(catalog, wanted, new StateReader.Target(to, purpose, progress));
+      unapplied.applied(wanted);
       return fetched;
     } catch (E2dException e) {
       if (ReplayFailure.lastWorking(e).isPresent()) {
-        throw stuckAt(e);
+        E2dException why = unapplied.failed(e, followed);
+        LOG.error("{}", why.getMessage());
+        throw why;
       } else if (Failures.isDamage(e)) {
         LOG.error("backup {} is not used from now on: {}", id, e.getMessage());
         unusable.put(id, e.getMessage());
@@ -381,104 +390,38 @@ public final class BackupOffers implements Backups {
     }
   }
 
-  /** A standby needs no order to begin with less: its primary has the rest. */
-  private E2dException stuckAt(E2dException failure) {
-    PointId works = ReplayFailure.lastWorking(failure).orElseThrow();
-    E2dException why = followed ? failure : ReplayFailure.offering("e2d restore", failure);
-    LOG.error("{}", why.getMessage());
-    // The operator may have chosen during this attempt.
-    Optional<PointId> chosen =
-        followed
-            ? Optional.of(works)
-            : stuck.filter(s -> s.works().equals(works)).flatMap(Stuck::chosen);
-    stuck = Optional.of(new Stuck(works, why, chosen, known.clock().instant()));
-    return why;
-  }
-
-  private Fetched fetch(
-      Catalog catalog, PointId wanted, Path to, Fetcher.Purpose purpose, RestoreMeter progress)
+  private Fetched fetch(Catalog catalog, PointId wanted, StateReader.Target to)
       throws E2dException {
-    RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
+    RestoreForecast forecast = RestoreForecast.follow(catalog, to.progress());
     Listing listing = catalog.confirmedListing();
     Entry base = catalog.find(listing, wanted.id());
     Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
     forecast.found(point);
-    Optional<String> doubt =
-        base.isContradicted()
-            ? Optional.of(base.problem())
-            : SuspectChanges.upTo(marks.applyTo(listing), base, point.revision());
-    if (doubt.isPresent()) {
-      String warning = "backup " + base.id() + " is restored, but " + doubt.get();
-      LOG.warn("{}", warning);
-      known.status().happened(warning);
-    }
-    try {
-      return read(catalog.store(), point, to, purpose, progress);
-    } catch (E2dException e) {
-      // Damage at the beginning can look like another key, or like a file that is not a backup.
-      boolean mayBeDamage = Failures.isDamage(e) || e.code() == ErrorCode.WRONG_KEY;
-      if (!mayBeDamage || ReplayFailure.lastWorking(e).isPresent() || !hasCopy(listing, base)) {
-        throw e;
-      }
-      LOG.error("{}; trying its published copy", e.getMessage());
-      return read(
-          catalog.store(), point.withBaseAt(catalog.names().newest()), to, purpose, progress);
-    }
+    // If the operator was not asked here, either the users are current or an order's plan told.
+    Doubts doubts =
+        choice.current().isPresent()
+            ? Doubts.about(point, catalog, marks.applyTo(listing), Optional.empty())
+            : Doubts.aboutChanges(point, marks.applyTo(listing));
+    Fetched fetched = reader.fetch(catalog, listing, point, to);
+    Stream.concat(
+            Stream.of(base).filter(Entry::isContradicted).map(Entry::problem),
+            doubts.warning().stream())
+        .map(doubt -> "backup " + base.id() + " is restored, but " + doubt)
+        .forEach(this::warn);
+    return fetched;
   }
 
-  /** Whether there may be a published copy. Its SHA-256 is checked when it is read. */
-  private static boolean hasCopy(Listing listing, Entry entry) {
-    return entry.isDescribed()
-        && listing.published().filter(o -> o.size() == entry.stored().bytes()).isPresent();
-  }
-
-  private Fetched read(
-      Store store, Point point, Path to, Fetcher.Purpose purpose, RestoreMeter progress)
-      throws E2dException {
-    Entry base = point.chain().base();
-    // The reader refuses plain bytes in place of a backup that is known to be encrypted.
-    Entry seen = BackupReader.inspect(store, base);
-    requireEncrypted(store, base, seen.report());
-    DbDigest database =
-        fetcher
-            .fetch(store, base.isForeign() ? Point.of(seen) : point, to, purpose, progress)
-            .database();
-
-    Optional<Instant> asOf = point.chain().time(point.revision());
-    return new Fetched(database.proven(), database.restoredBytes(), asOf);
+  private void warn(String warning) {
+    LOG.warn("{}", warning);
+    known.status().happened(warning);
   }
 
   @Override
   public void probe(String id, Path to) throws E2dException {
-    PointId wanted = PointId.parse(id);
     try (Catalog catalog = known.open()) {
-      Listing listing = catalog.confirmedListing();
-      // Whether the bytes match the ID is only known when all of them have been read.
-      boolean foreign =
-          BackupObjectNames.isForeign(id)
-              && listing.entries().isEmpty()
-              && listing.published().isPresent();
-      Entry base = catalog.find(listing, foreign ? BackupObjectNames.FOREIGN_ID : wanted.id());
-      boolean replays = wanted.revision().isPresent();
-      if (replays && base.isForeign()) {
-        throw catalog.missing(id);
-      }
-      fetcher.probe(catalog.store(), base, storedChanges(catalog, wanted), to);
+      reader.probe(catalog, id, to);
     }
-    pruner.reserve(wanted.id());
-  }
-
-  /** Returns about how many bytes of changes a state needs, without reading any. */
-  private static OptionalLong storedChanges(Catalog catalog, PointId state) throws E2dException {
-    if (state.revision().isEmpty()) {
-      return OptionalLong.empty();
-    }
-    long last = state.revision().getAsLong();
-    return OptionalLong.of(
-        ChainFolder.list(catalog, state.id()).widest().stream()
-            .filter(o -> catalog.names().place(o.name()).filter(p -> p.from() <= last).isPresent())
-            .mapToLong(StoredObject::size)
-            .sum());
+    pruner.reserve(PointId.parse(id).id());
   }
 
   @Override

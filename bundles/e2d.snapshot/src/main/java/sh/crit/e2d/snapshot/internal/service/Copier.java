@@ -20,7 +20,11 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
+import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
+import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
+import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
+import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
@@ -65,14 +69,44 @@ record Copier(
         for (Entry former : others(from, listing, wanted)) {
           progress.accept("some of the latest changes follow backup " + former.id());
           Entry placed = placed(listing, before, former);
+          noteUsers(Point.of(former), from, placed, there);
           copy(from, former.object(), placed, there, progress);
         }
       }
       Entry entry = placed(listing, before, described(from, wanted, progress));
+      noteUsers(Point.of(wanted), from, entry, there);
       Entry copied = copy(from, wanted.object(), entry, there, progress);
       LeaseStore.copy(from.store(), there.store(), wanted.origin().clusterId());
-      return Views.of(there.store(), copied);
+      // Users may have changed before the last chunks that were copied.
+      Optional<String> warning = noteUsers(reached(from, wanted), from, copied, there).warning();
+      warning.ifPresent(text -> progress.accept("warning: backup " + entry.id() + " " + text));
+      return Views.withProblem(Views.of(there.store(), copied), warning);
     }
+  }
+
+  private Point reached(Catalog from, Entry backup) throws E2dException {
+    Optional<Chain> chain =
+        backup.isForeign()
+            ? Optional.empty()
+            : points.readable(from, from.confirmedListing(), backup, false);
+    return chain.map(all -> new Point(all, all.reach(), false)).orElse(Point.of(backup));
+  }
+
+  /**
+   * Notes beside the copy if users have changed since, because the later backups that show this are
+   * not copied.
+   */
+  private Doubts noteUsers(Point state, Catalog from, Entry copy, Catalog there)
+      throws E2dException {
+    Doubts doubts = Doubts.about(state, from, from.confirmedListing(), latest.users().running());
+    if (doubts.users().isPresent()) {
+      UserChanges.Found change = doubts.users().get();
+      // The version of another timeline would speak against later copies of this one.
+      long version = change.until() == Long.MAX_VALUE ? 0 : change.version();
+      long until = Math.min(change.until(), state.revision());
+      UsersNote.after(copy, copy.origin().authVersion(), until, version).write(there, copy.id());
+    }
+    return doubts;
   }
 
   /**

@@ -13,6 +13,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.delta.RecorderReach;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
@@ -22,7 +23,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  * commands that take the newest state from the store. Safe for several threads.
  */
 record LatestWrites(
-    KnownStore known, OwnMember member, Points points, Optional<Recorder> recorder) {
+    KnownStore known, MemberUsers users, Points points, Optional<Recorder> recorder) {
   private static final Logger LOG = LoggerFactory.getLogger(LatestWrites.class);
   private static final String OPERATION = "snapshot.catchUp";
 
@@ -32,11 +33,15 @@ record LatestWrites(
   /** A service manager gives a stop little time, and etcd needs most of it. */
   private static final Duration BEFORE_STOP = Duration.ofSeconds(2);
 
+  private OwnMember member() {
+    return users.member();
+  }
+
   /** Has this node's recorder, if it records, store the changes that it holds back. */
   void flush() throws E2dException {
     try {
-      if (recorder.isPresent() && recorder.get().reach().stored() > 0 && member.catchUp()) {
-        recorder.get().reach().await(member.status().revision(), RECORDER);
+      if (recorder.isPresent() && recorder.get().reach().stored() > 0 && member().catchUp()) {
+        recorder.get().reach().await(member().status().revision(), RECORDER);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -52,7 +57,7 @@ record LatestWrites(
       return;
     }
     try {
-      long revision = member.cluster().status(member.endpoint(), BEFORE_STOP).revision();
+      long revision = member().cluster().status(member().endpoint(), BEFORE_STOP).revision();
       reach.get().await(revision, BEFORE_STOP);
       if (reach.get().stored() < revision) {
         LOG.warn("etcd is stopped although its revision {} is not in the store yet", revision);
@@ -93,6 +98,7 @@ record LatestWrites(
     long revision = now.get().revision();
     flush();
     if (stored(now.get()) >= revision) {
+      renewUsers(progress, backup);
       return;
     }
     progress.accept("the store lacks the latest writes, so a backup is made first");
@@ -113,9 +119,26 @@ record LatestWrites(
     }
   }
 
+  /** Changes of users are only in full backups. Without one, the copy says what it lacks. */
+  private void renewUsers(Consumer<String> progress, Failures.Attempt<?> backup)
+      throws E2dException {
+    try (Catalog catalog = known.open()) {
+      long last = catalog.listing().newest().map(e -> e.origin().authVersion()).orElse(0L);
+      if (last != 0 && users.addTo(member().origin()).authVersion() > last) {
+        progress.accept("the store lacks the latest users and roles, so a backup is made first");
+        backup.run();
+      }
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      progress.accept("the latest users and roles are not backed up: " + e.getMessage());
+    }
+  }
+
   /** Returns the member's state with all acknowledged writes; empty without a quorum. */
   private Optional<MemberStatus> acknowledged() throws E2dException {
-    return member.catchUp() ? Optional.of(member.status()) : Optional.empty();
+    return member().catchUp() ? Optional.of(member().status()) : Optional.empty();
   }
 
   /** Returns the revision that a restore would reach; 0 if it would not be of this cluster. */

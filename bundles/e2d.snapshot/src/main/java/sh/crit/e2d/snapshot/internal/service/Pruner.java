@@ -81,7 +81,8 @@ final class Pruner {
     for (StoredObject orphan : listing.orphans()) {
       if (RetentionPolicy.abandoned(orphan.modified(), now)) {
         catalog.store().delete(orphan.name());
-        LOG.info("{} is deleted: it was never completed", catalog.store().url(orphan.name()));
+        LOG.info(
+            "{} is deleted: it belongs to no complete backup", catalog.store().url(orphan.name()));
       }
     }
     catalog.deleteOrphans(listing, now);

@@ -25,11 +25,11 @@ import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
-import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
-import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.snapshot.RestoreMeter;
@@ -47,18 +47,18 @@ final class Unpacker {
   private final Fetcher fetcher;
   private final Points points;
   private final EtcdRestore restore;
-  private final OwnMember member;
+  private final MemberUsers users;
   private final IntSupplier random;
 
   /** Targets in use; other scratch files beside them are remains of killed processes. */
   private final Map<Path, RestoreMeter> busy = new ConcurrentHashMap<>();
 
   Unpacker(
-      Fetcher fetcher, Points points, EtcdRestore restore, OwnMember member, IntSupplier random) {
+      Fetcher fetcher, Points points, EtcdRestore restore, MemberUsers users, IntSupplier random) {
     this.fetcher = fetcher;
     this.points = points;
     this.restore = restore;
-    this.member = member;
+    this.users = users;
     this.random = random;
   }
 
@@ -122,10 +122,11 @@ final class Unpacker {
       Path target, Catalog catalog, String id, Instant at, RestoreMeter progress)
       throws E2dException {
     RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
-    Point point = points.copies().keeping(() -> points.find(catalog, id, at, running()));
+    Listing listing = catalog.confirmedListing();
+    Point point = points.copies().keeping(() -> points.find(catalog, listing, id, at, running()));
     forecast.found(point);
     Entry base = point.chain().base();
-    Optional<String> warning = warning(catalog, point);
+    Optional<String> warning = warning(catalog, listing, point);
     warning.ifPresent(text -> progress.accept("warning: backup " + base.id() + " " + text));
     String unique = String.format("%08x", random.getAsInt());
     Path database = target.resolveSibling("." + target.getFileName() + "-" + unique + ".db");
@@ -155,7 +156,8 @@ final class Unpacker {
 
   /** Returns the state that {@link #unpack} would restore. */
   Snapshots.Target find(Catalog catalog, String id, Instant at) throws E2dException {
-    Point point = points.find(catalog, id, at, running());
+    Listing listing = catalog.confirmedListing();
+    Point point = points.find(catalog, listing, id, at, running());
     Entry base = point.chain().base();
     if (base.isForeign()) {
       Optional<StoredObject> object = catalog.store().find(base.object());
@@ -165,19 +167,18 @@ final class Unpacker {
     return new Snapshots.Target(
         base.isForeign() ? base.id() : point.id(),
         point.revision(),
-        Views.withProblem(view, warning(catalog, point)));
+        Views.withProblem(view, warning(catalog, listing, point)));
   }
 
-  private static Optional<String> warning(Catalog catalog, Point point) throws E2dException {
-    return point.replays()
-        ? SuspectChanges.upTo(catalog.listing(), point.chain().base(), point.revision())
-        : Optional.empty();
+  private Optional<String> warning(Catalog catalog, Listing listing, Point point)
+      throws E2dException {
+    return Doubts.about(point, catalog, listing, users.running()).warning();
   }
 
   /** The cluster of this node; empty while its etcd does not answer. */
   private OptionalLong running() {
     try {
-      return OptionalLong.of(member.status().clusterId());
+      return OptionalLong.of(users.member().status().clusterId());
     } catch (E2dException e) {
       LOG.debug("the cluster of this node is not known", e);
       return OptionalLong.empty();

@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -70,8 +71,15 @@ class SuspectChangesTest {
         .formatted(agreed.revision() + 1, end);
   }
 
-  private void expectAllRestoredWithAWarning() throws Exception {
+  private void expectAllRestoredOnlyByChoice() throws Exception {
     BackupNode node = world.node();
+    String all = agreed.id() + "@" + world.etcd.revision;
+    String asked = assertThrows(E2dException.class, node.offers()::newest).getMessage();
+    assertTrue(asked.contains("all the same: e2d restore " + all + ";"), asked);
+    assertTrue(asked.endsWith("without the later writes: e2d restore " + agreed.id()), asked);
+    node.offers().release(agreed.id());
+    assertEquals(agreed.id(), node.offers().newest().orElseThrow().id());
+    node.offers().release(all);
     assertEquals(
         world.etcd.at(world.etcd.revision),
         world.fetched(node, node.offers().newest().orElseThrow().id()));
@@ -85,7 +93,7 @@ class SuspectChangesTest {
     long last = world.etcd.revision;
     world.node().service().verify(agreed.id(), line -> {});
     assertEquals(List.of(warning("on"), ""), listed());
-    expectAllRestoredWithAWarning();
+    expectAllRestoredOnlyByChoice();
     assertEquals(
         warning("to " + last),
         world.node().service().unpack("", null, dir.resolve("to"), line -> {}).problem());
@@ -104,7 +112,7 @@ class SuspectChangesTest {
   void aMarkThatIsNotInTheStoreYetWarnsToo() throws Exception {
     world.record(1);
     note(1);
-    expectAllRestoredWithAWarning();
+    expectAllRestoredOnlyByChoice();
   }
 
   @Test

@@ -23,6 +23,7 @@ import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -152,21 +153,21 @@ final class World {
   Recorder recorder(Failures.Attempt<Store> opening) {
     CatalogCache cache = new CatalogCache();
     ChunkStore chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, form, dir);
-    return new Recorder(
-        TURN,
-        new Recorder.Sources(
-            () -> new Catalog(opening.run(), cache),
-            new Chains(chunks),
-            chunks,
-            etcd,
-            new OwnMember(etcd, etcd, FakeEtcd.ENDPOINT, () -> "")),
-        timing,
-        () -> backupWanted = true,
-        (reach, problem) -> {
-          problems.add(problem);
-          Matcher revision = REACH.matcher(reach);
-          told = revision.find() ? Math.max(told, Long.parseLong(revision.group(1))) : told;
-        });
+    OwnMember member = new OwnMember(etcd, etcd, FakeEtcd.ENDPOINT, () -> "");
+    Recorder recorder =
+        new Recorder(
+            TURN,
+            new Recorder.Sources(
+                () -> new Catalog(opening.run(), cache), new Chains(chunks), chunks, etcd, member),
+            timing,
+            () -> backupWanted = true,
+            (reach, problem) -> {
+              problems.add(problem);
+              Matcher revision = REACH.matcher(reach);
+              told = revision.find() ? Math.max(told, Long.parseLong(revision.group(1))) : told;
+            });
+    recorder.watchUsers(new MemberUsers(member, dir));
+    return recorder;
   }
 
   /** Changes something and has it stored, in that many chunks. */

@@ -1,0 +1,154 @@
+package sh.crit.e2d.snapshot.internal.catalog;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * Finds out whether users, roles or authentication were changed after a backup. It goes by the
+ * descriptions of later backups, whether those can be restored or not, and by {@link UsersNote}s.
+ * Within a timeline the version of the users only grows. A version that is unknown proves nothing.
+ */
+public final class UserChanges {
+  /** A recorder has long left the chain of an older backup than these. */
+  private static final int EARLIER_NOTES = 3;
+
+  private final Entry base;
+  private final List<Sighting> own = new ArrayList<>();
+  private final List<Sighting> later = new ArrayList<>();
+  private boolean noted;
+
+  /** The version of the users that a timeline had, at that revision or after it. */
+  private record Sighting(long timeline, long version, long revision) {}
+
+  /**
+   * A change.
+   *
+   * @param until the last revision that is known to have had the users of the backup; the highest
+   *     number if only a later timeline has others
+   * @param version the latest one; 0 if unknown
+   */
+  public record Found(long until, long version) {}
+
+  private UserChanges(Entry base) {
+    this.base = base;
+  }
+
+  /**
+   * Returns the change after a backup, if one is known.
+   *
+   * @param chains the other backups after which its changes were recorded
+   * @param running the state of a member that still runs, if any
+   */
+  public static Optional<Found> after(
+      Catalog catalog, Listing listing, Entry base, Set<String> chains, Optional<Origin> running)
+      throws E2dException {
+    if (base.isForeign()) {
+      return Optional.empty();
+    }
+    UserChanges changes = new UserChanges(base);
+    listing.entries().forEach(entry -> changes.add(entry.origin()));
+    running
+        .flatMap(now -> listing.newestOf(now.clusterId()).map(e -> now.on(e.origin().timeline())))
+        .ifPresent(changes::add);
+    // These are asked for by name, because the listing may lag.
+    Set<String> notes = new HashSet<>(chains);
+    notes.add(base.id());
+    Set<String> certain = new HashSet<>(notes);
+    listing.entries().stream().filter(changes::follows).forEach(e -> certain.add(e.id()));
+    for (StoredObject object : catalog.store().list(catalog.names().folder())) {
+      catalog.names().idOfUsersNote(object.name()).ifPresent(notes::add);
+      Optional<String> id = catalog.names().idOfSidecar(object.name());
+      if (id.isPresent() && listing.entry(id.get()).isEmpty()) {
+        catalog.description(object, id.get()).ifPresent(lost -> changes.add(lost.origin()));
+      }
+    }
+    changes.earlier(listing).stream().limit(1).forEach(e -> notes.add(e.id()));
+    changes.earlier(listing).stream()
+        .skip(EARLIER_NOTES)
+        .filter(e -> !certain.contains(e.id()))
+        .forEach(e -> notes.remove(e.id()));
+    for (String id : notes) {
+      UsersNote.read(catalog, id).ifPresent(note -> changes.add(note, id, certain.contains(id)));
+    }
+    return changes.result();
+  }
+
+  private boolean follows(Entry other) {
+    return other.sameTimeline(base) && other.origin().revision() > base.origin().revision();
+  }
+
+  /** Returns the backups before this one, latest first. */
+  private List<Entry> earlier(Listing listing) {
+    long timeline = base.origin().timeline().number();
+    return listing.entries().stream()
+        .filter(e -> !e.id().equals(base.id()) && !follows(e))
+        .filter(e -> e.origin().timeline().number() <= timeline)
+        .sorted(
+            Comparator.comparing(base::sameTimeline)
+                .thenComparingLong(e -> e.origin().revision())
+                .thenComparingLong(e -> e.origin().index())
+                .reversed())
+        .toList();
+  }
+
+  private void add(Origin seen) {
+    boolean same = seen.clusterId() == base.origin().clusterId();
+    if (same || !seen.timeline().beside()) {
+      add(same, new Sighting(seen.timeline().number(), seen.authVersion(), seen.revision()));
+    }
+  }
+
+  /**
+   * Adds the note beside a backup.
+   *
+   * @param certain whether it would tell of a change after this backup, if it could be read
+   */
+  private void add(UsersNote note, String backup, boolean certain) {
+    boolean here =
+        backup.equals(base.id()) && (note.isOf(base.origin()) || base.origin().authVersion() == 0);
+    noted |= here || (certain && note.equals(UsersNote.UNREADABLE));
+    boolean same = note.clusterId() == base.origin().clusterId();
+    add(same, new Sighting(note.timeline(), note.formerVersion(), note.until()));
+    add(same, new Sighting(note.timeline(), note.authVersion(), note.until()));
+  }
+
+  private void add(boolean sameCluster, Sighting seen) {
+    Timeline timeline = base.origin().timeline();
+    if (seen.version() == 0) {
+      return;
+    }
+    if (sameCluster && seen.timeline() == timeline.number()) {
+      // Without the version of the backup, only the revision tells what came after it.
+      if (base.origin().authVersion() != 0 || seen.revision() > base.origin().revision()) {
+        own.add(seen);
+      }
+    } else if (seen.timeline() > timeline.number() && !timeline.beside()) {
+      later.add(seen);
+    }
+  }
+
+  private Optional<Found> result() {
+    long known = base.origin().authVersion();
+    long version = known != 0 ? known : own.stream().mapToLong(Sighting::version).min().orElse(0);
+    long latest = own.stream().mapToLong(Sighting::version).max().orElse(0);
+    if (noted || latest > version) {
+      long until =
+          own.stream()
+              .filter(seen -> seen.version() == known)
+              .mapToLong(Sighting::revision)
+              .reduce(base.origin().revision(), Math::max);
+      return Optional.of(new Found(until, latest > version ? latest : 0));
+    }
+    long current = later.stream().mapToLong(Sighting::timeline).max().orElse(0);
+    return later.stream()
+        .filter(seen -> seen.timeline() == current && version != 0 && seen.version() != version)
+        .max(Comparator.comparingLong(Sighting::version))
+        .map(seen -> new Found(Long.MAX_VALUE, seen.version()));
+  }
+}

@@ -1,0 +1,133 @@
+package sh.crit.e2d.snapshot.internal.catalog;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParseException;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * A small object beside a backup, which says that users or roles were changed after it. Recorded
+ * changes hold only keys, and the next backup may never be made, or be lost. Earlier versions of
+ * e2d ignore the object.
+ *
+ * @param clusterId of the cluster that has the other users
+ * @param timeline the number of that cluster's timeline
+ * @param authVersion the latest that was seen there; 0 if unknown
+ * @param formerVersion that of the backup; 0 if unknown, or if the backup is of another timeline
+ * @param until the last revision that is known to have had the former version
+ */
+public record UsersNote(
+    long clusterId, long timeline, long authVersion, long formerVersion, long until) {
+  /** Stands for a note that exists, but cannot be read. */
+  static final UsersNote UNREADABLE = new UsersNote(0, 0, 0, 0, 0);
+
+  private static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
+  private static final int ATTEMPTS = 3;
+
+  private record Json(
+      String clusterId, long timeline, long authVersion, long formerVersion, long until) {}
+
+  /** A note on the users of a backup's own timeline. */
+  public static UsersNote after(Entry backup, long formerVersion, long until, long authVersion) {
+    Origin origin = backup.origin();
+    return new UsersNote(
+        origin.clusterId(), origin.timeline().number(), authVersion, formerVersion, until);
+  }
+
+  /**
+   * Notes beside the newest backup that the member has other users, before the backup with those is
+   * made.
+   */
+  public static void beforeBackup(Catalog catalog, Listing listing, Origin now)
+      throws E2dException {
+    Optional<Entry> newest = listing.newest().filter(e -> e.origin().authVersion() != 0);
+    if (newest.isEmpty() || now.timeline().beside() || now.authVersion() == 0) {
+      return;
+    }
+    Origin last = newest.get().origin();
+    UsersNote note =
+        new UsersNote(now.clusterId(), now.timeline().number(), now.authVersion(), 0, 0);
+    if (note.isOf(last)
+        ? now.authVersion() > last.authVersion()
+        : now.authVersion() != last.authVersion()) {
+      note.write(catalog, newest.get().id());
+    }
+  }
+
+  /** Whether it tells of that cluster and timeline. */
+  boolean isOf(Origin origin) {
+    return clusterId == origin.clusterId() && timeline == origin.timeline().number();
+  }
+
+  /** Returns the note beside a backup; empty if there is none. */
+  static Optional<UsersNote> read(Catalog catalog, String backup) throws E2dException {
+    String name = catalog.names().usersNote(backup);
+    try {
+      return Optional.of(parse(SmallObjects.read(catalog.store(), name)));
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.STORAGE_UNUSABLE);
+      boolean exists = e.code() != ErrorCode.NOT_FOUND && catalog.store().find(name).isPresent();
+      return exists ? Optional.of(UNREADABLE) : Optional.empty();
+    }
+  }
+
+  private static UsersNote parse(String text) {
+    try {
+      Json read = Sidecar.isWhole(text) ? GSON.fromJson(text, Json.class) : null;
+      return read == null || read.clusterId() == null
+          ? UNREADABLE
+          : new UsersNote(
+              HexId.parse(read.clusterId()),
+              read.timeline(),
+              read.authVersion(),
+              read.formerVersion(),
+              read.until());
+    } catch (JsonParseException | IllegalArgumentException e) {
+      return UNREADABLE;
+    }
+  }
+
+  /** Stores it beside a backup, together with what is noted there already. */
+  public void write(Catalog catalog, String backup) throws E2dException {
+    Store store = catalog.store();
+    String name = catalog.names().usersNote(backup);
+    for (int attempt = 1; ; attempt++) {
+      Optional<StoredObject> there = store.find(name);
+      Optional<UsersNote> before = there.isEmpty() ? Optional.empty() : read(catalog, backup);
+      UsersNote all = before.map(this::with).orElse(this);
+      try {
+        if (!before.equals(Optional.of(all))) {
+          Condition unchanged = there.map(Condition::unchanged).orElse(Condition.ABSENT);
+          SmallObjects.write(store, name, all.text(), unchanged);
+        }
+        return;
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** The earlier note stays if it is of another timeline, because it tells when the users ended. */
+  private UsersNote with(UsersNote earlier) {
+    if (earlier.clusterId != clusterId || earlier.timeline != timeline) {
+      return earlier.equals(UNREADABLE) || formerVersion != 0 ? this : earlier;
+    }
+    UsersNote longer = earlier.until >= until ? earlier : this;
+    long latest = Math.max(authVersion, earlier.authVersion);
+    return new UsersNote(clusterId, timeline, latest, longer.formerVersion, longer.until);
+  }
+
+  private String text() {
+    Json json = new Json(HexId.format(clusterId), timeline, authVersion, formerVersion, until);
+    return Sidecar.checked(GSON.toJson(json)) + "\n";
+  }
+}

@@ -1,0 +1,50 @@
+package sh.crit.e2d.snapshot.internal.member;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+
+/**
+ * Reads the version of the member's users and roles from its file, which is a moment behind what
+ * clients were told. Safe for several threads.
+ */
+public record MemberUsers(OwnMember member, Path database) {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberUsers.class);
+
+  /** Returns the version that the file has now; 0 if it does not tell. */
+  public long version() {
+    return member.authVersion(database);
+  }
+
+  /**
+   * Returns a version that includes all changes up to a revision and an index of the log; 0 if the
+   * file does not tell in time.
+   */
+  public long versionAfter(long revision, long index) {
+    try {
+      return member.content().authVersion(database, revision, index);
+    } catch (E2dException e) {
+      LOG.debug("the users and roles at revision {} are not known", revision, e);
+      return 0;
+    }
+  }
+
+  /** Adds the version that the member has with that state. */
+  public Origin addTo(Origin state) {
+    long version = versionAfter(state.revision(), state.index());
+    return version == 0 ? state : state.withAuth(version);
+  }
+
+  /** Returns the member's state with its version; empty while its etcd does not answer. */
+  public Optional<Origin> running() {
+    try {
+      return Optional.of(member.origin().withAuth(version()));
+    } catch (E2dException e) {
+      LOG.debug("the users of a running member are not known", e);
+      return Optional.empty();
+    }
+  }
+}
