@@ -63,59 +63,80 @@ public final class KeySelection {
 
   /** The objects in a namespace of Kubernetes, and the namespace itself. */
   public static KeySelection namespace(String namespace) {
-    String name = canonical(namespace);
-    KubernetesKey itself = new KubernetesKey(KubernetesKey.NAMESPACES, "", name);
-    return objects(
-        object -> object.namespace().equals(name) || object.equals(itself),
-        "--namespace " + word(name),
-        "the namespace " + name);
+    return objects(KubernetesKey.ROOT, namespace, "");
   }
 
   /** The objects of a resource of Kubernetes in all namespaces, and its definition. */
   public static KeySelection resource(String resource) {
-    String name = canonical(resource);
-    KubernetesKey definition = new KubernetesKey(KubernetesKey.DEFINITIONS, "", name);
-    return objects(
-        ofResource(name).or(definition::equals),
-        "--resource " + word(name),
-        "the resource " + name);
+    return objects(KubernetesKey.ROOT, "", resource);
   }
 
-  /** The objects of a resource in one namespace, without the definition and the namespace. */
-  public static KeySelection resourceIn(String resource, String namespace) {
-    String what = canonical(resource);
+  /**
+   * The objects of a {@link #namespace} or a {@link #resource} below a root. With both, these are
+   * only the objects of that resource in that namespace.
+   */
+  public static KeySelection objects(String root, String namespace, String resource) {
     String where = canonical(namespace);
-    return objects(
+    String what = canonical(resource);
+    if (what.isEmpty()) {
+      KubernetesKey itself = new KubernetesKey(root, KubernetesKey.NAMESPACES, "", where);
+      return below(
+          root,
+          object -> object.namespace().equals(where) || object.equals(itself),
+          "--namespace " + word(where),
+          "the namespace " + where);
+    }
+    if (where.isEmpty()) {
+      KubernetesKey definition = new KubernetesKey(root, KubernetesKey.DEFINITIONS, "", what);
+      return below(
+          root,
+          ofResource(what).or(definition::equals),
+          "--resource " + word(what),
+          "the resource " + what);
+    }
+    return below(
+        root,
         ofResource(what).and(object -> object.namespace().equals(where)),
         "--namespace " + word(where) + " --resource " + word(what),
         "the resource " + what + " in the namespace " + where);
   }
 
+  /** Tells the root of Kubernetes for a command line that names none. */
+  public interface UsualRoot {
+    String find() throws E2dException;
+  }
+
   /**
-   * The selection of a command line. What was not given is empty.
+   * The selection of a command line. What was not given is empty. Beside a namespace or a resource,
+   * the prefix is their root.
    *
    * @throws E2dException BAD_USAGE unless the keys are selected in exactly one way
    */
   public static KeySelection parse(
-      String key, String prefix, String namespace, String resource, boolean all)
+      String key, String prefix, String namespace, String resource, boolean all, UsualRoot usual)
       throws E2dException {
     boolean objects = !namespace.isEmpty() || !resource.isEmpty();
-    int ways =
-        (key.isEmpty() ? 0 : 1) + (prefix.isEmpty() ? 0 : 1) + (objects ? 1 : 0) + (all ? 1 : 0);
-    if (ways != 1) {
-      String problem =
-          ways == 0
-              ? "name a key, --prefix, --namespace or --resource; an empty prefix means all keys, which needs --all"
-              : "select the keys in one way: by a key, by --prefix, by --namespace and --resource, or by --all";
-      throw new E2dException(ErrorCode.BAD_USAGE, "keys.select", "", problem);
+    int ways = (key.isEmpty() ? 0 : 1) + (objects || !prefix.isEmpty() ? 1 : 0) + (all ? 1 : 0);
+    if (ways == 0) {
+      throw misused(
+          "name a key, --prefix, --namespace or --resource; an empty prefix means all keys, which needs --all");
+    }
+    if (ways > 1) {
+      throw misused(
+          "select the keys in one way: by a key, by --prefix, by --namespace and --resource, or by --all");
     }
     if (!objects) {
       return key.isEmpty() ? prefix(KeyText.parse(prefix)) : key(KeyText.parse(key));
     }
-    if (resource.isEmpty()) {
-      return namespace(namespace);
+    if (!prefix.isEmpty() && !prefix.endsWith("/")) {
+      throw misused(
+          "beside --namespace or --resource, --prefix is the --etcd-prefix of the API server, with a slash at its end");
     }
-    return namespace.isEmpty() ? resource(resource) : resourceIn(resource, namespace);
+    return objects(prefix.isEmpty() ? usual.find() : canonical(prefix), namespace, resource);
+  }
+
+  private static E2dException misused(String problem) {
+    return new E2dException(ErrorCode.BAD_USAGE, "keys.select", "", problem);
   }
 
   /** Whether e2d itself has written a key. */
@@ -175,13 +196,14 @@ public final class KeySelection {
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  private static KeySelection objects(
-      Predicate<KubernetesKey> test, String arguments, String description) {
+  private static KeySelection below(
+      String root, Predicate<KubernetesKey> test, String arguments, String description) {
+    boolean usual = root.equals(KubernetesKey.ROOT);
     return new KeySelection(
-        Bytes.of(KubernetesKey.ROOT),
-        key -> KubernetesKey.of(key).filter(test).isPresent(),
-        arguments,
-        description);
+        KeyText.parse(root),
+        key -> KubernetesKey.of(root, key).filter(test).isPresent(),
+        usual ? arguments : "--prefix " + word(root) + " " + arguments,
+        usual ? description : description + " below " + root);
   }
 
   private static Predicate<KubernetesKey> ofResource(String name) {

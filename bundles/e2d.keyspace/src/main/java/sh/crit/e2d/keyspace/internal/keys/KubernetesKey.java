@@ -9,15 +9,16 @@ import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * The object of Kubernetes that a key holds. Its API server stores objects at {@code
- * /registry/[GROUP/]RESOURCE/[NAMESPACE/]NAME}. All parts are written as {@link KeyText}.
+ * ROOT[GROUP/]RESOURCE/[NAMESPACE/]NAME}. All parts are written as {@link KeyText}.
  *
+ * @param root the {@code --etcd-prefix} of the API server, with a slash at its end
  * @param resource as kubectl names it: {@code pods}, or {@code widgets.example.com} for a custom
  *     one
  * @param namespace empty for an object of the whole cluster, such as a namespace itself
  * @param name the name of the object
  */
-public record KubernetesKey(String resource, String namespace, String name) {
-  /** The prefix of all keys of Kubernetes. */
+public record KubernetesKey(String root, String resource, String namespace, String name) {
+  /** The root unless the API server is given another. */
   public static final String ROOT = "/registry/";
 
   /** The resource of the namespaces themselves. */
@@ -26,7 +27,6 @@ public record KubernetesKey(String resource, String namespace, String name) {
   /** The resource of the definitions of custom resources, each of which has its resource's name. */
   public static final String DEFINITIONS = "customresourcedefinitions";
 
-  private static final byte[] ROOT_BYTES = ROOT.getBytes(StandardCharsets.US_ASCII);
   private static final String DEFINITIONS_PATH = "apiextensions.k8s.io/" + DEFINITIONS;
   private static final Map<String, String> IRREGULAR =
       Map.ofEntries(
@@ -38,17 +38,29 @@ public record KubernetesKey(String resource, String namespace, String name) {
           Map.entry("apiregistration.k8s.io/apiservices", "apiservices"),
           Map.entry(DEFINITIONS_PATH, DEFINITIONS));
 
-  /** The object of a key, if it has the form of Kubernetes. */
+  /** An object below the default root. */
+  public KubernetesKey(String resource, String namespace, String name) {
+    this(ROOT, resource, namespace, name);
+  }
+
+  /** The object of a key, if it has the form of Kubernetes below the default root. */
   public static Optional<KubernetesKey> of(Bytes key) {
     return of(key.toArray());
   }
 
-  /** The object of a key, if it has the form of Kubernetes. */
+  /** The object of a key, if it has the form of Kubernetes below the default root. */
   public static Optional<KubernetesKey> of(byte[] key) {
-    if (!KeySelection.startsWith(key, ROOT_BYTES)) {
+    return of(ROOT, key);
+  }
+
+  /** The object of a key, if it has the form of Kubernetes below a root. */
+  public static Optional<KubernetesKey> of(String root, byte[] key) {
+    byte[] prefix =
+        root.contains("\\") ? KeyText.parse(root).toArray() : root.getBytes(StandardCharsets.UTF_8);
+    if (!KeySelection.startsWith(key, prefix)) {
       return Optional.empty();
     }
-    List<String> parts = parts(KeyText.of(key));
+    List<String> parts = Arrays.asList(KeyText.of(key).substring(root.length()).split("/", -1));
     int depth = depth(parts);
     int rest = parts.size() - depth;
     if (rest < 1 || rest > 2 || parts.contains("")) {
@@ -56,7 +68,7 @@ public record KubernetesKey(String resource, String namespace, String name) {
     }
     String namespace = rest == 2 ? parts.get(depth) : "";
     return Optional.of(
-        new KubernetesKey(resourceOf(parts), namespace, parts.get(parts.size() - 1)));
+        new KubernetesKey(root, resourceOf(parts), namespace, parts.get(parts.size() - 1)));
   }
 
   /**
@@ -79,20 +91,25 @@ public record KubernetesKey(String resource, String namespace, String name) {
             .map(Map.Entry::getKey)
             .findFirst()
             .orElseGet(() -> resource.replaceFirst("([^.]*)\\.(.*)", "$2/$1"));
-    return KeyText.parse(ROOT + path + (namespace.isEmpty() ? "/" : "/" + namespace + "/") + name);
+    return KeyText.parse(root + path + (namespace.isEmpty() ? "/" : "/" + namespace + "/") + name);
+  }
+
+  /** Another object of the same API server. */
+  public KubernetesKey other(String itsResource, String itsNamespace, String itsName) {
+    return new KubernetesKey(root, itsResource, itsNamespace, itsName);
   }
 
   /** The key of the namespace that this object lies in, if it lies in one. */
   public Optional<Bytes> namespaceKey() {
     return namespace.isEmpty()
         ? Optional.empty()
-        : Optional.of(KeyText.parse(ROOT + NAMESPACES + "/" + namespace));
+        : Optional.of(KeyText.parse(root + NAMESPACES + "/" + namespace));
   }
 
   /** The key of the definition of this object's resource, if that is a custom one. */
   public Optional<Bytes> definitionKey() {
     return resource.contains(".")
-        ? Optional.of(KeyText.parse(ROOT + DEFINITIONS_PATH + "/" + resource))
+        ? Optional.of(KeyText.parse(root + DEFINITIONS_PATH + "/" + resource))
         : Optional.empty();
   }
 
@@ -101,10 +118,6 @@ public record KubernetesKey(String resource, String namespace, String name) {
     int slash = key.startsWith(ROOT) ? key.indexOf('/', ROOT.length()) : -1;
     boolean grouped = slash > 0 && isGroup(key.substring(ROOT.length(), slash));
     return (grouped ? key.indexOf('/', slash + 1) : slash) + 1;
-  }
-
-  private static List<String> parts(String key) {
-    return Arrays.asList(key.substring(ROOT.length()).split("/", -1));
   }
 
   /** The number of parts that name the resource. Only the name of a group has a dot. */

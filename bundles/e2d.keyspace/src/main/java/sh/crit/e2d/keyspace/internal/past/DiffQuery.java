@@ -37,7 +37,12 @@ final class DiffQuery {
                 .isEmpty();
     keys =
         KeySelection.parse(
-            question.key(), question.prefix(), question.namespace(), question.resource(), all);
+            question.key(),
+            question.prefix(),
+            question.namespace(),
+            question.resource(),
+            all,
+            past::usualRoot);
     list = new ChangeList(question.limit());
   }
 

@@ -25,7 +25,8 @@ record HistoryQuery(PastReading past, KeyHistory.Question question) {
             question.prefix(),
             question.namespace(),
             question.resource(),
-            question.all());
+            question.all(),
+            past::usualRoot);
     long to = question.to().isEmpty() ? past.latest() : past.revision(question.to());
     long from = question.from().isEmpty() ? usualStart(to) : past.revision(question.from());
     requireOrder(from, to);

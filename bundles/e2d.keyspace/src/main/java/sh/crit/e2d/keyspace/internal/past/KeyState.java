@@ -19,11 +19,40 @@ public interface KeyState extends AutoCloseable {
   /** Begins to read the keys, in etcd's order. */
   Cursor keys();
 
+  /** Looks for one key. A state that was read from the history finds it without a walk. */
+  default Optional<Key> find(Bytes name) throws E2dException {
+    Cursor cursor = keys();
+    Optional<Key> next = cursor.next();
+    while (next.isPresent() && !next.get().name().equals(name)) {
+      next = cursor.next();
+    }
+    return next;
+  }
+
+  /** Passes on each key with its place among them. */
+  default void forEach(Visitor visitor) throws E2dException {
+    Cursor cursor = keys();
+    int place = 0;
+    for (Optional<Key> next = cursor.next(); next.isPresent(); next = cursor.next()) {
+      visitor.take(place++, next.get());
+    }
+  }
+
   /** Reads the value of one of its keys. */
   Bytes value(Key key) throws E2dException;
 
   @Override
   void close();
+
+  /** Receives keys. */
+  interface Visitor {
+    void take(int place, Key key) throws E2dException;
+  }
+
+  /** Chooses keys. */
+  interface Filter {
+    boolean test(int place, Key key) throws E2dException;
+  }
 
   /** A position among the keys, which need not be closed. */
   interface Cursor {

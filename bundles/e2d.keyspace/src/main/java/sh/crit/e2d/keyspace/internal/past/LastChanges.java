@@ -29,12 +29,20 @@ final class LastChanges implements AutoCloseable {
   private static final int ENTRY_BYTES = 200;
   private static final int FAN_IN = 16;
   private static final int DELETED = -1;
+  private static final int INDEX_STEP = 64;
+
+  /** What {@link #write} adds to a key's name. */
+  private static final int NUMBER_BYTES = 2 * Integer.BYTES + 5 * Long.BYTES;
 
   private final ScratchFile.Directory directory;
   private final ScratchFile file;
   private final DataOutputStream out;
   private final Map<byte[], Placed> buffer = new TreeMap<>(Arrays::compareUnsigned);
   private final Queue<Run> runs = new ArrayDeque<>();
+
+  /** Every so many of the sorted keys, with those that follow them. It is filled on demand. */
+  private final TreeMap<byte[], Run> index = new TreeMap<>(Arrays::compareUnsigned);
+
   private long buffered;
   private long appended;
 
@@ -187,6 +195,37 @@ final class LastChanges implements AutoCloseable {
     };
   }
 
+  /** Looks for a key, which may be a deleted one. */
+  Optional<KeyState.Key> find(Bytes name) throws E2dException {
+    try {
+      if (index.isEmpty()) {
+        fillIndex();
+      }
+      Map.Entry<byte[], Run> near = index.floorEntry(name.toArray());
+      RunReader run = new RunReader(near == null ? new Run(0, 0) : near.getValue(), 8 << 10);
+      while (run.advance()) {
+        if (run.key.name().equals(name)) {
+          return Optional.of(run.key);
+        }
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      throw directory.failure(e);
+    }
+  }
+
+  private void fillIndex() throws IOException {
+    Run all = runs.element();
+    RunReader run = new RunReader(all);
+    long position = all.start();
+    for (long place = 0; run.advance(); place++) {
+      if (place % INDEX_STEP == 0) {
+        index.put(run.name, new Run(position, Math.min(INDEX_STEP, all.keys() - place)));
+      }
+      position += run.name.length + NUMBER_BYTES;
+    }
+  }
+
   Bytes value(KeyState.Key key) throws E2dException {
     try {
       byte[] value = new byte[key.size()];
@@ -210,7 +249,11 @@ final class LastChanges implements AutoCloseable {
     private long change;
 
     RunReader(Run run) {
-      in = new DataInputStream(new BufferedInputStream(file.from(run.start()), 32 << 10));
+      this(run, 32 << 10);
+    }
+
+    RunReader(Run run, int bufferBytes) {
+      in = new DataInputStream(new BufferedInputStream(file.from(run.start()), bufferBytes));
       left = run.keys();
     }
 

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /**
@@ -75,6 +76,12 @@ public interface Past {
      * such as that of a full backup, and says so in {@link #notes}.
      */
     KeyState stateAtOrBefore(Predicate<Bytes> keys, long revision) throws E2dException;
+
+    /** Returns some keys of a state as a sorted one of its own, which outlives this reading. */
+    KeyState copy(KeyState state, KeyState.Filter wanted) throws E2dException;
+
+    /** Visits all that the member's file has, also of keys that are gone, from the newest on. */
+    void newestFirst(DatabaseRecords.Visitor visitor) throws E2dException;
 
     /** Returns what the operator must know about the answers so far. No line names a key. */
     List<String> notes();

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.RootFinder;
 import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Connects the parts of one reading. */
@@ -68,6 +70,28 @@ record PastReading(PastSources sources, RevisionTimes times) implements Past.Rea
   @Override
   public KeyState stateAtOrBefore(Predicate<Bytes> keys, long revision) throws E2dException {
     return new StateSearch(sources, times, keys).atOrBefore(revision);
+  }
+
+  @Override
+  public KeyState copy(KeyState state, KeyState.Filter wanted) throws E2dException {
+    return SortedState.copy(state, wanted, sources.node().scratch());
+  }
+
+  @Override
+  public void newestFirst(DatabaseRecords.Visitor visitor) throws E2dException {
+    DatabaseRecords member = sources.node().member();
+    member.newestFirst(1, member.extent().revision(), visitor);
+  }
+
+  /** The root of Kubernetes for a question that names none. The default one ends the search. */
+  String usualRoot() throws E2dException {
+    RootFinder finder = new RootFinder();
+    newestFirst(
+        (record, value) -> {
+          finder.take(record.key(), value);
+          return !finder.hasDefault();
+        });
+    return finder.roots().usual();
   }
 
   @Override

@@ -17,23 +17,6 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
 record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> keys) {
   private static final int MOST_EARLIER_BACKUPS = 3;
 
-  private record Found(long revision, String source, LastChanges changes) implements KeyState {
-    @Override
-    public Cursor keys() {
-      return changes.keys(key -> !LastChanges.isDeleted(key));
-    }
-
-    @Override
-    public Bytes value(Key key) throws E2dException {
-      return changes.value(key);
-    }
-
-    @Override
-    public void close() {
-      changes.close();
-    }
-  }
-
   KeyState exactly(long revision) throws E2dException {
     Optional<KeyState> state = find(revision);
     if (state.isEmpty()) {
@@ -145,7 +128,7 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
         changes.sort();
         state =
             Optional.of(
-                new Found(
+                new SortedState(
                     revision,
                     last == revision ? name : name + " and the changes after it",
                     changes));

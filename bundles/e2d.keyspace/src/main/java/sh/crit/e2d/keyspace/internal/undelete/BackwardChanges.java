@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -38,9 +39,10 @@ final class BackwardChanges {
     DELETED
   }
 
-  record Step(long revision, Bytes key, Kind kind) {}
+  record Step(long revision, Bytes key, KeyRole role, Kind kind) {}
 
   private final Past.Reading past;
+  private final KubernetesRoots roots;
   private final Predicate<Bytes> keys;
   private final Deque<Step> steps = new ArrayDeque<>();
   private long unread;
@@ -49,8 +51,9 @@ final class BackwardChanges {
   private boolean overflowed;
   private Optional<Past.Gap> newestGap = Optional.empty();
 
-  BackwardChanges(Past.Reading past, Predicate<Bytes> keys, long upTo) {
+  BackwardChanges(Past.Reading past, KubernetesRoots roots, Predicate<Bytes> keys, long upTo) {
     this.past = past;
+    this.roots = roots;
     this.keys = keys;
     this.unread = upTo;
   }
@@ -94,14 +97,15 @@ final class BackwardChanges {
   }
 
   private void take(long revision, EtcdChanges.Change change, KeySample leased) {
+    KeyRole role = KeyRole.of(change.key(), roots);
     boolean hadLease = leased.remove(change.key());
     if (change instanceof EtcdChanges.Put put) {
       if (put.lease() != 0) {
         leased.add(put.key());
       }
-      add(new Step(revision, put.key(), kind(put)));
+      add(new Step(revision, put.key(), role, kind(put)));
     } else {
-      add(new Step(revision, change.key(), hadLease ? Kind.RELEASED : Kind.DELETED));
+      add(new Step(revision, change.key(), role, hadLease ? Kind.RELEASED : Kind.DELETED));
     }
   }
 
@@ -114,11 +118,11 @@ final class BackwardChanges {
     }
   }
 
-  private static Kind kind(EtcdChanges.Put put) {
+  private Kind kind(EtcdChanges.Put put) {
     if (put.version() == 1) {
       return Kind.CREATED;
     }
-    String resource = KeyRole.resource(put.key());
+    String resource = roots.object(put.key()).map(KubernetesKey::resource).orElse("");
     return ObjectMeta.of(put.value())
         .map(meta -> meta.terminating() ? Kind.MARKED : Kind.CHANGED)
         .orElse(DELETED_IN_STEPS.contains(resource) ? Kind.PERHAPS_MARKED : Kind.CHANGED);

@@ -14,14 +14,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
+import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * Groups objects with all that they own, owners first. Kubernetes collects a dependent whose owner
  * is missing, and an owner's controller replaces missing dependents, both within milliseconds. So
- * an owner and its children should return in one transaction.
+ * an owner and its children should return in one transaction. A volume counts as a child of its
+ * claim.
  *
  * <p>Further generations follow in waves. If the garbage collector sees a pod before its replica
  * set, it judges that by its memory of deleted deployments, and collects it.
@@ -49,6 +53,7 @@ final class Families {
 
   private final List<List<String>> references = new ArrayList<>();
   private final BitSet encryptedSecrets = new BitSet();
+  private final BitSet unsureClaims = new BitSet();
   private final BitSet owning = new BitSet();
   private final int[] depth;
   private final int[] relative;
@@ -63,13 +68,16 @@ final class Families {
   static List<Wave> of(List<Write> writes, KeyState state) throws E2dException {
     Families families = new Families(writes);
     for (int i = 0; i < writes.size(); i++) {
-      families.read(i, ObjectMeta.of(state.value(writes.get(i).key())));
+      Write write = writes.get(i);
+      Bytes value = state.value(write.key());
+      families.read(i, ApiObject.of(write.key().name(), write.object(), value, Origin.RETURNING));
     }
     return families.grouped();
   }
 
-  private void read(int index, Optional<ObjectMeta> meta) {
-    KubernetesKey object = writes.get(index).object();
+  private void read(int index, ApiObject stored) {
+    KubernetesKey object = stored.id();
+    Optional<ObjectMeta> meta = stored.meta();
     String name = object.namespace() + "/" + object.name();
     List<String> owners = new ArrayList<>();
     register(meta.map(ObjectMeta::uid).orElse(name), index);
@@ -83,6 +91,11 @@ final class Families {
     } else if (object.resource().equals("endpoints")) {
       owners.add("service " + name);
     }
+    if (Storage.isClaim(object)) {
+      register(KeyText.of(stored.key()), index);
+      unsureClaims.set(index, meta.isEmpty() || !owners.isEmpty());
+    }
+    Storage.binding(stored).ifPresent(binding -> owners.add(KeyText.of(binding.claim().key())));
     references.add(List.copyOf(owners));
     encryptedSecrets.set(index, meta.isEmpty() && object.resource().equals("secrets"));
   }
@@ -134,8 +147,15 @@ final class Families {
     return owning.stream().filter(i -> depth[i] > 0).mapToObj(writes::get).toList();
   }
 
-  /** An encrypted secret may have been adopted by a younger owner, so it follows the others. */
+  /**
+   * An encrypted secret may have been adopted by a younger owner, so it follows the others. A
+   * volume waits until it is clear that the garbage collector leaves its claim alone.
+   */
   private int wave(int index) {
+    if (Storage.isVolume(writes.get(index).object())
+        && owners(index).stream().anyMatch(unsureClaims::get)) {
+      return NAMESPACES;
+    }
     if (!owning.get(index) && writes.get(index).phase() == WriteOrder.Phase.LAST) {
       return NAMESPACES;
     }

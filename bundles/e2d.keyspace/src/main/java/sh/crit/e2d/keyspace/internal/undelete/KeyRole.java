@@ -2,6 +2,7 @@ package sh.crit.e2d.keyspace.internal.undelete;
 
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.spi.etcd.Bytes;
 
 /** How an undeletion treats a key. */
@@ -20,12 +21,15 @@ enum KeyRole {
 
   private static final Bytes COMPACTION = Bytes.of("compact_rev_key");
 
-  static KeyRole of(Bytes key) {
+  static KeyRole of(Bytes key, KubernetesRoots roots) {
     if (key.equals(COMPACTION) || KeySelection.isOwn(key.toArray())) {
       return BOOKKEEPING;
     }
-    return switch (resource(key)) {
-      case "" -> PLAIN;
+    return roots.object(key).map(KeyRole::of).orElse(PLAIN);
+  }
+
+  static KeyRole of(KubernetesKey object) {
+    return switch (object.resource()) {
       case KubernetesKey.NAMESPACES -> NAMESPACE;
       case KubernetesKey.DEFINITIONS -> DEFINITION;
       case "masterleases", "peerserverleases", "ranges" -> BOOKKEEPING;
@@ -41,11 +45,6 @@ enum KeyRole {
           TRANSIENT;
       default -> OBJECT;
     };
-  }
-
-  /** The resource of a key; empty if it is no object of Kubernetes. */
-  static String resource(Bytes key) {
-    return KubernetesKey.of(key).map(KubernetesKey::resource).orElse("");
   }
 
   boolean isContainer() {

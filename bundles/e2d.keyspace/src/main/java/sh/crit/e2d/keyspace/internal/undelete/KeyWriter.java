@@ -2,6 +2,7 @@ package sh.crit.e2d.keyspace.internal.undelete;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +32,7 @@ final class KeyWriter {
   private static final int MOST_CHECKED = 100_000;
 
   private final Survey survey;
+  private final WriteGuard guard;
   private final LiveKeys live;
   private final ReplacedValues replaced;
   private final Consumer<String> progress;
@@ -38,12 +40,22 @@ final class KeyWriter {
   private final KeyTally taken = new KeyTally();
   private final KeyTally expired = new KeyTally();
   private final KeyTally refused = new KeyTally();
+
+  /** The places of the keys that were no longer safe to write. */
+  private final BitSet withheld = new BitSet();
+
   private long batchBytes;
   private long back;
   private long lastLine = System.nanoTime() - BETWEEN_LINES.toNanos();
 
-  KeyWriter(Survey survey, LiveKeys live, ReplacedValues replaced, Consumer<String> progress) {
+  KeyWriter(
+      Survey survey,
+      WriteGuard guard,
+      LiveKeys live,
+      ReplacedValues replaced,
+      Consumer<String> progress) {
     this.survey = survey;
+    this.guard = guard;
     this.live = live;
     this.replaced = replaced;
     this.progress = progress;
@@ -68,12 +80,30 @@ final class KeyWriter {
         "brought back " + KeyTally.keys(back) + " as of revision " + survey.state().revision());
     taken.tell(lines, "left ", " that others have created since the plan");
     expired.tell(lines, "left out ", " whose lease has ended since the plan");
+    withheld()
+        .tell(
+            lines,
+            "left out ",
+            " that changes since the plan have made unsafe; a new plan with --at "
+                + survey.state().revision()
+                + " tells why");
     missing()
         .tell(
             lines,
             "others have deleted ",
             " meanwhile, which a new plan with --at " + survey.state().revision() + " includes");
     return lines;
+  }
+
+  private KeyTally withheld() throws E2dException {
+    KeyTally keys = new KeyTally();
+    survey.forEachWrite(
+        (place, key) -> {
+          if (withheld.get(place)) {
+            keys.add(key.name());
+          }
+        });
+    return keys;
   }
 
   private void writeInWaves(List<Write> writes, int slowness) throws E2dException {
@@ -98,7 +128,7 @@ final class KeyWriter {
       progress.accept("Kubernetes has collected some objects as garbage; they are written again");
       awaitQuiet();
       List<Write> collected = absent(written);
-      back -= collected.size();
+      back -= collected.stream().filter(write -> !withheld.get(write.place())).count();
       writeInWaves(collected, 3 * i);
       LiveKeys.pause(next.pause());
     }
@@ -158,7 +188,10 @@ final class KeyWriter {
           survey.state(),
           live,
           (place, key, modified) -> {
-            if (modified == 0 && key.lease() == 0) {
+            if (modified == 0
+                && key.lease() == 0
+                && !survey.isLeftOut(place)
+                && !withheld.get(place)) {
               missing.add(key.name());
             }
           });
@@ -214,6 +247,7 @@ final class KeyWriter {
       back += open.size();
     } else if (open.size() == 1) {
       refused.add(open.get(0).key().name());
+      guard.miss(open.get(0));
     } else {
       write(open.subList(0, open.size() / 2));
       write(open.subList(open.size() / 2, open.size()));
@@ -241,8 +275,9 @@ final class KeyWriter {
         live.modified(open.stream().map(write -> write.key().name()).toList()).iterator();
     // A file of replaced values has a key twice if an answer was lost, and the later one counts.
     Map<Bytes, EtcdKeys.Entry> entries = new LinkedHashMap<>();
+    Fate fate = guard.fate(live, entries);
     for (Iterator<Write> each = open.iterator(); each.hasNext(); ) {
-      entry(each.next(), modified.next() != 0)
+      entry(each.next(), modified.next() != 0, fate)
           .ifPresentOrElse(entry -> entries.put(entry.key(), entry), each::remove);
     }
     if (entries.isEmpty()) {
@@ -256,21 +291,29 @@ final class KeyWriter {
     return outcome;
   }
 
-  private Optional<EtcdKeys.Entry> entry(Write write, boolean exists) throws E2dException {
+  private Optional<EtcdKeys.Entry> entry(Write write, boolean exists, Fate fate)
+      throws E2dException {
     KeyState.Key key = write.key();
     Bytes value = survey.state().value(key);
     Optional<EtcdKeys.Entry> now = exists ? live.get(key.name()) : Optional.empty();
+    withheld.clear(write.place());
     if (live.hasEnded(key.lease())) {
       expired.add(key.name());
-    } else if (now.isEmpty()) {
-      return Optional.of(new EtcdKeys.Entry(key.name(), value, key.lease(), 0));
-    } else if (now.get().value().equals(value) && now.get().lease() == key.lease()) {
+    } else if (now.filter(it -> it.value().equals(value) && it.lease() == key.lease())
+        .isPresent()) {
       back++;
-    } else if (write.replaces()) {
-      replaced.add(now.get());
-      return Optional.of(new EtcdKeys.Entry(key.name(), value, key.lease(), now.get().modified()));
-    } else {
+    } else if (now.isPresent() && !write.replaces()) {
       taken.add(key.name());
+      guard.miss(write);
+    } else if (!guard.allows(write, value, now, fate)) {
+      withheld.set(write.place());
+      guard.miss(write);
+    } else {
+      if (now.isPresent()) {
+        replaced.add(now.get());
+      }
+      long modified = now.map(EtcdKeys.Entry::modified).orElse(0L);
+      return Optional.of(new EtcdKeys.Entry(key.name(), value, key.lease(), modified));
     }
     return Optional.empty();
   }

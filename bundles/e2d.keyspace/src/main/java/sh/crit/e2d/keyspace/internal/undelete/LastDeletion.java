@@ -122,7 +122,7 @@ final class LastDeletion {
   }
 
   private boolean goesOnBefore(Step step) throws E2dException {
-    KeyRole role = KeyRole.of(step.key());
+    KeyRole role = step.role();
     return switch (step.kind()) {
       case DELETED -> {
         takeDeletion(step, role);

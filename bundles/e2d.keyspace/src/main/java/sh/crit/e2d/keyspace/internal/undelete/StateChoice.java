@@ -50,7 +50,8 @@ final class StateChoice {
   /** The state before the last deletion began. */
   KeyState beforeDeletion(List<MassDeletionView> events, LiveKeys live) throws E2dException {
     reason = ", before the last deletion began";
-    BackwardChanges changes = new BackwardChanges(past, order::selects, past.latest());
+    BackwardChanges changes =
+        new BackwardChanges(past, order.roots(), order::selects, past.latest());
     Optional<LastDeletion> last = LastDeletion.find(past, changes, order.isOfOneResource());
     if (last.filter(LastDeletion::isOfContainer).isEmpty() && order.typed().key().isEmpty()) {
       for (MassDeletionView event : events) {
@@ -99,7 +100,9 @@ final class StateChoice {
 
   private Optional<LastDeletion> find(long upTo) throws E2dException {
     return LastDeletion.find(
-        past, new BackwardChanges(past, order::selects, upTo), order.isOfOneResource());
+        past,
+        new BackwardChanges(past, order.roots(), order::selects, upTo),
+        order.isOfOneResource());
   }
 
   /** A deletion that was compacted before it was stored is still undone by the backup before it. */
@@ -172,7 +175,7 @@ final class StateChoice {
         key ->
             order.isItsContainer(key)
                 || (deletion.includes(key)
-                    && (!deletion.isOfContainer() || KeyRole.of(key).isContainer())));
+                    && (!deletion.isOfContainer() || order.role(key).isContainer())));
   }
 
   private static boolean isExpiry(LastDeletion deletion, KeyState state) throws E2dException {
@@ -211,7 +214,8 @@ final class StateChoice {
         newestUnmarked = Math.max(newestUnmarked, key.modified());
       }
     }
-    BackwardChanges changes = new BackwardChanges(past, marked::contains, state.revision());
+    BackwardChanges changes =
+        new BackwardChanges(past, order.roots(), marked::contains, state.revision());
     BackwardChanges.Horizon open = any -> !marked.isEmpty();
     for (var step = changes.next(open); step.isPresent(); step = changes.next(open)) {
       if (step.get().kind() != BackwardChanges.Kind.MARKED) {

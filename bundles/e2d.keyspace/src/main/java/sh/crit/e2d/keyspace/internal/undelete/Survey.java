@@ -7,16 +7,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
 
-/** Compares a state with the present. It keeps two bits for each key, by its place in the state. */
+/**
+ * Compares a state with the present. It keeps three bits for each key, by its place in the state.
+ */
 final class Survey {
   /** Without --overwrite, values are only compared to inform the operator. */
   private static final int MOST_COMPARISONS = 500;
@@ -24,29 +26,28 @@ final class Survey {
   private static final int MOST_RESOURCES = 1000;
 
   private final KeyState state;
+  private final KubernetesRoots roots;
   private final boolean overwrite;
   private final BitSet absent = new BitSet();
   private final BitSet replaced = new BitSet();
-  private final KeyTally returning = new KeyTally();
   private final KeyTally changed = new KeyTally();
   private final KeyTally terminating = new KeyTally();
-  private final KeyTally leased = new KeyTally();
   private final KeyTally expired = new KeyTally();
-  private final Map<String, Long> resources = new TreeMap<>();
-  private final Dependencies dependencies = new Dependencies();
+  private BitSet leftOut = new BitSet();
   private int keys;
   private int comparisons;
   private long bytes;
 
-  private Survey(KeyState state, boolean overwrite) {
+  private Survey(KeyState state, KubernetesRoots roots, boolean overwrite) {
+    this.roots = roots;
     this.state = state;
     this.overwrite = overwrite;
   }
 
-  static Survey of(KeyState state, boolean overwrite, LiveKeys live) throws E2dException {
-    Survey survey = new Survey(state, overwrite);
+  static Survey of(KeyState state, KubernetesRoots roots, boolean overwrite, LiveKeys live)
+      throws E2dException {
+    Survey survey = new Survey(state, roots, overwrite);
     lookUp(state, live, (place, key, modified) -> survey.take(place, key, modified, live));
-    survey.forEachWrite((place, key) -> survey.dependencies.provide(key.name()));
     return survey;
   }
 
@@ -85,13 +86,15 @@ final class Survey {
       expired.add(key.name());
     } else if (modified == 0) {
       absent.set(place);
-      returning.add(key.name());
-      plan(key);
-    } else if ((overwrite || comparisons++ < MOST_COMPARISONS) && differs(key, live)) {
-      changed.add(key.name());
+      bytes += key.name().size() + key.size();
+    } else if (!isAllocation(key)
+        && (overwrite || comparisons++ < MOST_COMPARISONS)
+        && differs(key, live)) {
       if (overwrite) {
         replaced.set(place);
-        plan(key);
+        bytes += key.name().size() + key.size();
+      } else {
+        changed.add(key.name());
       }
     }
   }
@@ -106,37 +109,50 @@ final class Survey {
         .isEmpty();
   }
 
-  private void plan(KeyState.Key key) throws E2dException {
-    bytes += key.name().size() + key.size();
-    if (key.lease() != 0) {
-      leased.add(key.name());
-    }
-    Optional<KubernetesKey> object = KubernetesKey.of(key.name());
-    if (object.isPresent()) {
-      if (resources.size() < MOST_RESOURCES || resources.containsKey(object.get().resource())) {
-        resources.merge(object.get().resource(), 1L, Long::sum);
-      }
-      dependencies.add(key.name(), object.get(), state.value(key));
-    }
+  /** An address belongs to the service that has it now. */
+  private boolean isAllocation(KeyState.Key key) {
+    return roots.object(key.name()).filter(id -> id.resource().equals("ipaddresses")).isPresent();
   }
 
-  /** Passes on the keys that are to be written, with their places. */
-  void forEachWrite(BiConsumer<Integer, KeyState.Key> receiver) throws E2dException {
-    KeyState.Cursor cursor = state.keys();
-    for (int place = 0; place < Math.max(absent.length(), replaced.length()); place++) {
-      KeyState.Key key = cursor.next().orElseThrow();
-      if (absent.get(place) || replaced.get(place)) {
-        receiver.accept(place, key);
-      }
-    }
+  /** Whether a key is absent or is to be replaced, whatever a review says of it. */
+  boolean isCandidate(int place) {
+    return absent.get(place) || replaced.get(place);
+  }
+
+  void forEachCandidate(KeyState.Visitor visitor) throws E2dException {
+    state.forEach(
+        (place, key) -> {
+          if (isCandidate(place)) {
+            visitor.take(place, key);
+          }
+        });
+  }
+
+  /** Sets the candidates that the latest review forbids. */
+  void leaveOut(BitSet places) {
+    leftOut = places;
+  }
+
+  boolean isLeftOut(int place) {
+    return leftOut.get(place);
+  }
+
+  /** Passes on the keys that are to be written. */
+  void forEachWrite(KeyState.Visitor visitor) throws E2dException {
+    forEachCandidate(
+        (place, key) -> {
+          if (!isLeftOut(place)) {
+            visitor.take(place, key);
+          }
+        });
   }
 
   KeyState state() {
     return state;
   }
 
-  Dependencies dependencies() {
-    return dependencies;
+  KubernetesRoots roots() {
+    return roots;
   }
 
   boolean replaces(int place) {
@@ -147,13 +163,17 @@ final class Survey {
     return keys;
   }
 
-  int writes() {
+  int candidates() {
     return absent.cardinality() + replaced.cardinality();
+  }
+
+  int writes() {
+    return candidates() - leftOut.cardinality();
   }
 
   /** The most that the database grows, whose pages may stay half empty. */
   long growth() {
-    return 2 * (bytes + 64L * writes());
+    return 2 * (bytes + 64L * candidates());
   }
 
   /** What a confirmation agrees to: the state, and the keys that lose their present values. */
@@ -162,44 +182,56 @@ final class Survey {
   }
 
   /** What is written. */
-  List<String> effects() {
+  List<String> effects() throws E2dException {
+    KeyTally returning = new KeyTally();
+    KeyTally overwritten = new KeyTally();
+    KeyTally leased = new KeyTally();
+    Map<String, Long> resources = new TreeMap<>();
+    forEachWrite(
+        (place, key) -> {
+          (replaces(place) ? overwritten : returning).add(key.name());
+          if (key.lease() != 0) {
+            leased.add(key.name());
+          }
+          roots
+              .object(key.name())
+              .map(KubernetesKey::resource)
+              .filter(it -> resources.size() < MOST_RESOURCES || resources.containsKey(it))
+              .ifPresent(resource -> resources.merge(resource, 1L, Long::sum));
+        });
     List<String> lines = new ArrayList<>();
-    if (overwrite) {
-      changed.tell(lines, "overwrites ", ", and keeps the replaced values in a file on this node");
-    }
+    overwritten.tell(
+        lines, "overwrites ", ", and keeps the replaced values in a file on this node");
     returning.tell(lines, "brings back ", "");
-    if (writes() == 0) {
-      lines.add(
-          keys == 0
-              ? "writes nothing, because no such key existed in that state"
-              : "writes nothing, because no key of that state is missing that could come back");
-    } else if (!resources.isEmpty()) {
-      lines.add(
-          resources.entrySet().stream()
-              .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-              .map(each -> String.format(Locale.ROOT, "%,d %s", each.getValue(), each.getKey()))
-              .collect(Collectors.joining(", ", "by resource: ", "")));
-    }
+    summary(resources).ifPresent(lines::add);
+    leased.tell(lines, "writes ", " with a lease that still runs");
     return lines;
   }
 
-  /** What is not written, or not for good. */
+  private Optional<String> summary(Map<String, Long> resources) {
+    if (writes() == 0) {
+      return Optional.of(
+          keys == 0
+              ? "writes nothing, because no such key existed in that state"
+              : "writes nothing, because no key of that state is missing that could come back");
+    }
+    return Optional.of(
+            resources.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .map(each -> String.format(Locale.ROOT, "%,d %s", each.getValue(), each.getKey()))
+                .collect(Collectors.joining(", ", "by resource: ", "")))
+        .filter(any -> !resources.isEmpty());
+  }
+
+  /** What is not written. */
   List<String> limits() {
     List<String> lines = new ArrayList<>();
-    if (!overwrite) {
-      changed.tell(
-          lines,
-          comparisons > MOST_COMPARISONS ? "leaves at least " : "leaves ",
-          " with newer values, which --overwrite would take back");
-    }
+    changed.tell(
+        lines,
+        comparisons > MOST_COMPARISONS ? "leaves at least " : "leaves ",
+        " with newer values, which --overwrite would take back");
     terminating.tell(lines, "Kubernetes is still deleting ", "; repeat the order afterwards");
     expired.tell(lines, "leaves out ", " whose lease has ended");
-    leased.tell(lines, "writes ", " with a lease that still runs");
-    if (resources.containsKey("persistentvolumeclaims")) {
-      lines.add(
-          "no data of volumes comes back: with the reclaim policy Delete it is gone, and the claim will be Lost");
-    }
-    lines.add("no other key is changed or deleted");
     return lines;
   }
 }

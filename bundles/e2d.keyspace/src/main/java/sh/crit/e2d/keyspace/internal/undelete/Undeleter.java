@@ -40,15 +40,12 @@ final class Undeleter implements Undeletions, AutoCloseable {
   private final Supplier<List<MassDeletionView>> events;
   private final Path directory;
   private final Semaphore turn = new Semaphore(1);
-  private final Map<Undeletion, Plan> plans = new LinkedHashMap<>();
+  private final Map<Request, KeptPlan> plans = new LinkedHashMap<>();
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(1, DaemonThreads.named("e2d-undelete"));
 
-  private record Plan(Survey survey, List<String> effects, long madeNanos) {
-    Plan(Survey survey, List<String> effects) {
-      this(survey, effects, System.nanoTime());
-    }
-  }
+  /** What a plan is kept under. */
+  private record Request(long clusterId, Order.Undelete typed) {}
 
   Undeleter(Past past, EtcdKeys etcd, Supplier<List<MassDeletionView>> events, Path directory) {
     this.past = past;
@@ -61,10 +58,49 @@ final class Undeleter implements Undeletions, AutoCloseable {
   public PreparedOrder prepare(
       Order.Undelete typed, boolean confirming, Target target, Consumer<String> progress)
       throws E2dException {
-    Undeletion order = Undeletion.of(target.clusterId(), typed);
-    Optional<Plan> seen = confirming ? kept(order) : Optional.empty();
-    Plan plan =
-        seen.isPresent() ? seen.get() : alone(() -> keep(order, plan(order, target, progress)));
+    Request request = new Request(target.clusterId(), typed);
+    return alone(
+        () -> {
+          LiveKeys live = new LiveKeys(etcd, target.endpoints());
+          Optional<KeptPlan> seen = confirming ? kept(request) : Optional.empty();
+          KeptPlan plan =
+              seen.isPresent() ? seen.get() : keep(request, plan(request, live, target, progress));
+          return review(plan, live, target, progress);
+        });
+  }
+
+  private KeptPlan plan(Request request, LiveKeys live, Target target, Consumer<String> progress)
+      throws E2dException {
+    try (Past.Reading reading = upTo(target.revision(), progress)) {
+      Undeletion order = Undeletion.of(request.clusterId(), request.typed(), reading);
+      return KeptPlan.of(order, reading, live, directory, events.get());
+    }
+  }
+
+  /** Judges a plan by the cluster as it is now, however old the plan is. */
+  private PreparedOrder review(
+      KeptPlan plan, LiveKeys live, Target target, Consumer<String> progress) throws E2dException {
+    Survey survey = plan.survey();
+    requireRoom(plan, target);
+    List<String> lacking = new Containers(survey).check(live);
+    Review review;
+    try (Past.Reading now = upTo(target.revision(), progress)) {
+      review = Review.of(plan.order(), survey, now);
+    }
+    survey.leaveOut(review.leftOut());
+    List<String> last = List.of("e2d itself changes or deletes no other key");
+    if (review.lines().isEmpty()) {
+      last = List.of("no other key is changed or deleted");
+    }
+    return new PreparedOrder(
+        target.clusterId() + " " + survey.basis() + " " + review.basis(),
+        Stream.of(survey.effects(), plan.origin(), lacking, review.lines(), survey.limits(), last)
+            .flatMap(List::stream)
+            .toList(),
+        () -> alone(() -> run(plan, review, target, progress)));
+  }
+
+  private static void requireRoom(KeptPlan plan, Target target) throws E2dException {
     if (plan.survey().growth() > target.room()) {
       throw Undeletion.refused(
           String.format(
@@ -73,10 +109,6 @@ final class Undeleter implements Undeletions, AutoCloseable {
               plan.survey().growth() / 1024 + 1,
               target.room() / 1024));
     }
-    return new PreparedOrder(
-        target.clusterId() + " " + plan.survey().basis(),
-        plan.effects(),
-        () -> alone(() -> run(order, plan, target, progress)));
   }
 
   private <T> T alone(StateChoice.Work<T> work) throws E2dException {
@@ -87,30 +119,6 @@ final class Undeleter implements Undeletions, AutoCloseable {
       return work.run();
     } finally {
       turn.release();
-    }
-  }
-
-  private Plan plan(Undeletion order, Target target, Consumer<String> progress)
-      throws E2dException {
-    LiveKeys live = new LiveKeys(etcd, target.endpoints());
-    String at = order.typed().at();
-    if (at.startsWith(ReplacedValues.PREFIX)) {
-      KeyState state = new ReplacedState(directory, at, order::selects);
-      return StateChoice.closingOnFailure(
-          state,
-          () -> compare(order, state, List.of("the values are those in " + state.source()), live));
-    }
-    try (Past.Reading reading = upTo(target.revision(), progress)) {
-      StateChoice choice = new StateChoice(reading, order);
-      Optional<Long> unfinished = new UnfinishedRun(directory, order).revision();
-      KeyState state;
-      if (unfinished.isPresent()) {
-        state = choice.resumed(unfinished.get());
-      } else {
-        state = at.isEmpty() ? choice.beforeDeletion(events.get(), live) : choice.at(at);
-      }
-      return StateChoice.closingOnFailure(
-          state, () -> compare(order, state, choice.describe(state), live));
     }
   }
 
@@ -127,25 +135,16 @@ final class Undeleter implements Undeletions, AutoCloseable {
     throw Undeletion.refused("this node's etcd is behind the cluster; try another node");
   }
 
-  private static Plan compare(Undeletion order, KeyState state, List<String> origin, LiveKeys live)
+  private List<String> run(KeptPlan plan, Review review, Target target, Consumer<String> progress)
       throws E2dException {
-    Survey survey = Survey.of(state, order.typed().overwrite(), live);
-    return new Plan(
-        survey,
-        Stream.of(survey.effects(), origin, survey.dependencies().warnings(live), survey.limits())
-            .flatMap(List::stream)
-            .toList());
-  }
-
-  private List<String> run(Undeletion order, Plan plan, Target target, Consumer<String> progress)
-      throws E2dException {
+    Undeletion order = plan.order();
     LiveKeys live = new LiveKeys(etcd, target.endpoints());
     UnfinishedRun unfinished = new UnfinishedRun(directory, order);
-    try (KeyState state = take(order, plan);
+    try (KeyState state = take(new Request(order.clusterId(), order.typed()), plan);
         ReplacedValues replaced = new ReplacedValues(directory, target.revision())) {
-      plan.survey().dependencies().checkContainers(live);
+      plan.survey().leaveOut(review.leftOut());
       unfinished.begin(state.revision());
-      KeyWriter writer = new KeyWriter(plan.survey(), live, replaced, progress);
+      KeyWriter writer = new KeyWriter(plan.survey(), review.guard(), live, replaced, progress);
       try {
         List<String> lines = new ArrayList<>(writer.run());
         wayBack(order, replaced).ifPresent(lines::add);
@@ -181,12 +180,12 @@ final class Undeleter implements Undeletions, AutoCloseable {
                     + " on this node puts them back");
   }
 
-  private synchronized Optional<Plan> kept(Undeletion order) {
-    return Optional.ofNullable(plans.get(order));
+  private synchronized Optional<KeptPlan> kept(Request request) {
+    return Optional.ofNullable(plans.get(request));
   }
 
-  private synchronized Plan keep(Undeletion order, Plan plan) throws E2dException {
-    drop(order);
+  private synchronized KeptPlan keep(Request request, KeptPlan plan) throws E2dException {
+    drop(request);
     if (timer.isShutdown()) {
       plan.survey().state().close();
       throw Undeletion.refused("the node is stopping");
@@ -194,29 +193,29 @@ final class Undeleter implements Undeletions, AutoCloseable {
     if (plans.size() == MOST_PLANS) {
       drop(plans.keySet().iterator().next());
     }
-    plans.put(order, plan);
-    var unused = timer.schedule(() -> expire(order), KEPT.toNanos(), TimeUnit.NANOSECONDS);
+    plans.put(request, plan);
+    var unused = timer.schedule(() -> expire(request), KEPT.toNanos(), TimeUnit.NANOSECONDS);
     return plan;
   }
 
   /** Hands the state of a plan over to its run, which closes it. */
-  private synchronized KeyState take(Undeletion order, Plan plan) throws E2dException {
-    if (!plans.remove(order, plan)) {
+  private synchronized KeyState take(Request request, KeptPlan plan) throws E2dException {
+    if (!plans.remove(request, plan)) {
       throw Undeletion.refused("the plan has just been replaced or carried out; check it again");
     }
     return plan.survey().state();
   }
 
-  private synchronized void expire(Undeletion order) {
-    if (kept(order)
+  private synchronized void expire(Request request) {
+    if (kept(request)
         .filter(plan -> System.nanoTime() - plan.madeNanos() >= KEPT.toNanos())
         .isPresent()) {
-      drop(order);
+      drop(request);
     }
   }
 
-  private void drop(Undeletion order) {
-    Optional.ofNullable(plans.remove(order)).ifPresent(plan -> plan.survey().state().close());
+  private void drop(Request request) {
+    Optional.ofNullable(plans.remove(request)).ifPresent(plan -> plan.survey().state().close());
   }
 
   @Override

@@ -1,27 +1,71 @@
 package sh.crit.e2d.keyspace.internal.undelete;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
-import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
+import sh.crit.e2d.keyspace.internal.keys.RootFinder;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.spi.etcd.Bytes;
 
-/** An order for one cluster, with the keys that it is about. */
-record Undeletion(long clusterId, Order.Undelete typed, KeySelection selection) {
+/** An order for one cluster, with the keys that it is about and the roots of Kubernetes there. */
+record Undeletion(
+    long clusterId, Order.Undelete typed, KeySelection selection, KubernetesRoots roots) {
   static final String OPERATION = "order.undelete";
 
-  static Undeletion of(long clusterId, Order.Undelete typed) throws E2dException {
-    KeySelection selection =
-        KeySelection.parse(
-            typed.key(), typed.prefix(), typed.namespace(), typed.resource(), typed.all());
-    if (KeyRole.of(selection.commonPrefix()) == KeyRole.BOOKKEEPING) {
+  static Undeletion of(long clusterId, Order.Undelete typed, Past.Reading past)
+      throws E2dException {
+    // A wrong command line is refused before the database is read.
+    select(typed, KubernetesRoots.DEFAULT);
+    RootFinder finder = new RootFinder();
+    past.newestFirst(
+        (record, value) -> {
+          finder.take(record.key(), value);
+          return true;
+        });
+    KubernetesRoots roots = finder.roots();
+    KeySelection selection = select(typed, roots);
+    if (!(typed.namespace() + typed.resource()).isEmpty()) {
+      roots = roots.and(new KubernetesRoots(List.of(KeyText.of(selection.commonPrefix()))));
+    }
+    if (KeyRole.of(selection.commonPrefix(), roots) == KeyRole.BOOKKEEPING) {
       throw refused("e2d and the API server keep these keys for themselves; they never come back");
     }
-    return new Undeletion(clusterId, typed, selection);
+    return new Undeletion(clusterId, typed, selection, roots);
+  }
+
+  private static KeySelection select(Order.Undelete typed, KubernetesRoots roots)
+      throws E2dException {
+    return KeySelection.parse(
+        typed.key(),
+        typed.prefix(),
+        typed.namespace(),
+        typed.resource(),
+        typed.all(),
+        roots::usual);
+  }
+
+  /** The same order with the roots that the keys of a state show, where none was known. */
+  Undeletion withRootsOf(KeyState state) throws E2dException {
+    RootFinder finder = new RootFinder();
+    state.forEach(
+        (place, key) -> {
+          if (role(key.name()) == KeyRole.PLAIN) {
+            finder.take(key.name(), () -> state.value(key));
+          }
+        });
+    return new Undeletion(clusterId, typed, selection, roots.and(finder.roots()));
+  }
+
+  KeyRole role(Bytes key) {
+    return KeyRole.of(key, roots);
   }
 
   static E2dException refused(String why) {
@@ -35,24 +79,22 @@ record Undeletion(long clusterId, Order.Undelete typed, KeySelection selection) 
   }
 
   boolean selects(Bytes key) {
-    return selection.matches(key) && KeyRole.of(key) != KeyRole.BOOKKEEPING;
+    return selection.matches(key) && role(key) != KeyRole.BOOKKEEPING;
   }
 
   /** Whether a selected key is the namespace or the definition that the order names. */
   boolean isItsContainer(Bytes key) {
-    KeyRole role = KeyRole.of(key);
+    KeyRole role = role(key);
     return (role == KeyRole.NAMESPACE && !typed.namespace().isEmpty())
         || (role == KeyRole.DEFINITION
-            && KubernetesKey.of(key).orElseThrow().name().equals(typed.resource()));
+            && roots.object(key).orElseThrow().name().equals(typed.resource()));
   }
 
   boolean isOfOneResource() {
-    Bytes prefix = selection.commonPrefix();
+    String prefix = KeyText.of(selection.commonPrefix());
     return !typed.resource().isEmpty()
-        || KubernetesKey.of(prefix)
-            .or(() -> KubernetesKey.ofPrefix(prefix))
-            .or(() -> KubernetesKey.ofPrefix(KeyText.parse(KeyText.of(prefix) + "/")))
-            .isPresent();
+        || Stream.of(prefix, prefix + (prefix.endsWith("/") ? "-" : "/-"))
+            .anyMatch(key -> roots.object(KeyText.parse(key)).isPresent());
   }
 
   /** Whether it is about all keys of another selection. */

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
  * Hands out the keys of a plan in portions that fit the heap, in the order of their creation within
@@ -15,7 +16,7 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
  *
  * <p>Definitions come first, and so does a namespace whose deletion must be stopped. A namespace
  * that is absent comes last: until then Kubernetes admits no new object in it, so no controller can
- * take the name of one that is about to return.
+ * take the name of one that is about to return. A volume never comes before its claim.
  */
 final class WriteOrder {
   /** Holds about 20,000 objects. */
@@ -39,7 +40,8 @@ final class WriteOrder {
 
   private static final Comparator<Write> ORDER =
       Comparator.comparing(Write::phase)
-          .thenComparing(write -> write.object().namespace())
+          .thenComparing(Write::namespace)
+          .thenComparing(write -> Storage.isVolume(write.object()))
           .thenComparingLong(write -> write.key().created())
           .thenComparingInt(Write::rank)
           .thenComparingInt(Write::place);
@@ -56,9 +58,16 @@ final class WriteOrder {
    * A key that is to be written.
    *
    * @param replaces whether the plan allows to replace its present value
+   * @param namespace the one that it is written with, which for a volume is that of its claim
    */
   record Write(
-      int place, KeyState.Key key, boolean replaces, KubernetesKey object, Phase phase, int rank) {
+      int place,
+      KeyState.Key key,
+      boolean replaces,
+      KubernetesKey object,
+      String namespace,
+      Phase phase,
+      int rank) {
     long weight() {
       return 2L * key.name().size() + 700;
     }
@@ -89,10 +98,7 @@ final class WriteOrder {
     int whole = next.size();
     while (!ended
         && whole > 0
-        && next.get(whole - 1)
-            .object()
-            .namespace()
-            .equals(from.orElseThrow().object().namespace())) {
+        && next.get(whole - 1).namespace().equals(from.orElseThrow().namespace())) {
       whole--;
     }
     if (whole > 0 && whole < next.size()) {
@@ -119,15 +125,23 @@ final class WriteOrder {
     }
   }
 
-  private Write write(int place, KeyState.Key key) {
-    KubernetesKey object = KubernetesKey.of(key.name()).orElse(NO_OBJECT);
+  private Write write(int place, KeyState.Key key) throws E2dException {
+    KubernetesKey object = survey.roots().object(key.name()).orElse(NO_OBJECT);
     boolean replaces = survey.replaces(place);
+    if (Storage.isVolume(object)) {
+      ApiObject volume =
+          ApiObject.of(key.name(), object, survey.state().value(key), Origin.RETURNING);
+      Optional<String> namespace = Storage.binding(volume).map(it -> it.claim().namespace());
+      Phase phase = volume.isEncrypted() ? Phase.LAST : Phase.USUAL;
+      return new Write(place, key, replaces, object, namespace.orElse(""), phase, 0);
+    }
     Phase phase =
         switch (object.resource()) {
           case KubernetesKey.DEFINITIONS -> Phase.FIRST;
           case KubernetesKey.NAMESPACES -> replaces ? Phase.FIRST : Phase.LAST;
           default -> Phase.USUAL;
         };
-    return new Write(place, key, replaces, object, phase, DEPENDENTS.indexOf(object.resource()));
+    int rank = DEPENDENTS.indexOf(object.resource());
+    return new Write(place, key, replaces, object, object.namespace(), phase, rank);
   }
 }

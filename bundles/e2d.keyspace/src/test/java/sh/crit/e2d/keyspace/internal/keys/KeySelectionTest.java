@@ -67,7 +67,7 @@ class KeySelectionTest {
       throws E2dException {
     assertEquals(
         selected,
-        KeySelection.parse("", "", namespace, resource, false)
+        KeySelection.parse("", "", namespace, resource, false, () -> KubernetesKey.ROOT)
             .matches(Bytes.of("/registry/" + path)));
   }
 
@@ -81,8 +81,14 @@ class KeySelectionTest {
 
   @Test
   void keysAreSelectedInExactlyOneWay() {
-    assertThrows(E2dException.class, () -> KeySelection.parse("", "", "", "", false));
-    assertThrows(E2dException.class, () -> KeySelection.parse("", "/a", "", "", true));
-    assertThrows(E2dException.class, () -> KeySelection.parse("", "/a", "shop", "", false));
+    assertThrows(
+        E2dException.class,
+        () -> KeySelection.parse("", "", "", "", false, () -> KubernetesKey.ROOT));
+    assertThrows(
+        E2dException.class,
+        () -> KeySelection.parse("", "/a", "", "", true, () -> KubernetesKey.ROOT));
+    assertThrows(
+        E2dException.class,
+        () -> KeySelection.parse("", "/a", "shop", "", false, () -> KubernetesKey.ROOT));
   }
 }

@@ -46,6 +46,12 @@ class LastChangesTest {
         assertEquals(Bytes.of("v" + number), changes.value(key));
       }
       assertEquals(Optional.empty(), keys.next());
+      for (int number = 768; number < 1024; number++) {
+        assertEquals(
+            number % 7 == 0, LastChanges.isDeleted(changes.find(key(number)).orElseThrow()));
+      }
+      assertEquals(Optional.empty(), changes.find(Bytes.of("")));
+      assertEquals(Optional.empty(), changes.find(Bytes.of("a")));
       assertEquals(0, FileTree.size(dir), "the file has no name");
     }
   }

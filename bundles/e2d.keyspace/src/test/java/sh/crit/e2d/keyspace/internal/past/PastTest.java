@@ -62,6 +62,16 @@ class PastTest {
     }
   }
 
+  @Test
+  void aNamespaceIsFoundBelowAnotherPrefix() throws E2dException {
+    bench.write("/k/secrets/n/a=k8s:enc:1", "/k/secrets/other/a=k8s:enc:2");
+    try (PastReading past = bench.open()) {
+      var question = new KeyHistory.Question("", "", "n", "", false, "1", "", false, limit);
+      assertEquals("CREATED /k/secrets/n/a", rows(new HistoryQuery(past, question).answer()));
+      assertEquals("CREATED /k/secrets/n/a", rows(new DiffQuery(past, question).answer()));
+    }
+  }
+
   private static String rows(ChangesView view) {
     return view.changes().stream()
         .map(

@@ -30,6 +30,7 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.client.EtcdClient;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.MemberPast;
 import sh.crit.e2d.keyspace.internal.past.Past;
@@ -160,6 +161,31 @@ class UndeleterTest {
     confirm("--key=/one\\x0a");
     assertEquals("\\x00\\xff\\x0a", values("/one\n"));
     assertSays("writes nothing", plan("--key=/one\\x0a"));
+  }
+
+  @Test
+  void aKeyOfAnotherScriptIsShownAndTypedAsItIs() throws E2dException {
+    write("/größe/键\u202e=1", "/größe/键\u202e");
+    assertSays("«/größe/键\\xe2\\x80\\xae»", plan("--prefix=/größe/"));
+    assertSays("brought back 1 key", confirm("--key=/größe/键\\xe2\\x80\\xae"));
+  }
+
+  @Test
+  void aRootThatOnlyTheBackupKnowsHasItsSafeguards(@TempDir Path other)
+      throws E2dException, IOException {
+    try (PastBench bench = new PastBench(other);
+        Undeleter there = new Undeleter(bench.past(), keys, List::of, other.resolve("undelete"))) {
+      long before = bench.write("/k/ranges/serviceips=k8s:enc:a", "/k/namespaces/n=k8s:enc:b");
+      bench.backUp();
+      bench.write("/k/ranges/serviceips", "/k/namespaces/n", "a=1");
+      bench.compact();
+      Undeletions.Target target =
+          new Undeletions.Target(2, before, List.of(bench.etcd.clientUrl), room);
+      Undelete order = new Undelete("", "/k/", "", "", false, "" + before, false);
+      assertSays(
+          "brings back 1 key: «/k/namespaces/n»",
+          there.prepare(order, false, target, progress).effects().toString());
+    }
   }
 
   @Test
@@ -438,7 +464,9 @@ class UndeleterTest {
     assertSays("8 parts", plan("--resource=parts"));
     try (Past.Reading reading = past.open(progress);
         KeyState state = reading.state(KeySelection.resource("parts")::matches, before)) {
-      WriteOrder order = new WriteOrder(Survey.of(state, false, new LiveKeys(keys, urls)), 2500);
+      WriteOrder order =
+          new WriteOrder(
+              Survey.of(state, KubernetesRoots.DEFAULT, false, new LiveKeys(keys, urls)), 2500);
       for (String portion : List.of("12", "12", "432", "1", "")) {
         assertEquals(
             portion,

@@ -1,23 +1,24 @@
-package sh.crit.e2d.keyspace.internal.undelete;
+package sh.crit.e2d.keyspace.internal.values;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
-/**
- * An item of CBOR as Kubernetes stores it: with definite lengths, and with text in strings of
- * either type. Other input causes an IllegalArgumentException or a BufferUnderflowException.
- */
-final class CborItem {
+/** An item of CBOR as Kubernetes stores it: with definite lengths, and text in either string. */
+final class CborItem implements NamedItem {
+  private static final int UNSIGNED = 0;
   private static final int BYTES = 2;
   private static final int TEXT = 3;
   private static final int ARRAY = 4;
   private static final int MAP = 5;
   private static final int TAG = 6;
+  private static final int NULL = 0xf6;
 
+  private final ByteBuffer whole;
   private final int type;
+  private final long argument;
 
   /** The bytes of a string, or the number of items that follow the head. */
   private final int length;
@@ -26,8 +27,9 @@ final class CborItem {
 
   /** Reads the head of an item. */
   CborItem(ByteBuffer in) {
+    whole = in.slice();
     int first = Byte.toUnsignedInt(in.get());
-    long argument = argument(first & 31, in);
+    argument = argument(first & 31, in);
     type = first >> 5;
     long follows =
         switch (type) {
@@ -54,48 +56,49 @@ final class CborItem {
     };
   }
 
-  /** The value of a map's key. */
-  Optional<CborItem> get(String key) {
+  @Override
+  public List<Map.Entry<String, Item>> entries() {
+    List<Map.Entry<String, Item>> entries = new ArrayList<>();
     ByteBuffer in = content.slice();
     for (int i = 0; type == MAP && i < length; i += 2) {
-      boolean wanted = next(in).string().equals(key);
-      CborItem value = next(in);
-      if (wanted) {
-        return Optional.of(value);
-      }
+      entries.add(Map.entry(next(in).text(), next(in)));
     }
-    return Optional.empty();
+    return entries;
   }
 
-  /** The string of a map's key; empty if it has none. */
-  String text(String key) {
-    return get(key).map(CborItem::string).orElse("");
-  }
-
-  /** The maps in an array. */
-  List<CborItem> items() {
-    List<CborItem> items = new ArrayList<>();
+  @Override
+  public List<Item> elements() {
+    if (type != ARRAY) {
+      return Byte.toUnsignedInt(whole.get(0)) == NULL ? List.of() : List.of(this);
+    }
+    List<Item> items = new ArrayList<>();
     ByteBuffer in = content.slice();
-    for (int i = 0; type == ARRAY && i < length; i++) {
-      CborItem item = next(in);
-      if (item.type == MAP && item.length > 0) {
-        items.add(item);
-      }
+    for (int i = 0; i < length; i++) {
+      items.add(next(in));
     }
     return items;
+  }
+
+  @Override
+  public String text() {
+    if (type == UNSIGNED) {
+      return Long.toString(argument);
+    }
+    return isString() ? StandardCharsets.UTF_8.decode(content.slice(0, length)).toString() : "";
+  }
+
+  @Override
+  public ByteBuffer bytes() {
+    return whole.slice();
   }
 
   private boolean isString() {
     return type == BYTES || type == TEXT;
   }
 
-  private String string() {
-    return isString() ? StandardCharsets.UTF_8.decode(content.slice(0, length)).toString() : "";
-  }
-
   /** Returns an item and moves past all that it holds, however deeply that is nested. */
   private static CborItem next(ByteBuffer in) {
-    CborItem whole = new CborItem(in.slice());
+    int start = in.position();
     for (long open = 1; open > 0; open--) {
       CborItem part = new CborItem(in);
       if (part.isString()) {
@@ -104,6 +107,6 @@ final class CborItem {
         open += part.length;
       }
     }
-    return whole;
+    return new CborItem(in.slice(start, in.position() - start));
   }
 }

@@ -1,0 +1,72 @@
+package sh.crit.e2d.keyspace.internal.keys;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * The prefixes below which API servers keep their objects. The default one always counts.
+ *
+ * @param found those that hold objects, as {@link KeyText} that ends with a slash
+ */
+public record KubernetesRoots(List<String> found) {
+  /** Only the default. */
+  public static final KubernetesRoots DEFAULT = new KubernetesRoots(List.of());
+
+  private static final int MOST_NAMED = 5;
+
+  /** Puts the longest first, because one may lie within another. */
+  public KubernetesRoots {
+    found =
+        found.stream()
+            .distinct()
+            .sorted(Comparator.comparing(String::length).reversed().thenComparing(root -> root))
+            .toList();
+  }
+
+  /** These and some others. */
+  public KubernetesRoots and(KubernetesRoots others) {
+    return new KubernetesRoots(Stream.concat(found.stream(), others.found.stream()).toList());
+  }
+
+  /** The object of a key, if it has the form of Kubernetes below one of the roots. */
+  public Optional<KubernetesKey> object(Bytes key) {
+    byte[] name = key.toArray();
+    for (String root : found) {
+      Optional<KubernetesKey> object = KubernetesKey.of(root, name);
+      if (object.isPresent()) {
+        return object;
+      }
+    }
+    return KubernetesKey.of(name);
+  }
+
+  /**
+   * The root that an operator means who names none.
+   *
+   * @throws E2dException BAD_USAGE if there are several, and none is the default
+   */
+  public String usual() throws E2dException {
+    if (found.isEmpty() || found.contains(KubernetesKey.ROOT)) {
+      return KubernetesKey.ROOT;
+    }
+    if (found.size() == 1) {
+      return found.get(0);
+    }
+    throw new E2dException(
+        ErrorCode.BAD_USAGE,
+        "keys.select",
+        "",
+        "several API servers keep objects here; add --prefix with one of their prefixes, such as "
+            + found.stream()
+                .limit(MOST_NAMED)
+                .map(KeyNames::quote)
+                .collect(Collectors.joining(" or ")));
+  }
+}

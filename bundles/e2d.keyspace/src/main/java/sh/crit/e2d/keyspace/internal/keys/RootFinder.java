@@ -1,0 +1,123 @@
+package sh.crit.e2d.keyspace.internal.keys;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.values.Fields;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+
+/**
+ * Finds each {@code --etcd-prefix} that is in use, from keys and their values.
+ *
+ * <p>A readable object has its name and namespace, so the rest of its key is certain. Of an
+ * encrypted one, only a well-known resource in the key tells where the prefix ends. That may
+ * mislead within another root, where a namespace or a custom resource can have such a name.
+ */
+public final class RootFinder {
+  private static final int MOST_ROOTS = 1000;
+  private static final int MOST_DIRECTORIES = 10_000;
+  private static final int MOST_LOOKS = 16;
+  private static final String SYSTEM = "/namespaces/kube-system";
+
+  private static final Set<String> OF_CLUSTER =
+      Set.of(
+          "clusterroles", "masterleases", "minions", "namespaces", "persistentvolumes", "ranges");
+
+  private static final Set<String> OF_NAMESPACE =
+      Set.of(
+          "configmaps",
+          "deployments",
+          "persistentvolumeclaims",
+          "pods",
+          "secrets",
+          "serviceaccounts",
+          "statefulsets");
+
+  private final Set<String> certain = new HashSet<>();
+  private final Set<String> likely = new HashSet<>();
+
+  /** How many values of each directory were read. One with a known root needs no more. */
+  private final Map<String, Integer> looks = new HashMap<>();
+
+  /** Looks at a key, and at its value if that may tell something new. */
+  public void take(Bytes key, DatabaseRecords.Value value) throws E2dException {
+    String text = KeyText.of(key);
+    String directory = text.substring(0, text.lastIndexOf('/') + 1);
+    boolean system = text.endsWith(SYSTEM);
+    if (!directory.startsWith("/")
+        || (!system && looks.getOrDefault(directory, 0) >= MOST_LOOKS)
+        || certain.size() + likely.size() >= MOST_ROOTS) {
+      return;
+    }
+    List<String> parts = List.of(text.split("/", -1));
+    Bytes content = value.read();
+    Optional<String> named = byName(parts, content);
+    Optional<String> root = named.or(() -> byResource(parts, content));
+    root.ifPresent((named.isPresent() || system ? certain : likely)::add);
+    if (looks.size() == MOST_DIRECTORIES) {
+      looks.clear();
+    }
+    if (content.size() > 0) {
+      looks.merge(directory, root.isPresent() ? MOST_LOOKS : 1, Integer::sum);
+    }
+  }
+
+  /** Whether the default root is known to hold objects. */
+  public boolean hasDefault() {
+    return certain.contains(KubernetesKey.ROOT);
+  }
+
+  /** The roots of the keys so far. */
+  public KubernetesRoots roots() {
+    List<String> all = new ArrayList<>(certain);
+    all.addAll(likely);
+    List<String> outer = new ArrayList<>(all);
+    outer.add(KubernetesKey.ROOT);
+    all.removeIf(
+        root ->
+            !certain.contains(root)
+                && outer.stream().anyMatch(other -> !other.equals(root) && root.startsWith(other)));
+    return new KubernetesRoots(all);
+  }
+
+  private static Optional<String> byName(List<String> parts, Bytes value) {
+    Fields meta = Fields.of(value).first("metadata:1");
+    String namespace = meta.text("namespace:3");
+    int resource = parts.size() - (namespace.isEmpty() ? 2 : 3);
+    if (resource < 1
+        || !parts.get(parts.size() - 1).equals(meta.text("name:1"))
+        || !(namespace.isEmpty() || namespace.equals(parts.get(resource + 1)))) {
+      return Optional.empty();
+    }
+    String type = Fields.type(value);
+    String above = parts.get(resource - 1);
+    boolean grouped =
+        (above.contains(".") && type.startsWith(above + "/"))
+            || (above.equals("services") && type.matches("v1/(Service|Endpoints)"));
+    boolean typed = !type.startsWith("/") && !type.endsWith("/") && meta.has("uid:5");
+    return typed ? Optional.of(root(parts, grouped ? resource - 1 : resource)) : Optional.empty();
+  }
+
+  private static Optional<String> byResource(List<String> parts, Bytes value) {
+    int last = parts.size() - 1;
+    int resource = 0;
+    if (last > 2 && OF_NAMESPACE.contains(parts.get(last - 2))) {
+      resource = last - 2;
+    } else if (last > 1 && OF_CLUSTER.contains(parts.get(last - 1))) {
+      resource = last - 1;
+    }
+    return resource > 0 && (Fields.hasSignature(value) || Fields.of(value).has("metadata.uid"))
+        ? Optional.of(root(parts, resource))
+        : Optional.empty();
+  }
+
+  private static String root(List<String> parts, int end) {
+    return String.join("/", parts.subList(0, end)) + "/";
+  }
+}

@@ -1,0 +1,51 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+
+/** The keys that remain after some sorted changes. */
+record SortedState(long revision, String source, LastChanges changes) implements KeyState {
+
+  /** Like {@link Past.Reading#copy}. */
+  static KeyState copy(KeyState state, Filter wanted, ScratchFile.Directory scratch)
+      throws E2dException {
+    LastChanges changes = new LastChanges(scratch);
+    try {
+      state.forEach(
+          (place, key) -> {
+            if (wanted.test(place, key)) {
+              changes.append(
+                  key.modified(),
+                  new EtcdChanges.Put(key.name(), state.value(key), key.lease(), key.created(), 0));
+            }
+          });
+      changes.sort();
+      return new SortedState(state.revision(), state.source(), changes);
+    } catch (E2dException | RuntimeException e) {
+      changes.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public Cursor keys() {
+    return changes.keys(key -> !LastChanges.isDeleted(key));
+  }
+
+  @Override
+  public Optional<Key> find(Bytes name) throws E2dException {
+    return changes.find(name).filter(key -> !LastChanges.isDeleted(key));
+  }
+
+  @Override
+  public Bytes value(Key key) throws E2dException {
+    return changes.value(key);
+  }
+
+  @Override
+  public void close() {
+    changes.close();
+  }
+}

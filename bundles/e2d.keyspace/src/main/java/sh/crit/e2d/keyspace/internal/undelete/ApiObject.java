@@ -1,0 +1,102 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.values.Fields;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * One version of an object of Kubernetes.
+ *
+ * @param meta empty if the value is encrypted, or is no object
+ */
+record ApiObject(
+    Bytes key,
+    KubernetesKey id,
+    Bytes value,
+    Fields fields,
+    Optional<ObjectMeta> meta,
+    Origin origin) {
+  private static final String ACCOUNT = "kubernetes.io/service-account.";
+
+  /** How an object relates to the state that the order goes back to. */
+  enum Origin {
+    /** It is taken from that state. */
+    RETURNING,
+    /** It was created by then, and is unchanged since that state. */
+    UNCHANGED,
+    /** It was created by then, and was written since. */
+    CHANGED,
+    /** It was created after that state. */
+    LATER
+  }
+
+  /** Objects by their keys. */
+  interface Lookup {
+    Optional<ApiObject> at(Bytes key) throws E2dException;
+  }
+
+  static ApiObject of(Bytes key, KubernetesKey id, Bytes value, Origin origin) {
+    Fields fields = Fields.of(value);
+    return new ApiObject(key, id, value, fields, ObjectMeta.of(fields), origin);
+  }
+
+  boolean is(String resource) {
+    return id.resource().equals(resource);
+  }
+
+  /** Whether a definition has added its resource. */
+  boolean isCustom() {
+    return id.resource().contains(".");
+  }
+
+  /** Its key, quoted for a sentence. */
+  String name() {
+    return KeyTally.name(key);
+  }
+
+  /** Whether the API server wrote it, but e2d cannot read it. */
+  boolean isEncrypted() {
+    return meta.isEmpty() && Fields.hasSignature(value);
+  }
+
+  /** Whether another program wrote it, to a key that only looks like one of Kubernetes. */
+  boolean isForeign() {
+    return meta.isEmpty() && !Fields.hasSignature(value);
+  }
+
+  /** Empty if it cannot be read. */
+  String uid() {
+    return meta.map(ObjectMeta::uid).orElse("");
+  }
+
+  /** Whether a reference means this object. One that cannot be read is judged by its age. */
+  boolean hasUid(String uid) {
+    return uid().isEmpty() ? origin != Origin.LATER : uid().equals(uid);
+  }
+
+  boolean isTerminating() {
+    return meta.filter(ObjectMeta::terminating).isPresent();
+  }
+
+  /** Its owners. A token goes with its service account as if that owned it. */
+  List<ObjectMeta.Owner> owners() {
+    List<ObjectMeta.Owner> owners = meta.map(ObjectMeta::owners).orElse(List.of());
+    Map<String, String> notes = is("secrets") ? fields.map("metadata:1.annotations:12") : Map.of();
+    if (!owners.isEmpty() || !notes.containsKey(ACCOUNT + "uid")) {
+      return owners;
+    }
+    String account = notes.getOrDefault(ACCOUNT + "name", "");
+    return List.of(
+        new ObjectMeta.Owner("v1", "ServiceAccount", account, notes.get(ACCOUNT + "uid")));
+  }
+
+  /** What its controller is to bring about, for comparisons. */
+  ByteBuffer spec() {
+    return fields.bytes("spec:2");
+  }
+}

@@ -1,0 +1,104 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
+import sh.crit.e2d.keyspace.internal.values.Fields;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** Finds the addresses, ports and disks that an object returns with, and that another has now. */
+final class Clashes {
+  private static final int MOST_LINES = 1000;
+
+  /** The fields that tell a disk from the others of its kind. */
+  private static final List<List<String>> DISKS =
+      List.of(
+          List.of("csi:22.driver:1", "csi:22.volumeHandle:2"),
+          List.of("nfs:5.server:1", "nfs:5.path:2"),
+          List.of("hostPath:3.path:1"),
+          List.of("local:20.path:1"),
+          List.of("gcePersistentDisk:1.pdName:1"),
+          List.of("awsElasticBlockStore:2.volumeID:1"));
+
+  /**
+   * Something that only one object may have.
+   *
+   * @param place tells equal paths on different nodes apart
+   */
+  private record Holding(String root, String kind, String value, int place) {}
+
+  private final Map<Holding, Bytes> holders = new HashMap<>();
+  private final List<String> lines = new ArrayList<>();
+  private long count;
+
+  /** Notes an object that exists and stays as it is. */
+  void add(ApiObject object) {
+    if (object.origin() != Origin.UNCHANGED) {
+      holdings(object).forEach(holding -> holders.put(holding, object.key()));
+    }
+  }
+
+  /** Whether another object has something of this one. */
+  boolean isTaken(ApiObject written) {
+    return holdings(written).stream().anyMatch(holders::containsKey);
+  }
+
+  /** Notes what others have of an object that is written. */
+  void check(ApiObject written) {
+    for (Holding holding : holdings(written)) {
+      if (holders.containsKey(holding) && count++ < MOST_LINES) {
+        lines.add(
+            written.name()
+                + " returns with the "
+                + holding.kind()
+                + " "
+                + KeyTally.name(Bytes.of(holding.value()))
+                + ", which "
+                + KeyTally.name(holders.get(holding))
+                + " has now; they disturb each other until one of them is created anew");
+      }
+    }
+  }
+
+  List<String> lines() {
+    List<String> all = new ArrayList<>(lines);
+    if (count > MOST_LINES) {
+      all.add((count - MOST_LINES) + " more addresses, ports or disks are taken");
+    }
+    return all;
+  }
+
+  private static Set<Holding> holdings(ApiObject object) {
+    Set<Holding> all = new LinkedHashSet<>();
+    if (object.is("services")) {
+      hold(all, object, "address", "spec:2.clusterIP:3", "spec:2.clusterIPs:18");
+      hold(all, object, "node port", "spec:2.ports:1.nodePort:5", "spec:2.healthCheckNodePort:12");
+    } else if (object.is("nodes")) {
+      hold(all, object, "range of pods", "spec:2.podCIDR:1", "spec:2.podCIDRs:7");
+    } else if (object.is("persistentvolumes")) {
+      Fields source = object.fields().first("spec:2.:2");
+      for (List<String> paths : DISKS) {
+        boolean local = paths.get(0).endsWith("path:1");
+        int place = local ? object.fields().bytes("spec:2.nodeAffinity:9").hashCode() : 0;
+        if (source.has(paths.get(0))) {
+          String disk = paths.stream().map(source::text).collect(Collectors.joining(":"));
+          all.add(new Holding(object.id().root(), "disk", disk, place));
+        }
+      }
+    }
+    return all;
+  }
+
+  private static void hold(Set<Holding> all, ApiObject object, String kind, String... paths) {
+    Stream.of(paths)
+        .flatMap(path -> object.fields().texts(path).stream())
+        .filter(value -> !value.matches("|0|None"))
+        .forEach(value -> all.add(new Holding(object.id().root(), kind, value, 0)));
+  }
+}

@@ -1,0 +1,61 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.keyspace.internal.keys.KeySelection;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+
+/** The namespaces and definitions that returning objects need, and that do not return. */
+final class Containers {
+  private final KubernetesRoots roots;
+  private final KeySample keys = new KeySample();
+
+  Containers(Survey survey) throws E2dException {
+    roots = survey.roots();
+    survey.forEachCandidate(
+        (place, key) ->
+            roots.object(key.name()).stream()
+                .flatMap(object -> Stream.of(object.namespaceKey(), object.definitionKey()))
+                .forEach(container -> container.ifPresent(keys::add)));
+    survey.forEachCandidate((place, key) -> keys.remove(key.name()));
+  }
+
+  /**
+   * Returns a line about those that do not exist.
+   *
+   * @throws E2dException PRECONDITION_FAILED if one is being deleted
+   */
+  List<String> check(LiveKeys live) throws E2dException {
+    KeyTally missing = new KeyTally();
+    for (Bytes key : keys.toList()) {
+      Optional<EtcdKeys.Entry> now = live.get(key);
+      if (now.isEmpty()) {
+        missing.add(key);
+      } else if (ObjectMeta.isTerminating(now.get().value())) {
+        KubernetesKey id = roots.object(key).orElseThrow();
+        KeySelection whole =
+            KeyRole.of(id) == KeyRole.NAMESPACE
+                ? KeySelection.objects(id.root(), id.name(), "")
+                : KeySelection.objects(id.root(), "", id.name());
+        throw Undeletion.refused(
+            "Kubernetes is still deleting "
+                + KeyTally.name(key)
+                + ", and would delete what comes back. Wait until it is gone, or end the deletion with "
+                + KeyNames.quote("e2d undelete " + whole.arguments() + " --overwrite"));
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    missing.tell(
+        lines,
+        "the objects lack their namespace or definition, ",
+        " that this order does not bring back");
+    return lines;
+  }
+}

@@ -1,0 +1,81 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.keyspace.internal.values.Fields;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * Tells which keys the API server needs for the returning objects. One object that it cannot
+ * decrypt fails every list of that resource. Its configuration is not in etcd, but the newest value
+ * of a resource shows the key that it writes with.
+ */
+final class EncryptionKeys {
+  private static final int MOST_KINDS = 1000;
+  private static final Bytes NONE = Bytes.of("identity");
+
+  /** The encryption keys of the returning objects, by their resource. */
+  private final Map<KubernetesKey, Set<Bytes>> needed = new LinkedHashMap<>();
+
+  void add(ApiObject object) {
+    if (needed.size() < MOST_KINDS && (object.isEncrypted() || object.is("secrets"))) {
+      needed
+          .computeIfAbsent(resource(object.id()), any -> new LinkedHashSet<>())
+          .add(Fields.encryptionKey(object.value()).orElse(NONE));
+    }
+  }
+
+  List<String> lines(Past.Reading past, KubernetesRoots roots) throws E2dException {
+    Map<KubernetesKey, Bytes> newest = new HashMap<>();
+    if (!needed.isEmpty()) {
+      past.newestFirst(
+          (record, value) -> {
+            Optional<KubernetesKey> kind = roots.object(record.key()).map(EncryptionKeys::resource);
+            if (!record.deletion()
+                && kind.filter(it -> needed.containsKey(it) && !newest.containsKey(it))
+                    .isPresent()) {
+              newest.put(kind.get(), Fields.encryptionKey(value.read()).orElse(NONE));
+            }
+            return newest.size() < needed.size();
+          });
+    }
+    List<String> lines = new ArrayList<>();
+    needed.forEach(
+        (kind, keys) ->
+            keys.forEach(
+                key -> line(kind, key, newest.getOrDefault(kind, key)).ifPresent(lines::add)));
+    return lines;
+  }
+
+  private static Optional<String> line(KubernetesKey kind, Bytes key, Bytes newest) {
+    String resource = KeyNames.quote(kind.resource());
+    String need =
+        "the API server needs the encryption key " + KeyTally.name(key) + " for " + resource;
+    if (key.equals(newest)) {
+      return Optional.of(need + ", and has last written them with it")
+          .filter(any -> !key.equals(NONE));
+    }
+    return Optional.of(
+        need
+            + ", but now writes them with "
+            + KeyTally.name(newest)
+            + "; if the former was retired, configure it again first, or every list of "
+            + resource
+            + " will fail");
+  }
+
+  private static KubernetesKey resource(KubernetesKey object) {
+    return object.other(object.resource(), "", "");
+  }
+}

@@ -1,0 +1,67 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.past.Past;
+
+/**
+ * An order with the state that it goes back to, and what it was found to write.
+ *
+ * @param origin the lines that tell how the state was chosen
+ */
+record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeNanos) {
+
+  /** Chooses and reads the state, which the plan then owns. */
+  static KeptPlan of(
+      Undeletion order,
+      Past.Reading past,
+      LiveKeys live,
+      Path directory,
+      List<MassDeletionView> events)
+      throws E2dException {
+    String at = order.typed().at();
+    if (at.startsWith(ReplacedValues.PREFIX)) {
+      try (KeyState file = new ReplacedState(directory, at, order::selects)) {
+        KeyState state = past.copy(file, (place, key) -> true);
+        return survey(order, state, List.of("the values are those in " + state.source()), live);
+      }
+    }
+    StateChoice choice = new StateChoice(past, order);
+    Optional<Long> unfinished = new UnfinishedRun(directory, order).revision();
+    KeyState state;
+    if (unfinished.isPresent()) {
+      state = choice.resumed(unfinished.get());
+    } else {
+      state = at.isEmpty() ? choice.beforeDeletion(events, live) : choice.at(at);
+    }
+    // All keys of an API server may be gone, and then only the state shows its root.
+    Undeletion wider = StateChoice.closingOnFailure(state, () -> order.withRootsOf(state));
+    if (!wider.equals(order)) {
+      state.close();
+      return of(wider, past, live, directory, events);
+    }
+    List<String> origin =
+        new ArrayList<>(StateChoice.closingOnFailure(state, () -> choice.describe(state)));
+    Partners partners = new Partners(order, past, live);
+    KeyState whole = partners.addTo(state);
+    origin.addAll(partners.lines());
+    return survey(order, whole, origin, live);
+  }
+
+  private static KeptPlan survey(
+      Undeletion order, KeyState state, List<String> origin, LiveKeys live) throws E2dException {
+    return StateChoice.closingOnFailure(
+        state,
+        () ->
+            new KeptPlan(
+                order,
+                Survey.of(state, order.roots(), order.typed().overwrite(), live),
+                origin,
+                System.nanoTime()));
+  }
+}

@@ -1,0 +1,155 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+
+/**
+ * Adds the absent volumes of selected claims to a state, and the absent claims of selected volumes.
+ * Kubernetes erases a volume that returns alone, and a claim is of no use without its volume.
+ */
+final class Partners {
+  /** How long before the selected keys their partners may have been deleted. */
+  private static final long MOST_EARLIER_REVISIONS = 10_000;
+
+  private final Undeletion order;
+  private final Past.Reading past;
+  private final LiveKeys live;
+
+  /** The partners that have not been found yet, each with the UID of the claim in its pair. */
+  private final Map<Bytes, String> wanted = new HashMap<>();
+
+  private final KeyTally added = new KeyTally();
+  private final KeyTally erased = new KeyTally();
+
+  Partners(Undeletion order, Past.Reading past, LiveKeys live) {
+    this.order = order;
+    this.past = past;
+    this.live = live;
+  }
+
+  /** Returns the state with its partners, and closes it if that fails. */
+  KeyState addTo(KeyState state) throws E2dException {
+    KeyState joined =
+        StateChoice.closingOnFailure(
+            state,
+            () -> {
+              ObjectState selected = ObjectState.returning(state, order.roots());
+              state.forEach((place, key) -> want(key, selected));
+              return join(state, state.revision());
+            });
+    return StateChoice.closingOnFailure(
+        joined, () -> join(joined, beforeDeletion(state.revision())));
+  }
+
+  List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    added.tell(
+        lines, "volumes and claims return together, so it includes ", " that you did not select");
+    erased.tell(lines, "Kubernetes has erased the data of ", ", whose claims will be Lost");
+    return lines;
+  }
+
+  private void want(KeyState.Key key, ObjectState selected) throws E2dException {
+    if (order.roots().object(key.name()).filter(Storage::isEither).isEmpty()) {
+      return;
+    }
+    ApiObject object = selected.read(key).orElseThrow();
+    Optional<Storage.Binding> binding =
+        Storage.binding(object).filter(any -> !Storage.phase(object).matches("Released|Failed"));
+    Optional<Bytes> partner =
+        binding.map(it -> it.claim().key()).or(() -> Storage.volumeOf(object));
+    if (partner.isEmpty() || order.selects(partner.get()) || live.get(partner.get()).isPresent()) {
+      return;
+    }
+    Optional<ObjectMeta> now = live.get(key.name()).flatMap(entry -> ObjectMeta.of(entry.value()));
+    // A successor of the selected object has no use for the partner.
+    if (now.filter(meta -> !meta.uid().equals(object.uid())).isEmpty()) {
+      wanted.put(partner.get(), binding.map(Storage.Binding::uid).orElse(object.uid()));
+    }
+  }
+
+  /** One command may have deleted the volumes, and the next the claims. 0 if that is not known. */
+  private long beforeDeletion(long revision) throws E2dException {
+    Set<Bytes> open = new HashSet<>(wanted.keySet());
+    BackwardChanges changes = new BackwardChanges(past, order.roots(), open::contains, revision);
+    BackwardChanges.Horizon near = at -> !open.isEmpty() && at > revision - MOST_EARLIER_REVISIONS;
+    long before = 0;
+    for (var step = changes.next(near); step.isPresent(); step = changes.next(near)) {
+      if (open.remove(step.get().key())) {
+        before = step.get().revision() - 1;
+      }
+    }
+    return before;
+  }
+
+  private KeyState join(KeyState state, long revision) throws E2dException {
+    if (wanted.isEmpty() || revision == 0) {
+      return state;
+    }
+    KeyState others = past.stateAtOrBefore(wanted::containsKey, revision);
+    Set<Bytes> names = StateChoice.closingOnFailure(others, () -> choose(others));
+    return new JoinedState(state, others, names);
+  }
+
+  private Set<Bytes> choose(KeyState others) throws E2dException {
+    Set<Bytes> names = new LinkedHashSet<>();
+    Set<Bytes> reclaimed = new HashSet<>();
+    ObjectState.returning(others, order.roots())
+        .forEach(
+            (key, partner) -> {
+              String uid = Storage.binding(partner).map(Storage.Binding::uid).orElse(partner.uid());
+              // Nothing tells whether the owners of an encrypted claim are there.
+              if (wanted.remove(key.name()).equals(uid)
+                  || (partner.isEncrypted() && Storage.isVolume(partner.id()))) {
+                names.add(key.name());
+                if (isReclaimed(partner)) {
+                  reclaimed.add(key.name());
+                }
+              }
+            });
+    followVolumes(names, others.revision(), reclaimed);
+    names.forEach(name -> (reclaimed.contains(name) ? erased : added).add(name));
+    names.removeAll(reclaimed);
+    return names;
+  }
+
+  /** The last version of a volume tells whether Kubernetes deleted it, together with its data. */
+  private void followVolumes(Set<Bytes> names, long after, Set<Bytes> reclaimed)
+      throws E2dException {
+    if (names.isEmpty()) {
+      return;
+    }
+    past.changes(
+        names::contains,
+        after,
+        past.latest(),
+        (revision, change) -> {
+          if (change instanceof EtcdChanges.Put put) {
+            KubernetesKey id = order.roots().object(put.key()).orElseThrow();
+            if (isReclaimed(ApiObject.of(put.key(), id, put.value(), Origin.CHANGED))) {
+              reclaimed.add(put.key());
+            } else {
+              reclaimed.remove(put.key());
+            }
+          }
+        });
+  }
+
+  private static boolean isReclaimed(ApiObject volume) {
+    return Storage.erases(volume)
+        && (volume.isTerminating() || Storage.phase(volume).equals("Released"));
+  }
+}

@@ -1,0 +1,116 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KeyText;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** What links objects besides their own fields. It is gathered from all that a review reads. */
+final class Relations {
+  private static final Set<String> COUNTING =
+      Set.of("DaemonSet", "Deployment", "Job", "ReplicaSet", "ReplicationController");
+
+  private final Undeletion order;
+  private final Map<String, String> resourcesByKind = new HashMap<>();
+  private final Map<Bytes, Bytes> claimsByVolume = new HashMap<>();
+  private final Set<String> replenished = new HashSet<>();
+  private boolean claimsInDoubt;
+
+  Relations(Undeletion order) {
+    this.order = order;
+  }
+
+  /** Notes an object that exists or returns. */
+  void add(ApiObject object) {
+    if (object.meta().isPresent() && object.isCustom()) {
+      String kind = object.fields().text("kind");
+      resourcesByKind.put(
+          kind + "." + ObjectMeta.groupOf(object.fields().text("apiVersion")),
+          object.id().resource());
+    }
+  }
+
+  /** Notes an object that the state had too. */
+  void addOfState(ApiObject object) {
+    Storage.volumeOf(object)
+        .filter(any -> Storage.phase(object).matches("Bound|Lost"))
+        .ifPresent(volume -> claimsByVolume.put(volume, object.key()));
+  }
+
+  /** Notes an object that the state did not have, and that may have taken another's place. */
+  void addSuccessor(ApiObject object) {
+    countingOwners(object).forEach(replenished::add);
+  }
+
+  /** Notes that a claim of the state may be gone for good, though it is unknown whose it was. */
+  void doubtClaims() {
+    claimsInDoubt = true;
+  }
+
+  /** Whether an object's controller has made others since, and would delete some of them. */
+  boolean isReplaced(ApiObject object) {
+    return countingOwners(object).anyMatch(replenished::contains);
+  }
+
+  private static Stream<String> countingOwners(ApiObject object) {
+    boolean runs = object.is(Workloads.PODS) || Workloads.replicas(object).orElse(0) > 0;
+    return object.owners().stream()
+        .filter(owner -> runs && COUNTING.contains(owner.kind()))
+        .map(ObjectMeta.Owner::uid);
+  }
+
+  /** The claim that says it is bound to a volume. */
+  Optional<Bytes> claimOf(ApiObject volume) {
+    return Optional.ofNullable(claimsByVolume.get(volume.key()));
+  }
+
+  /** Whether all claims of the state are there after the order, with all that may own them. */
+  boolean keepsAllClaims(ApiObject volume) {
+    return !claimsInDoubt && order.selects(KeyText.parse(volume.id().root()));
+  }
+
+  /** Whether all that may own an object in its namespace is selected. */
+  boolean selectsNamespaceOf(ApiObject object) {
+    return Stream.of(Workloads.PODS, Workloads.SETS)
+        .allMatch(
+            each -> order.selects(object.id().other(each, object.id().namespace(), "-").key()));
+  }
+
+  /** The object that a reference names, whatever its UID is. */
+  Optional<ApiObject> find(ObjectMeta.Owner owner, ApiObject dependent, Lookup objects)
+      throws E2dException {
+    for (String resource : resources(owner)) {
+      for (String namespace : List.of(dependent.id().namespace(), "")) {
+        Optional<ApiObject> found =
+            objects.at(dependent.id().other(resource, namespace, owner.name()).key());
+        if (found.isPresent()) {
+          return found;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A reference names a kind, whose resource is its plural unless an object has told otherwise. */
+  private List<String> resources(ObjectMeta.Owner owner) {
+    String group = owner.group();
+    String known = resourcesByKind.get(owner.kind() + "." + group);
+    if (known != null) {
+      return List.of(known);
+    }
+    String kind = owner.kind().toLowerCase(Locale.ROOT);
+    String plural =
+        kind.equals("endpoints")
+            ? kind
+            : kind.replaceFirst("(s|x|ch|sh)$", "$1e").replaceFirst("([^aeiou])y$", "$1ie") + "s";
+    return group.contains(".") ? List.of(plural + "." + group, plural) : List.of(plural);
+  }
+}

@@ -1,0 +1,298 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** Judges what --overwrite does to the objects that exist, and refuses what would delete any. */
+final class Replacements {
+  /** The plan names each of them. */
+  private static final int MOST_NEW_UIDS = 1000;
+
+  private static final int MOST_OTHER_SPECS = 50_000;
+  private static final int MOST_GENERATIONS = 8;
+
+  /** No controller of Kubernetes acts on the content of these. */
+  private static final Set<String> DATA = Set.of("secrets", "configmaps");
+
+  private static final String OTHERWISE = "; leave out --overwrite, select other keys, or ";
+
+  /**
+   * An object whose place another with the same name takes.
+   *
+   * @param uid empty if it is encrypted
+   */
+  private record Lost(Bytes key, KubernetesKey id, String uid, long created) {}
+
+  private final List<Lost> lost = new ArrayList<>();
+  private final Map<String, Lost> lostByReference = new HashMap<>();
+  private final Map<String, Bytes> respecified = new HashMap<>();
+  private final Set<Bytes> redefined = new HashSet<>();
+  private final KeyTally controlled = new KeyTally();
+
+  /**
+   * Takes an object that is replaced.
+   *
+   * @param sameKey whether etcd has kept the key without a break, which tells encrypted ones apart
+   */
+  void add(ApiObject former, ApiObject present, long created, boolean sameKey) throws E2dException {
+    boolean readable = !former.uid().isEmpty() && !present.uid().isEmpty();
+    boolean same = readable ? former.uid().equals(present.uid()) : sameKey;
+    if (former.isEncrypted() || present.isEncrypted()) {
+      checkEncrypted(present, same);
+    }
+    if (!same) {
+      lose(present, created);
+    }
+    checkStorage(former, present);
+    checkControl(former, present);
+    if (!former.spec().equals(present.spec()) || present.isEncrypted()) {
+      noteOtherSpec(present);
+    }
+    if (lost.size() > MOST_NEW_UIDS || respecified.size() > MOST_OTHER_SPECS) {
+      throw Undeletion.refused(
+          "--overwrite would change the UIDs or specs of more objects than one plan can check"
+              + OTHERWISE
+              + "take one namespace at a time");
+    }
+  }
+
+  private static void checkEncrypted(ApiObject present, boolean same) throws E2dException {
+    boolean deletes =
+        Storage.isEither(present.id())
+            || Workloads.isWorkload(present)
+            || present.is(KubernetesKey.DEFINITIONS)
+            || present.is("horizontalpodautoscalers")
+            || present.is("nodes");
+    if (deletes || !(same || DATA.contains(present.id().resource()))) {
+      throw refused(
+          present,
+          "which is encrypted, so e2d cannot rule out that Kubernetes deletes something",
+          "change it with kubectl");
+    }
+  }
+
+  private void lose(ApiObject present, long created) throws E2dException {
+    if (Storage.isEither(present.id())) {
+      throw refused(
+          present,
+          "which was created anew, so Kubernetes would release its volume and may erase the data",
+          "set the volume's policy to Retain and delete the new object first");
+    }
+    if (present.is(Workloads.PODS)) {
+      throw refused(present, "which was created anew and would be killed", "delete it first");
+    }
+    Lost one = new Lost(present.key(), present.id(), present.uid(), created);
+    lost.add(one);
+    lostByReference.put(reference(present), one);
+  }
+
+  /** How a dependent is matched with this owner: by its UID, or else by its name. */
+  private static String reference(ApiObject owner) {
+    KubernetesKey id = owner.id();
+    return owner.uid().isEmpty() ? id.root() + id.namespace() + "/" + id.name() : owner.uid();
+  }
+
+  private static <T> Optional<T> among(
+      Map<String, T> owners, ObjectMeta.Owner owner, ApiObject dependent) {
+    String root = dependent.id().root();
+    return Stream.of(
+            owner.uid(),
+            root + dependent.id().namespace() + "/" + owner.name(),
+            root + "/" + owner.name())
+        .filter(owners::containsKey)
+        .findFirst()
+        .map(owners::get);
+  }
+
+  private static void checkStorage(ApiObject former, ApiObject present) throws E2dException {
+    Optional<?> bound =
+        Storage.isVolume(present.id()) ? Storage.binding(present) : Storage.volumeOf(present);
+    Optional<?> wasBound =
+        Storage.isVolume(former.id()) ? Storage.binding(former) : Storage.volumeOf(former);
+    if (bound.isPresent() && !bound.equals(wasBound)) {
+      throw refused(
+          present,
+          "which was bound since, so Kubernetes may release the volume and erase the data",
+          "name a later state with --at");
+    }
+    // The garbage collector may remember such an owner as deleted, even if it is back.
+    if (Storage.isEither(present.id()) && !present.owners().containsAll(former.owners())) {
+      throw refused(
+          present,
+          "which has left an owner since, so Kubernetes may collect it and erase the data",
+          "name a later state with --at");
+    }
+  }
+
+  private static void checkControl(ApiObject former, ApiObject present) throws E2dException {
+    Optional<String> lowered = Workloads.lowered(former, present);
+    if (lowered.isPresent()) {
+      throw refused(
+          present,
+          "and lower its " + lowered.get() + ", so Kubernetes would delete what is above that",
+          "lower it with kubectl first");
+    }
+    if (former.is(Workloads.PODS) && differ(former, present, "spec:2.nodeName:10")) {
+      throw refused(present, "and take it from its node, which would kill it", "delete it first");
+    }
+    String type = "spec:2.type:4";
+    if (former.is("services")
+        && present.fields().text(type).equals("LoadBalancer")
+        && differ(former, present, type)) {
+      throw refused(
+          present,
+          "so that Kubernetes would delete its load balancer",
+          "change its type with kubectl first");
+    }
+    if (former.is("nodes") && !evictions(present).containsAll(evictions(former))) {
+      throw refused(
+          present,
+          "and bring back a taint for which Kubernetes evicts pods",
+          "drain and taint the node first");
+    }
+  }
+
+  private static boolean differ(ApiObject former, ApiObject present, String path) {
+    return !former.fields().text(path).equals(present.fields().text(path));
+  }
+
+  private static List<String> evictions(ApiObject node) {
+    return node.fields().all("spec:2.taints:5").stream()
+        .filter(taint -> taint.text("effect:3").equals("NoExecute"))
+        .map(taint -> taint.text("key:1") + "=" + taint.text("value:2"))
+        .toList();
+  }
+
+  private void noteOtherSpec(ApiObject present) {
+    if (present.is(KubernetesKey.DEFINITIONS)) {
+      redefined.add(present.key());
+    } else if (present.isCustom()) {
+      respecified.put(reference(present), present.key());
+    } else if (Workloads.isWorkload(present)) {
+      respecified.put(reference(present), present.key());
+      controlled.add(present.key());
+    }
+  }
+
+  /**
+   * Whether objects of other namespaces may be affected, or those of an aggregated API server,
+   * which has a root of its own.
+   */
+  boolean reachesFar(KubernetesRoots roots) {
+    return lost.stream()
+        .anyMatch(one -> one.id().namespace().isEmpty() || roots.found().size() > 1);
+  }
+
+  /**
+   * Refuses if the replacements cost an object that exists, once all of them have been added. That
+   * it is replaced itself does not help, because Kubernetes may be faster than the order.
+   */
+  void spare(ApiObject object, long modified, boolean replaced) throws E2dException {
+    for (ObjectMeta.Owner owner : object.owners()) {
+      Optional<Lost> one = among(lostByReference, owner, object);
+      if (one.isPresent()) {
+        throw disowned(one.get(), "would delete " + object.name() + ", which it owns");
+      }
+    }
+    if (object.isEncrypted() && !(replaced && DATA.contains(object.id().resource()))) {
+      spareEncrypted(object, modified);
+    }
+    Optional<Bytes> definition = object.id().definitionKey().filter(redefined::contains);
+    if (definition.isPresent() && !replaced && object.origin() != Origin.UNCHANGED) {
+      throw refused(
+          definition.get(),
+          "whose former schema would make Kubernetes drop fields of " + object.name(),
+          "apply the former definition with kubectl");
+    }
+  }
+
+  /** An object can name an owner only if it was written after that owner's creation. */
+  private void spareEncrypted(ApiObject object, long modified) throws E2dException {
+    for (Lost one : lost) {
+      String namespace = one.id().namespace();
+      if (modified >= one.created()
+          && one.id().root().equals(object.id().root())
+          && !one.key().equals(object.key())
+          && (namespace.isEmpty() || namespace.equals(object.id().namespace()))) {
+        throw disowned(one, "may delete " + object.name() + ", whose owners are encrypted");
+      }
+    }
+  }
+
+  /** Refuses if a claim goes with a pod that is replaced, or belongs to an operator's object. */
+  void spareClaim(ApiObject claim, Relations relations, Lookup objects) throws E2dException {
+    List<ApiObject> generation = List.of(claim);
+    for (int depth = 0; depth < MOST_GENERATIONS && !respecified.isEmpty(); depth++) {
+      List<ApiObject> above = new ArrayList<>();
+      for (ApiObject object : generation) {
+        for (ObjectMeta.Owner owner : object.owners()) {
+          // A stateful set keeps its own claims when it replaces pods.
+          boolean kept = depth == 0 && owner.kind().equals("StatefulSet");
+          Optional<Bytes> changed = among(respecified, owner, object);
+          if (changed.isPresent() && !kept) {
+            throw refused(
+                changed.get(),
+                "whose former spec may make its controller delete "
+                    + claim.name()
+                    + " with the data",
+                "change it with kubectl");
+          }
+          relations.find(owner, object, objects).ifPresent(above::add);
+        }
+      }
+      generation = above;
+    }
+  }
+
+  /** A line for each object whose UID changes. */
+  List<String> newUids() {
+    return lost.stream()
+        .map(
+            one ->
+                (one.uid().isEmpty() ? "probably changes" : "changes")
+                    + " the UID of "
+                    + KeyTally.name(one.key())
+                    + ", which was created anew"
+                    + (one.id().resource().equals("serviceaccounts")
+                        ? "; the tokens of its pods become invalid"
+                        : ""))
+        .toList();
+  }
+
+  void tell(List<String> lines) {
+    controlled.tell(
+        lines,
+        "controllers will act on the former spec of ",
+        ", and may replace the pods that run now");
+  }
+
+  private static E2dException disowned(Lost owner, String consequence) {
+    return refused(
+        owner.key(),
+        "which was created anew, so Kubernetes " + consequence,
+        owner.id().resource().equals(KubernetesKey.NAMESPACES)
+            ? "add --resource"
+            : "delete the new object first, with kubectl delete --cascade=orphan");
+  }
+
+  static E2dException refused(ApiObject present, String cause, String choice) {
+    return refused(present.key(), cause, choice);
+  }
+
+  private static E2dException refused(Bytes key, String cause, String choice) {
+    return Undeletion.refused(
+        "--overwrite would replace " + KeyTally.name(key) + ", " + cause + OTHERWISE + choice);
+  }
+}

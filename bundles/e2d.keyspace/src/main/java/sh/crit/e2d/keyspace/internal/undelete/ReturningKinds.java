@@ -1,0 +1,43 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
+import sh.crit.e2d.keyspace.internal.values.Fields;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * The kinds whose definitions return. The garbage collector leaves an object alone while it does
+ * not know the kind of its owner, and collects it once it can tell that the owner is missing.
+ */
+final class ReturningKinds {
+  private final Map<List<String>, Bytes> definitions = new HashMap<>();
+
+  /** Notes an object that is written. */
+  void add(ApiObject object, Lookup present) throws E2dException {
+    if (object.is(KubernetesKey.DEFINITIONS) && present.at(object.key()).isEmpty()) {
+      Fields spec = object.fields().first("spec");
+      definitions.put(
+          List.of(object.id().root(), spec.text("group"), spec.text("names.kind")), object.key());
+    }
+  }
+
+  /** Refuses if an object that exists would be collected because of one of these kinds. */
+  void spare(ApiObject object, Fate later) throws E2dException {
+    for (ObjectMeta.Owner owner : object.owners()) {
+      Bytes definition = definitions.get(List.of(object.id().root(), owner.group(), owner.kind()));
+      if (definition != null && later.of(object).equals(Optional.of(Doom.OWNERLESS))) {
+        throw Undeletion.refused(
+            "with "
+                + KeyTally.name(definition)
+                + " back, Kubernetes would delete "
+                + object.name()
+                + ", whose owner is missing; select the owner too, with --resource and an --at at which it existed, or remove that owner reference first");
+      }
+    }
+  }
+}

@@ -1,0 +1,238 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.past.KeyState;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
+
+/**
+ * Foresees what Kubernetes does when the keys of a survey are written. It is made for the plan, and
+ * again for the confirmation.
+ *
+ * <p>If something that exists would be deleted, the order is refused. An absent object that
+ * Kubernetes would delete again is left out if that could take anything else along. Other harm is
+ * named. The objects stay on disk, so that their number does not matter.
+ */
+final class Review {
+  private final Survey survey;
+  private final Relations relations;
+  private final Replacements replacements = new Replacements();
+  private final Takeovers takeovers = new Takeovers();
+  private final ReturningKinds kinds = new ReturningKinds();
+  private final Clashes clashes = new Clashes();
+  private final Warnings warnings = new Warnings();
+  private final EncryptionKeys encryption = new EncryptionKeys();
+  private final BitSet leftOut = new BitSet();
+  private final WriteGuard guard;
+  private List<String> neededKeys = List.of();
+
+  private Review(Undeletion order, Survey survey, long revision) {
+    this.survey = survey;
+    this.relations = new Relations(order);
+    this.guard = new WriteGuard(survey, relations, revision);
+  }
+
+  /**
+   * Reviews a survey against the last state of a reading.
+   *
+   * @throws E2dException PRECONDITION_FAILED if the order would cause a loss, or can write nothing
+   */
+  static Review of(Undeletion order, Survey survey, Past.Reading past) throws E2dException {
+    Surroundings surroundings = new Surroundings(survey, past);
+    Review review = new Review(order, survey, past.latest());
+    if (surroundings.isEmpty()) {
+      return review;
+    }
+    review.read(surroundings, past);
+    if (review.replacements.reachesFar(survey.roots())) {
+      surroundings.widen();
+      review = new Review(order, survey, past.latest());
+      review.read(surroundings, past);
+    }
+    review.neededKeys = review.encryption.lines(past, survey.roots());
+    Optional<E2dException> refusal = review.warnings.refusal();
+    if (refusal.isPresent() && review.leftOut.cardinality() == survey.candidates()) {
+      throw refusal.get();
+    }
+    return review;
+  }
+
+  private void read(Surroundings surroundings, Past.Reading past) throws E2dException {
+    KeyState state = survey.state();
+    try (KeyState now = past.state(surroundings::includes, past.latest());
+        KeyState writes =
+            past.copy(
+                state,
+                (place, key) ->
+                    survey.replaces(place)
+                        || (survey.isCandidate(place) && now.find(key.name()).isEmpty()))) {
+      ObjectState present = ObjectState.present(now, survey.roots(), state.revision());
+      ObjectState written = ObjectState.returning(writes, survey.roots());
+      written.forEach(
+          (key, object) -> {
+            relations.add(object);
+            relations.addOfState(object);
+            kinds.add(object, present);
+          });
+      present.forEach((key, object) -> gather(key, object, written));
+      judge(present, written);
+    }
+  }
+
+  private void gather(KeyState.Key key, ApiObject object, ObjectState written) throws E2dException {
+    relations.add(object);
+    takeovers.add(object);
+    Optional<KeyState.Key> replacing = written.state().find(key.name());
+    if (replacing.isPresent()) {
+      // A file of replaced values does not know when its keys were created.
+      boolean sameKey =
+          replacing.get().modified() > 0 && replacing.get().created() == key.created();
+      replacements.add(written.read(replacing.get()).orElseThrow(), object, key.created(), sameKey);
+      return;
+    }
+    clashes.add(object);
+    if (object.origin() != Origin.LATER) {
+      relations.addOfState(object);
+    } else if (!object.owners().isEmpty() || bearsOnVolumes(object)) {
+      gatherLater(object);
+    }
+    // Its change may have been the mark.
+    if (object.is(KubernetesKey.NAMESPACES)
+        && object.isEncrypted()
+        && object.origin() == Origin.CHANGED) {
+      relations.doubtClaims();
+    }
+  }
+
+  /** An object that is younger than the state may be one that an earlier run has brought back. */
+  private void gatherLater(ApiObject object) throws E2dException {
+    Optional<ApiObject> former =
+        ObjectState.returning(survey.state(), survey.roots()).at(object.key());
+    if (former.filter(it -> !it.isEncrypted() && it.uid().equals(object.uid())).isPresent()) {
+      relations.addOfState(object);
+      return;
+    }
+    relations.addSuccessor(object);
+    if (former.isPresent() && bearsOnVolumes(object)) {
+      relations.doubtClaims();
+    }
+  }
+
+  private static boolean bearsOnVolumes(ApiObject object) {
+    return Storage.isClaim(object.id()) || object.is(Workloads.SETS);
+  }
+
+  private void spare(KeyState.Key key, ApiObject object, ObjectState present, ObjectState written)
+      throws E2dException {
+    replacements.spare(object, key.modified(), written.state().find(key.name()).isPresent());
+    Takeovers.spare(object, written);
+    if (Storage.isClaim(object.id())) {
+      replacements.spareClaim(object, relations, present);
+    }
+  }
+
+  private void judge(ObjectState present, ObjectState written) throws E2dException {
+    Lookup after =
+        key -> {
+          Optional<ApiObject> returning = written.at(key);
+          return returning.isPresent() ? returning : present.at(key);
+        };
+    Fate later = new Fate(after, present, relations);
+    Fate today = new Fate(present, present, relations);
+    present.forEach(
+        (key, object) -> {
+          spare(key, object, present, written);
+          kinds.spare(object, later);
+        });
+    // Volumes are judged last, when it is known which claims are left out.
+    for (boolean volumes : List.of(false, true)) {
+      survey.forEachCandidate(
+          (place, key) -> {
+            boolean volume =
+                survey.roots().object(key.name()).filter(Storage::isVolume).isPresent();
+            Optional<ApiObject> object =
+                volume == volumes
+                    ? written.at(key.name()).filter(it -> !it.isForeign())
+                    : Optional.empty();
+            if (object.isPresent()) {
+              judge(place, object.get(), present.at(key.name()), later, today);
+            }
+          });
+    }
+  }
+
+  private void judge(int place, ApiObject object, Optional<ApiObject> now, Fate later, Fate today)
+      throws E2dException {
+    Optional<Doom> doom = later.of(object);
+    if (doom.isPresent() && now.isPresent() && today.of(now.get()).isEmpty()) {
+      throw Replacements.refused(
+          now.get(), "by a version that " + doom.get().reason(), doom.get().choices());
+    }
+    Optional<Doom> obstacle = obstacle(object, now, doom);
+    if (obstacle.isPresent()) {
+      leftOut.set(place);
+      warnings.leaveOut(object, obstacle.get());
+      if (Storage.isClaim(object.id())) {
+        relations.doubtClaims();
+      }
+      return;
+    }
+    now.ifPresent(seen -> guard.remember(place, seen));
+    takeovers.check(object, doom.isPresent(), later.objects());
+    clashes.check(object);
+    encryption.add(object);
+    warnings.add(object, doom);
+  }
+
+  /** Why an object is not written. One whose deletion is harmless gets its chance. */
+  private Optional<Doom> obstacle(ApiObject object, Optional<ApiObject> now, Optional<Doom> doom) {
+    if (doom.isPresent()) {
+      return doom.filter(
+          why ->
+              why == Doom.CONTAINED
+                  || why == Doom.SURPLUS
+                  || now.isPresent()
+                  || Fate.hasConsequences(object));
+    }
+    if (!Storage.erases(object)) {
+      return Optional.empty();
+    }
+    return now.filter(it -> !Storage.erases(it)).isPresent()
+        ? Optional.of(Doom.RETAINED)
+        : Optional.of(Doom.DISK_IN_USE).filter(any -> clashes.isTaken(object));
+  }
+
+  /** The places of the keys that must not be written. */
+  BitSet leftOut() {
+    return leftOut;
+  }
+
+  WriteGuard guard() {
+    return guard;
+  }
+
+  /** What a confirmation agrees to besides the survey. */
+  String basis() {
+    String agreed = replacements.newUids() + " " + clashes.lines() + " " + leftOut;
+    return Sha256.of(agreed.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** What the operator must know, the most serious first. */
+  List<String> lines() {
+    List<String> lines = new ArrayList<>(replacements.newUids());
+    lines.addAll(clashes.lines());
+    lines.addAll(neededKeys);
+    replacements.tell(lines);
+    lines.addAll(warnings.leftOut());
+    warnings.tell(lines);
+    return lines;
+  }
+}

@@ -1,0 +1,83 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
+import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** The objects that exist now and that those of an order may affect, or depend on. */
+final class Surroundings {
+  private final KubernetesRoots roots;
+  private final Set<String> touchedRoots = new HashSet<>();
+  private final Set<String> namespaces = new HashSet<>();
+  private final Set<String> resources = new HashSet<>();
+  private final Set<String> groups = new HashSet<>();
+  private boolean everywhere;
+
+  Surroundings(Survey survey, Past.Reading past) throws E2dException {
+    roots = survey.roots();
+    ObjectState former = ObjectState.returning(survey.state(), roots);
+    survey.forEachCandidate(
+        (place, key) -> former.read(key).filter(it -> !it.isForeign()).ifPresent(this::add));
+    if (!groups.isEmpty()) {
+      addDependents(past);
+    }
+  }
+
+  private void add(ApiObject object) {
+    touchedRoots.add(object.id().root());
+    namespaces.add(object.id().namespace());
+    Storage.binding(object).ifPresent(binding -> namespaces.add(binding.claim().namespace()));
+    everywhere |= object.isEncrypted() && Storage.isVolume(object.id());
+    if (object.is("services")) {
+      resources.add("services");
+    } else if (object.is(KubernetesKey.DEFINITIONS)) {
+      resources.add(object.id().name());
+      groups.add(object.fields().text("spec.group"));
+    }
+  }
+
+  /** Adds the namespaces with objects that one of a definition's kind may own. */
+  private void addDependents(Past.Reading past) throws E2dException {
+    past.newestFirst(
+        (record, value) -> {
+          Optional<String> namespace = roots.object(record.key()).map(KubernetesKey::namespace);
+          if (namespace.isPresent()
+              && !namespaces.contains(namespace.get())
+              && ObjectMeta.of(value.read()).stream()
+                  .flatMap(meta -> meta.owners().stream())
+                  .anyMatch(owner -> groups.contains(owner.group()))) {
+            namespaces.add(namespace.get());
+          }
+          return true;
+        });
+  }
+
+  /** Whether the order writes no object of Kubernetes. */
+  boolean isEmpty() {
+    return touchedRoots.isEmpty();
+  }
+
+  /** Includes all namespaces of all roots from now on. */
+  void widen() {
+    everywhere = true;
+    touchedRoots.addAll(roots.found());
+  }
+
+  boolean includes(Bytes key) {
+    return roots
+        .object(key)
+        .filter(id -> touchedRoots.contains(id.root()) && !id.resource().equals("events"))
+        .filter(
+            id ->
+                everywhere
+                    || id.namespace().isEmpty()
+                    || namespaces.contains(id.namespace())
+                    || resources.contains(id.resource()))
+        .isPresent();
+  }
+}

@@ -1,0 +1,96 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+
+/** The lines of a plan about objects that are left out, or that may not stay or do no good. */
+final class Warnings {
+  private static final Set<String> RULES =
+      Set.of(
+          "apiservices",
+          "clusterrolebindings",
+          "devicetaintrules",
+          "limitranges",
+          "mutatingadmissionpolicybindings",
+          "mutatingwebhookconfigurations",
+          "networkpolicies",
+          "resourcequotas",
+          "rolebindings",
+          "validatingadmissionpolicybindings",
+          "validatingwebhookconfigurations");
+
+  private final Map<Doom, KeyTally> leftOut = new EnumMap<>(Doom.class);
+  private final Map<Doom, KeyTally> doomed = new EnumMap<>(Doom.class);
+  private final KeyTally rules = new KeyTally();
+  private final KeyTally custom = new KeyTally();
+  private final KeyTally jobs = new KeyTally();
+  private final KeyTally encrypted = new KeyTally();
+  private final KeyTally hiddenAddresses = new KeyTally();
+  private boolean claims;
+
+  void leaveOut(ApiObject object, Doom doom) {
+    leftOut.computeIfAbsent(doom, any -> new KeyTally()).add(object.key());
+  }
+
+  /** Notes an object that is written. */
+  void add(ApiObject object, Optional<Doom> doom) {
+    doom.ifPresent(why -> doomed.computeIfAbsent(why, any -> new KeyTally()).add(object.key()));
+    if (RULES.contains(object.id().resource())) {
+      rules.add(object.key());
+    } else if (object.is("jobs") && !Workloads.isFinished(object)) {
+      jobs.add(object.key());
+    } else if (object.is("services") && object.isEncrypted()) {
+      hiddenAddresses.add(object.key());
+    } else if (object.isCustom()) {
+      custom.add(object.key());
+    }
+    claims |= object.is("persistentvolumeclaims");
+    if (object.isEncrypted()) {
+      encrypted.add(object.key());
+    }
+  }
+
+  List<String> leftOut() {
+    List<String> lines = new ArrayList<>();
+    leftOut.forEach((doom, keys) -> tell(lines, "leaves out ", keys, doom));
+    return lines;
+  }
+
+  /** The refusal of an order that has nothing else to write. */
+  Optional<E2dException> refusal() {
+    List<String> lines = new ArrayList<>();
+    leftOut.forEach((doom, keys) -> tell(lines, "cannot bring back ", keys, doom));
+    return lines.stream().findFirst().map(Undeletion::refused);
+  }
+
+  void tell(List<String> lines) {
+    doomed.forEach((doom, keys) -> tell(lines, "writes ", keys, doom));
+    rules.tell(lines, "former rules apply to other objects again, from ", "");
+    custom.tell(
+        lines,
+        "operators will act on the former content of ",
+        ", and may change or remove what they manage");
+    jobs.tell(lines, "jobs that had not ended run again, from ", "");
+    hiddenAddresses.tell(lines, "others may have taken the encrypted addresses and ports of ", "");
+    if (claims) {
+      lines.add(
+          "no data of volumes comes back: what Kubernetes has erased under the reclaim policy Delete is gone");
+    }
+    if (encrypted.count() > 0) {
+      lines.add(
+          "the owners of "
+              + KeyTally.keys(encrypted.count())
+              + " cannot be read, as with encryption; such keys return in the order of their creation, and are collected if their owners are gone");
+    }
+  }
+
+  private static void tell(List<String> lines, String verb, KeyTally keys, Doom doom) {
+    keys.tell(lines, verb, " that " + doom.reason());
+    lines.add(lines.remove(lines.size() - 1) + "; " + doom.choices());
+  }
+}

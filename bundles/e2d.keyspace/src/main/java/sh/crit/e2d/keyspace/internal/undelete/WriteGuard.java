@@ -1,0 +1,90 @@
+package sh.crit.e2d.keyspace.internal.undelete;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
+import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
+import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+
+/**
+ * Repeats the decisive checks of a review just before each transaction, because the cluster goes on
+ * changing while a run takes its time.
+ */
+final class WriteGuard {
+  private final Survey survey;
+  private final Relations relations;
+  private final long reviewed;
+
+  /** The keys that others have created in the place of returning ones. */
+  private final KeySample taken = new KeySample();
+
+  /** For each place of a replaced object, a hash of what the review has relied on. */
+  private int[] seen = new int[0];
+
+  WriteGuard(Survey survey, Relations relations, long reviewed) {
+    this.survey = survey;
+    this.relations = relations;
+    this.reviewed = reviewed;
+  }
+
+  /** Notes the present version of an object that is to be replaced. */
+  void remember(int place, ApiObject present) {
+    if (seen.length == 0) {
+      seen = new int[survey.keys()];
+    }
+    seen[place] = fingerprint(present);
+  }
+
+  /** Notes that an object did not come back. */
+  void miss(Write write) {
+    taken.add(write.key().name());
+    if (Storage.isClaim(write.object())) {
+      relations.doubtClaims();
+    }
+  }
+
+  /** The fate of objects in the cluster, once the entries of a transaction so far are written. */
+  Fate fate(LiveKeys live, Map<Bytes, EtcdKeys.Entry> entries) {
+    Lookup objects =
+        key -> {
+          Optional<EtcdKeys.Entry> entry =
+              entries.containsKey(key) ? Optional.of(entries.get(key)) : live.get(key);
+          return entry.flatMap(it -> object(key, it.value()));
+        };
+    return new Fate(objects, objects, relations);
+  }
+
+  /** Whether it is still safe to write a value in the place of the present one, if there is any. */
+  boolean allows(Write write, Bytes value, Optional<EtcdKeys.Entry> now, Fate fate)
+      throws E2dException {
+    Optional<ApiObject> object = object(write.key().name(), value).filter(it -> !it.isForeign());
+    // The controller of a terminating namespace writes it until its deletion has been ended.
+    if (object.isEmpty() || object.get().is(KubernetesKey.NAMESPACES)) {
+      return true;
+    }
+    if (now.isPresent() && now.get().modified() > reviewed) {
+      ApiObject present = object(now.get().key(), now.get().value()).orElseThrow();
+      if (present.isEncrypted()
+          || seen.length == 0
+          || seen[write.place()] != fingerprint(present)) {
+        return false;
+      }
+    }
+    return !(now.isPresent() || Fate.hasConsequences(object.get()))
+        || fate.of(object.get()).isEmpty();
+  }
+
+  private Optional<ApiObject> object(Bytes key, Bytes value) {
+    Origin origin = taken.contains(key) ? Origin.LATER : Origin.UNCHANGED;
+    return survey.roots().object(key).map(id -> ApiObject.of(key, id, value, origin));
+  }
+
+  private static int fingerprint(ApiObject object) {
+    return Objects.hash(object.uid(), object.spec(), object.owners(), Storage.volumeOf(object));
+  }
+}

@@ -1,0 +1,149 @@
+package sh.crit.e2d.keyspace.internal.values;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/**
+ * Reads the fields of an object of Kubernetes, whether it is stored in protobuf, JSON or CBOR.
+ *
+ * <p>A path gives each field's name and its number in protobuf, as in {@code spec:2.claimRef:4}. A
+ * field without a name exists only in protobuf, and one without a number only in custom resources.
+ * What is damaged counts as absent.
+ */
+public final class Fields {
+  private static final byte[] PROTOBUF = {'k', '8', 's', 0};
+  private static final byte[] CBOR = {(byte) 0xd9, (byte) 0xd9, (byte) 0xf7};
+  private static final byte[] JSON = {'{'};
+  private static final byte[] ENCRYPTED = "k8s:enc:".getBytes(StandardCharsets.US_ASCII);
+
+  /** What has no fields. */
+  public static final Fields NONE = new Fields(new ProtobufItem(ByteBuffer.allocate(0)));
+
+  private final Item item;
+
+  private Fields(Item item) {
+    this.item = item;
+  }
+
+  /** The fields of a value; none if it is encrypted, or is no object. */
+  public static Fields of(Bytes value) {
+    return envelope(value.toArray()).first(":2");
+  }
+
+  /** The {@code apiVersion} and {@code kind} of a value, with a slash between them. */
+  public static String type(Bytes value) {
+    Fields envelope = envelope(value.toArray());
+    return envelope.text(":1.apiVersion:1") + "/" + envelope.text(":1.kind:2");
+  }
+
+  /** Whether a value begins as only the API server begins one. */
+  public static boolean hasSignature(Bytes value) {
+    byte[] bytes = value.toArray();
+    return begins(bytes, PROTOBUF) || begins(bytes, ENCRYPTED);
+  }
+
+  /** The provider and key that have encrypted a value, such as {@code aesgcm:v1:key1}. */
+  public static Optional<Bytes> encryptionKey(Bytes value) {
+    byte[] bytes = value.toArray();
+    if (!begins(bytes, ENCRYPTED)) {
+      return Optional.empty();
+    }
+    int end = ENCRYPTED.length;
+    for (int colons = 0; end < bytes.length; end++) {
+      if (bytes[end] == ':' && ++colons == 3) {
+        break;
+      }
+    }
+    return Optional.of(Bytes.of(bytes, ENCRYPTED.length, end - ENCRYPTED.length));
+  }
+
+  /** In protobuf, a {@code runtime.Unknown} holds the type and the object. */
+  private static Fields envelope(byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value);
+    if (begins(value, PROTOBUF)) {
+      return new Fields(new ProtobufItem(in.position(PROTOBUF.length)));
+    }
+    if (begins(value, CBOR)) {
+      return unlessDamaged(() -> new Fields(new CborItem(in.position(CBOR.length))), NONE);
+    }
+    return begins(value, JSON) ? new Fields(new JsonItem(in)) : NONE;
+  }
+
+  /** All values at a path. */
+  public List<Fields> all(String path) {
+    List<Item> items = List.of(item);
+    for (String step : path.split("\\.", -1)) {
+      int colon = step.indexOf(':');
+      String name = colon < 0 ? step : step.substring(0, colon);
+      int number = colon < 0 ? 0 : Integer.parseInt(step.substring(colon + 1));
+      items =
+          items.stream()
+              .flatMap(
+                  each -> unlessDamaged(() -> each.get(name, number), List.<Item>of()).stream())
+              .toList();
+    }
+    return items.stream().map(Fields::new).toList();
+  }
+
+  /** The first value at a path, or {@link #NONE}. */
+  public Fields first(String path) {
+    return all(path).stream().findFirst().orElse(NONE);
+  }
+
+  public boolean has(String path) {
+    return !all(path).isEmpty();
+  }
+
+  /** The strings or numbers at a path. */
+  public List<String> texts(String path) {
+    return all(path).stream().map(each -> each.item.text()).toList();
+  }
+
+  /** The string or number at a path; empty if there is none. */
+  public String text(String path) {
+    return first(path).item.text();
+  }
+
+  /** The number at a path, unless it is negative. */
+  public OptionalLong number(String path) {
+    String text = text(path);
+    return text.matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
+  }
+
+  /** The map of strings at a path. */
+  public Map<String, String> map(String path) {
+    Map<String, String> map = new HashMap<>();
+    for (Fields each : all(path)) {
+      unlessDamaged(each.item::entries, List.<Map.Entry<String, Item>>of())
+          .forEach(entry -> map.put(entry.getKey(), entry.getValue().text()));
+    }
+    return map;
+  }
+
+  /** The encoded value at a path, for comparisons. */
+  public ByteBuffer bytes(String path) {
+    return first(path).item.bytes();
+  }
+
+  private static boolean begins(byte[] value, byte[] magic) {
+    return value.length >= magic.length
+        && Arrays.equals(value, 0, magic.length, magic, 0, magic.length);
+  }
+
+  private static <T> T unlessDamaged(Supplier<T> reading, T otherwise) {
+    try {
+      return reading.get();
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      return otherwise;
+    }
+  }
+}

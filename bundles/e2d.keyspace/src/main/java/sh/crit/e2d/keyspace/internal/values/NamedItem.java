@@ -1,0 +1,20 @@
+package sh.crit.e2d.keyspace.internal.values;
+
+import java.util.List;
+
+/** An item of an encoding whose fields have names. */
+interface NamedItem extends Item {
+  /** The elements of a list, nothing for null, and otherwise the item itself. */
+  List<Item> elements();
+
+  @Override
+  default List<Item> get(String name, int number) {
+    if (name.isEmpty()) {
+      return List.of(this);
+    }
+    return entries().stream()
+        .filter(entry -> entry.getKey().equals(name))
+        .flatMap(entry -> ((NamedItem) entry.getValue()).elements().stream())
+        .toList();
+  }
+}
