@@ -27,7 +27,7 @@ YAML
   cat >"$kube/encryption.yaml" <<YAML
 apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration
-resources: [{resources: [secrets], providers: [{aesgcm: {keys: [{name: test, secret: "$(openssl rand -base64 32)"}]}}]}]
+resources: [{resources: [secrets], providers: [{aesgcm: {keys: [{name: ${encryption_key:-test}, secret: "$(openssl rand -base64 32)"}]}}]}]
 YAML
 }
 
