@@ -3,6 +3,7 @@ package sh.crit.e2d.itests.appliance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -48,8 +49,10 @@ class ReportIT {
           .atMost(Node.PATIENCE)
           .until(
               () ->
-                  Stream.of("b", "d", "e", "f", "j", "m")
+                  Stream.of("b", "d", "e", "j", "m")
                       .allMatch(place -> nodes.get(1).output().contains(place + SECRET)));
+      nodes.forEach(
+          node -> assertFalse(node.output().contains("f" + SECRET), "the token is logged"));
 
       report(nodes.get(0), "whole.zip").orFail();
       assertWhole(read("whole.zip"));
