@@ -22,6 +22,9 @@ enum Doom {
   ENCRYPTED(
       "Kubernetes may release and erase, because encryption hides whether the claim stays",
       "select all keys of the API server while the claims are absent, or create the volume anew with the policy Retain"),
+  UNSETTLED(
+      "Kubernetes would erase if its garbage collector still took the claim's owners for deleted",
+      "repeat the order with the same state in a minute, when the claim has stayed"),
   DISK_IN_USE(
       "would let Kubernetes erase a disk that another volume has now",
       "keep that volume, or delete it with the policy Retain and repeat the order"),

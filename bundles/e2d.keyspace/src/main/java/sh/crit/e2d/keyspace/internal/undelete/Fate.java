@@ -148,7 +148,28 @@ final class Fate {
     if (claim.isEmpty() || goes(claim)) {
       return Optional.of(Doom.UNCLAIMED);
     }
-    return isInDoubt(claim.get()) ? Optional.of(Doom.ENCRYPTED) : Optional.empty();
+    if (isInDoubt(claim.get())) {
+      return Optional.of(Doom.ENCRYPTED);
+    }
+    return isUnsettled(claim.get()) && present.at(volume.key()).isEmpty()
+        ? Optional.of(Doom.UNSETTLED)
+        : Optional.empty();
+  }
+
+  /**
+   * A garbage collector that sees a claim before its owner judges that owner by its memory of
+   * deleted objects. No pause is sure to be longer than its lag.
+   */
+  private boolean isUnsettled(ApiObject claim) throws E2dException {
+    for (ObjectMeta.Owner owner : claim.owners()) {
+      if (relations
+          .find(owner, claim, objects)
+          .filter(it -> it.origin() == Origin.RETURNING && !it.owners().isEmpty())
+          .isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether encryption may hide a missing owner, or the deletion of the claim's namespace. */

@@ -141,7 +141,7 @@ final class Replacements {
     if (lowered.isPresent()) {
       throw refused(
           present,
-          "and lower its " + lowered.get() + ", so Kubernetes would delete what is above that",
+          "and lower its " + lowered.get() + ", so Kubernetes would delete what exceeds that",
           "lower it with kubectl first");
     }
     if (former.is(Workloads.PODS) && differ(former, present, "spec:2.nodeName:10")) {

@@ -66,7 +66,8 @@ final class Workloads {
     if (former.is("jobs")
         && former.fields().has(TIME_TO_LIVE)
         && !present.fields().has(TIME_TO_LIVE)) {
-      return Optional.of("time to live, which has no end now");
+      return Optional.of(
+          "time to live from unlimited to " + former.fields().text(TIME_TO_LIVE) + " s");
     }
     for (String path : LIMITS.getOrDefault(former.id().resource(), List.of())) {
       long from = present.fields().number(path).orElse(0);

@@ -124,6 +124,21 @@ class VolumeSafetyTest {
   }
 
   @Test
+  void aVolumeBelowTwoGenerationsOfOwnersFollowsInASecondRun() throws E2dException {
+    k.put(
+        "configmaps/n/top",
+        object("top", "", ""),
+        SET,
+        object("s", ownedBy("ConfigMap", "top", "top"), ""));
+    putPair(ownedBy("StatefulSet", "db", "s"));
+    k.delete(VOLUME, CLAIM, SET, "configmaps/n/top");
+    String flags = "--prefix=~ --namespace=n @";
+    k.assertSays(k.plan(flags), "brings back 3 keys", "repeat the order");
+    k.assertSays(k.run(flags), "brought back 3 keys");
+    k.assertSays(k.plan(flags), "brings back 1 key: «~" + VOLUME + "»");
+  }
+
+  @Test
   void aClaimGoesWithAJobThatHasATimeToLiveAndWithAPodWithoutANode() throws E2dException {
     String ended = "'status':{'conditions':[{'type':'Complete','status':'True'}]}";
     k.put("jobs/n/j", object("j", "", "'spec':{'ttlSecondsAfterFinished':0}," + ended));
