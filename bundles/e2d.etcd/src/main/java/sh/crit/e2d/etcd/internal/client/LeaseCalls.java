@@ -3,6 +3,7 @@ package sh.crit.e2d.etcd.internal.client;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberListResponse;
@@ -102,7 +103,11 @@ public final class LeaseCalls {
     }
     List<LiveLease> living = new ArrayList<>();
     for (long id : ids) {
-      LeaseTimeToLiveResponse times = describe(id, LeaseOption.DEFAULT);
+      // jetcd's client would log each failure.
+      var times =
+          byStub(
+              LeaseGrpc.getLeaseTimeToLiveMethod(),
+              LeaseTimeToLiveRequest.newBuilder().setID(id).build());
       if (times.getGrantedTTL() > 0) {
         // etcd rounds down, and reports centuries while its member is not yet the leader.
         long left = Math.min(times.getTTL(), times.getGrantedTTL()) + 1;
