@@ -168,6 +168,7 @@ class RestorePropertyTest {
       } catch (E2dException e) {
         if (node.backups.offers().choice().filter(c -> c.required() && !c.made()).isPresent()) {
           chosen = true;
+          checkWhole(node.backups.offers().choice().orElseThrow().newest().revision(), loss);
           choose(e.getMessage());
         } else if (e.code() != ErrorCode.SNAPSHOT_DAMAGED) {
           throw e;
@@ -190,11 +191,15 @@ class RestorePropertyTest {
   private void checkNewest(long revision, boolean chosen, Loss loss) {
     if (!chosen) {
       assertEquals(model.users(), node.client.users(), "nobody was told of former users");
-      assertTrue(loss == Loss.DAMAGED_CHUNK || revision == model.revision(), "writes are lost");
+      checkWhole(revision, loss);
     } else if (revision < model.revision() && loss != Loss.DAMAGED_CHUNK) {
       assertTrue(
           model.moments.get(revision).users().contains(node.client.users()), "the safe choice");
     }
+  }
+
+  private void checkWhole(long newest, Loss loss) {
+    assertTrue(loss == Loss.DAMAGED_CHUNK || newest == model.revision(), "writes are lost");
   }
 
   private void check(Ballot ballot, ClusterModel of, long revision) {
