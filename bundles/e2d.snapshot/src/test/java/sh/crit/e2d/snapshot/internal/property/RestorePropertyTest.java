@@ -15,8 +15,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -135,7 +135,11 @@ class RestorePropertyTest {
     node = machine();
     switch (loss) {
       case LATE_LISTING -> node.unlisted = lastChunks(1 + random.nextInt(2));
-      case DAMAGED_CHUNK -> damage(store.resolve(lastChunks(1).iterator().next()));
+      case DAMAGED_CHUNK -> {
+        for (String chunk : lastChunks(1)) {
+          damage(store.resolve(chunk));
+        }
+      }
       case DAMAGED_BACKUP -> {
         damage(Path.of(URI.create(newest.url())));
         damage(store.resolve("etcd.snapshot"));
@@ -214,17 +218,21 @@ class RestorePropertyTest {
         node.client.leases());
   }
 
-  /** Returns the names of the chunks with the latest changes. */
+  /** Returns the names of the last chunks after the two backups of the lost cluster. */
   private Set<String> lastChunks(int count) throws IOException {
-    try (Stream<Path> all = Files.walk(store)) {
-      return all.map(file -> store.relativize(file).toString())
-          .filter(name -> name.endsWith(".delta"))
-          .sorted(
-              Comparator.comparing((String name) -> name.substring(name.lastIndexOf('-')))
-                  .reversed())
-          .limit(count)
-          .collect(Collectors.toSet());
+    Set<String> names = new TreeSet<>();
+    for (Backup backup : backups.subList(backups.size() - 2, backups.size())) {
+      String chain = "etcd.snapshot.deltas/" + backup.id() + "/";
+      try (Stream<Path> chunks = Files.list(Files.createDirectories(store.resolve(chain)))) {
+        chunks
+            .map(file -> chain + file.getFileName())
+            .filter(name -> name.endsWith(".delta"))
+            .sorted(Comparator.reverseOrder())
+            .limit(count)
+            .forEach(names::add);
+      }
     }
+    return names;
   }
 
   private static void damage(Path file) throws IOException {
