@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -271,6 +272,7 @@ class EtcdClientTlsTest {
 
   private boolean readsAllKeys(EtcdUsers users, String name) throws Exception {
     pki.issueForClient(name);
-    return users.readsAllKeys(etcd.clientUrl, PemFile.read(pki.cert(name)).chain().get(0), TIME);
+    X509Certificate client = PemFile.read(pki.cert(name)).chain().get(0);
+    return users.readsAllKeys(etcd.clientUrl, client, Duration.ofMinutes(2));
   }
 }
