@@ -70,7 +70,7 @@ public record Ballot(
    * which matters only if they bind all founders.
    */
   public boolean isSame(Ballot other) {
-    return terms.bindAll() || other.terms.bindAll()
+    return (terms.bindAll() || other.terms.bindAll())
         ? equals(other)
         : with(other.terms).equals(other);
   }
