@@ -46,7 +46,14 @@ class EarlierReleasesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"7116d5c2-gzip", "7116d5c2-sealed", "9f2437a6-zstd", "9f2437a6-sealed"})
+  @ValueSource(
+      strings = {
+        "7116d5c2-gzip",
+        "7116d5c2-sealed",
+        "9f2437a6-zstd",
+        "9f2437a6-sealed",
+        "be149ace-sealed"
+      })
   void theWriterRestoresEveryKeyAndRevision(String name, @TempDir Path work) throws Exception {
     Path sample = Path.of(getClass().getResource("/stored/" + name).toURI());
     RangeResponse keys = RangeResponse.parseFrom(Files.readAllBytes(sample.resolve("keys.bin")));
