@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
@@ -22,6 +24,7 @@ public final class LeaseRecorder {
    */
   static final Duration CONFIRMED = Duration.ofMinutes(1);
 
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseRecorder.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   /** Listing so many leases is work for etcd. */
@@ -62,6 +65,9 @@ public final class LeaseRecorder {
     Optional<List<LiveLease>> living =
         etcd.leases(member.endpoint(), LeaseRecord.MOST_LEASES, DEADLINE);
     if (living.isEmpty()) {
+      LOG.warn(
+          "etcd has more than {} leases, so their renewals are not recorded, and a restore ages them from the last write",
+          LeaseRecord.MOST_LEASES);
       return WHILE_TOO_MANY;
     }
     MemberStatus status = member.status();
