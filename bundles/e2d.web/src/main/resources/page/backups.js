@@ -235,7 +235,9 @@ function option(backup) {
 function showRestore() {
   byId("restore").hidden = !summary || backups.length === 0;
   if (byId("restore").hidden) return;
-  const latest = Math.max(millis(backups[0].time), millis(restorable?.toTime) || 0);
+  // A backup from the future was made by a clock that was ahead.
+  const last = backups.find((backup) => millis(backup.time) <= now()) ?? backups[0];
+  const latest = Math.max(millis(last.time), millis(restorable?.toTime) || 0);
   if (!picked) byId("at").value = secondAfter({ time: latest });
   const at = millis(`${byId("at").value}Z`);
   const base = backups.find((backup) => millis(backup.time) <= at && !isUnusable(backup));

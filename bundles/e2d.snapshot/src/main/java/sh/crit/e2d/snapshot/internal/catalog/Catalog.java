@@ -150,6 +150,12 @@ public final class Catalog implements AutoCloseable {
         .isPresent();
   }
 
+  /** Returns the description of a backup that the listing lacks because its object is missing. */
+  public Optional<Entry> description(String id) throws E2dException {
+    Optional<StoredObject> object = store.find(names.sidecar(id));
+    return object.isEmpty() ? Optional.empty() : description(object.get(), id);
+  }
+
   /** Returns what a sidecar says, also if its backup is missing. */
   Optional<Entry> description(StoredObject object, String id) throws E2dException {
     return read(object, id).entry();

@@ -34,8 +34,12 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
    */
   public List<Entry> superfluous(Listing listing, Instant now) {
     Optional<Entry> newest = listing.newest();
+    // Those from a clock that was ahead are kept as recent, but take the place of no other.
+    List<Entry> past =
+        listing.entries().stream().filter(e -> !WrongTimes.isAhead(e.time(), now)).toList();
     if (newest.flatMap(Entry::verified).isEmpty()
-        || listing.entries().get(0).verified().isEmpty()) {
+        || past.isEmpty()
+        || past.get(0).verified().isEmpty()) {
       return List.of();
     }
     Set<String> kept = new HashSet<>();
@@ -45,7 +49,7 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
         .filter(e -> e.sameTimeline(newest.get()) && !e.agreement().agreed().isEmpty())
         .findFirst()
         .ifPresent(e -> kept.add(e.id()));
-    listing.entries().stream()
+    past.stream()
         .filter(e -> e.verified().isPresent())
         .sorted(Entry.LATEST_FIRST)
         .limit(atLeast)

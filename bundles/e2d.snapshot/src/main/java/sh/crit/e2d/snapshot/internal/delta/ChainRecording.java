@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
@@ -55,15 +56,17 @@ final class ChainRecording {
     private final long[] millis = new long[KEPT];
 
     /**
-     * Returns the time when a revision was first observed, never before that of its predecessor.
+     * Returns the time when a revision was first observed. That is not before the time of its
+     * predecessor, unless the clock was far ahead then.
      */
     Instant of(long number, Instant observed, Instant predecessor) {
       int slot = (int) (number % KEPT);
+      long least = WrongTimes.isAhead(predecessor, observed) ? 0 : predecessor.toEpochMilli();
       if (numbers[slot] != number) {
         numbers[slot] = number;
-        millis[slot] = Math.max(observed.toEpochMilli(), predecessor.toEpochMilli());
+        millis[slot] = Math.max(observed.toEpochMilli(), least);
       }
-      return Instant.ofEpochMilli(Math.max(millis[slot], predecessor.toEpochMilli()));
+      return Instant.ofEpochMilli(Math.max(millis[slot], least));
     }
 
     void clear() {

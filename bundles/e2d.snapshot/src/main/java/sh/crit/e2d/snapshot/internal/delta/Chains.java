@@ -267,6 +267,11 @@ public final class Chains {
     known.keySet().removeIf(key -> key.name().startsWith(folder));
   }
 
+  /** Makes the next reader check all chunks again. */
+  void forget() {
+    known.clear();
+  }
+
   /** Forgets the chunks of a chain that have been merged into others. */
   private void tidy(Entry base, ChainFolder folder) {
     Set<String> current =

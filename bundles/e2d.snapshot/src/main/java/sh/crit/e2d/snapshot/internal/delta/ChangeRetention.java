@@ -48,11 +48,12 @@ public record ChangeRetention(Duration period, Points points) {
   private static List<Entry> anchors(Listing listing, Instant begin) {
     List<Entry> before = listing.entries().stream().filter(e -> !e.time().isAfter(begin)).toList();
     Optional<Entry> current =
-        Points.lastBefore(begin, before.stream().filter(e -> !e.origin().timeline().beside()));
+        TimedPoints.lastBefore(begin, before.stream().filter(e -> !e.origin().timeline().beside()));
     return Stream.concat(
             current.stream(), listing.entries().stream().filter(e -> e.time().isAfter(begin)))
         .flatMap(
-            live -> Points.lastBefore(begin, before.stream().filter(live::sameTimeline)).stream())
+            live ->
+                TimedPoints.lastBefore(begin, before.stream().filter(live::sameTimeline)).stream())
         .distinct()
         .toList();
   }

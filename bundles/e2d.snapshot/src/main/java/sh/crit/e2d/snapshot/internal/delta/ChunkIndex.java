@@ -21,6 +21,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
@@ -261,8 +262,25 @@ public final class ChunkIndex {
 
   /** See {@link StoredHistory.Reading#revisionAt}. It bisects the revisions. */
   public long revisionAt(Instant wanted) throws E2dException {
+    // Revisions that a clock which was ahead has stored would lead the search astray.
+    long backup =
+        pieces.stream()
+            .map(Piece::base)
+            .filter(base -> !base.time().isAfter(wanted))
+            .mapToLong(base -> base.origin().revision())
+            .max()
+            .orElse(0);
+    long later = lastBy(wanted, backup + 1);
+    if (later != 0 || backup == 0) {
+      return later;
+    }
+    boolean wrong = time(backup).filter(time -> WrongTimes.isAhead(time, wanted)).isPresent();
+    return wrong ? backup : lastBy(wanted, 1);
+  }
+
+  private long lastBy(Instant wanted, long first) throws E2dException {
     long found = 0;
-    long low = 1;
+    long low = first;
     long high = pieces.stream().mapToLong(Piece::to).max().orElse(0);
     while (low <= high) {
       long middle = low + (high - low) / 2;

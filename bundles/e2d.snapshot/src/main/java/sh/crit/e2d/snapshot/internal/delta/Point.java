@@ -32,6 +32,11 @@ public record Point(Chain chain, long revision, boolean exact) {
     return new Point(copied, revision, exact);
   }
 
+  /** Returns the same state, for which a backup that is beyond its revision will do. */
+  public Point orLater() {
+    return revision > chain.base().origin().revision() ? new Point(chain, revision, false) : this;
+  }
+
   /** Returns a position in the raft log that this state includes; 0 if unknown. */
   public OwnMember.Position position() {
     return chain.position(revision);

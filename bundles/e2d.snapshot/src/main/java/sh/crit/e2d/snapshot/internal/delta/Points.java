@@ -3,26 +3,22 @@ package sh.crit.e2d.snapshot.internal.delta;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.storage.Store;
 
 /** Finds states in backups and in the changes after them. Safe for several threads. */
 public final class Points {
@@ -45,34 +41,25 @@ public final class Points {
     return chains.copies();
   }
 
+  /** Makes the next search read all chunks again, because one that was read before is gone. */
+  public void forget() {
+    chains.forget();
+  }
+
+  /** Returns the search for states by their time. */
+  public TimedPoints byTime(Catalog catalog, Listing listing, Instant now) {
+    return new TimedPoints(this, chunks, catalog, new WrongTimes(listing, now));
+  }
+
   /**
    * Finds a state.
    *
    * @param id ID or ID@REVISION; empty for the newest
-   * @param at the time whose state is wanted, after the backup of the id if one is given; may be
-   *     null
-   * @param running the cluster to which a time refers; empty for that of the newest backup
    * @throws E2dException NOT_FOUND
    */
-  public Point find(Catalog catalog, String id, Instant at, OptionalLong running)
-      throws E2dException {
-    return find(catalog, catalog.confirmedListing(), id, at, running);
-  }
-
-  /** The same in a listing that the caller needs too. */
-  public Point find(Catalog catalog, Listing listing, String id, Instant at, OptionalLong running)
-      throws E2dException {
+  public Point find(Catalog catalog, Listing listing, String id) throws E2dException {
     PointId wanted = PointId.parse(id);
-    if (at != null && wanted.revision().isPresent()) {
-      throw badUsage(id, "both a revision and a time are given; give only one");
-    }
-    if (at != null && id.isEmpty()) {
-      return at(catalog, listing, at, running);
-    }
     Entry base = catalog.find(listing, wanted.id());
-    if (at != null) {
-      return at(catalog, listing, base, at);
-    }
     return id.isEmpty() ? furthest(catalog, listing, base) : at(catalog, listing, base, wanted);
   }
 
@@ -90,7 +77,7 @@ public final class Points {
     if (chain.newerVersion().isPresent()) {
       throw chain.newerVersion().get();
     }
-    return new Point(chain, chain.reach(), chain.leads());
+    return new Point(chain, chain.reach(), false);
   }
 
   /**
@@ -102,7 +89,7 @@ public final class Points {
   }
 
   /** Reads the chain until it is long enough, and asks by name only if the listing falls short. */
-  private Chain after(Catalog catalog, Listing listing, Entry base, Predicate<Chain> enough)
+  Chain after(Catalog catalog, Listing listing, Entry base, Predicate<Chain> enough)
       throws E2dException {
     Chain own = chains.follow(catalog, base);
     Chain listed = joined(catalog, listing, own, enough, false);
@@ -255,92 +242,12 @@ public final class Points {
     return new Point(chain, revision, true);
   }
 
-  /** Returns the state at a time: the last backup before it, and the changes up to then. */
-  private Point at(Catalog catalog, Listing listing, Instant time, OptionalLong running)
-      throws E2dException {
-    Optional<Entry> newest =
-        (running.isPresent() ? listing.newestOf(running.getAsLong()) : Optional.<Entry>empty())
-            .or(listing::newest);
-    Entry base =
-        lastBefore(
-                time,
-                listing.entries().stream()
-                    .filter(e -> newest.get().equals(e) || e.sameCluster(newest.get())))
-            .orElseThrow(
-                () -> missing(time.toString(), noneBefore(catalog, listing, newest, time)));
-    return at(catalog, listing, base, time);
-  }
-
-  /**
-   * Returns the last backup before a time. Two may be made at once, of which the one with the lower
-   * revision may end later.
-   */
-  static Optional<Entry> lastBefore(Instant time, Stream<Entry> of) {
-    List<Entry> before = of.filter(e -> e.problem().isEmpty() && !e.time().isAfter(time)).toList();
-    Optional<Entry> last = before.stream().max(Comparator.comparing(Entry::time));
-    return before.stream()
-        .filter(e -> e.equals(last.get()) || e.sameTimeline(last.get()))
-        .max(
-            Comparator.comparingLong((Entry e) -> e.origin().revision())
-                .thenComparing(Entry::time));
-  }
-
-  /** A restored cluster has a new ID, and earlier backups belong to its predecessor. */
-  private static String noneBefore(
-      Catalog catalog, Listing listing, Optional<Entry> newest, Instant time) {
-    Optional<Entry> other = lastBefore(time, listing.entries().stream());
-    Optional<Long> cluster = newest.map(e -> e.origin().clusterId());
-    if (cluster.isEmpty() || other.isEmpty()) {
-      return ("no backup at %s was made before %s; if nodes have stores of their own, ask another"
-              + " one")
-          .formatted(catalog.url(), time);
-    }
-    String id = other.get().id();
-    String former = HexId.format(other.get().origin().clusterId());
-    return ("no backup of cluster %s was made before %s. Backup %s of cluster %s was, at %s; to"
-            + " go back to that cluster, add that backup to your command: --at %s %s")
-        .formatted(HexId.format(cluster.get()), time, id, former, other.get().time(), time, id);
-  }
-
-  private Point at(Catalog catalog, Listing listing, Entry base, Instant time) throws E2dException {
-    if (base.isForeign()) {
-      throw catalog.missing(base.id());
-    }
-    if (base.time().isAfter(time)) {
-      throw missing(
-          time.toString(),
-          "backup " + base.id() + " was made at " + base.time() + ", after " + time);
-    }
-    Chain chain = after(catalog, listing, base, c -> c.leadsBeyond(time));
-    long revision = base.origin().revision();
-    for (Chunk chunk : chain.chunks()) {
-      if (chunk.head().first().isAfter(time)) {
-        return new Point(chain, revision, false);
-      }
-      if (chunk.head().last().isAfter(time)) {
-        return new Point(chain, Math.max(revision, within(catalog.store(), chunk, time)), false);
-      }
-      revision = chunk.head().to();
-    }
-    chain.requireWhole();
-    return new Point(chain, revision, false);
-  }
-
-  private long within(Store store, Chunk chunk, Instant time) throws E2dException {
-    long[] found = {chunk.head().from()};
-    chunks.read(
-        store,
-        chunk.object(),
-        revision -> found[0] = revision.observed().isAfter(time) ? found[0] : revision.number());
-    return found[0];
-  }
-
   /** The error for an ID or a time that cannot be asked for. */
   public static E2dException badUsage(String argument, String message) {
     return new E2dException(ErrorCode.BAD_USAGE, "snapshot.find", argument, message);
   }
 
-  private static E2dException missing(String subject, String what) {
+  static E2dException missing(String subject, String what) {
     return new E2dException(ErrorCode.NOT_FOUND, OPERATION, subject, what);
   }
 }

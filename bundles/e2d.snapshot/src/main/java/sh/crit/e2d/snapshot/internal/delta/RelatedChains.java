@@ -2,11 +2,13 @@ package sh.crit.e2d.snapshot.internal.delta;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -35,13 +37,20 @@ record RelatedChains(Chains chains) {
       Catalog catalog, Listing listing, Entry base, boolean asksByName) throws E2dException {
     Optional<StoredObject> object = catalog.store().find(base.object());
     Map<Entry, ChainFolder.Listed> recorded = new LinkedHashMap<>();
-    if (object.isEmpty() || listing.entries().size() < 2) {
+    if (object.isEmpty() || (listing.entries().size() < 2 && listing.broken().isEmpty())) {
       return recorded;
     }
     Instant since = object.get().modified().minus(base.duration()).minus(SLACK);
     Map<String, ChainFolder> folders = ChainFolder.survey(catalog);
+    List<Entry> described = new ArrayList<>(listing.entries());
+    for (String id : asksByName ? folders.keySet() : Set.<String>of()) {
+      // The changes after a backup are of use also if its object is lost.
+      if (listing.entry(id).isEmpty()) {
+        catalog.description(id).ifPresent(described::add);
+      }
+    }
     List<Entry> others =
-        listing.entries().stream()
+        described.stream()
             .filter(other -> !other.id().equals(base.id()) && other.sameTimeline(base))
             .filter(other -> base.isContradicted() || !other.isContradicted())
             .toList();

@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 
 /**
  * Finds stretches of history that have no gap. It goes by names and last chunks, so it knows of
@@ -15,8 +17,12 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
  */
 public record Spans(Chains chains) {
 
-  /** Returns the latest one of the current timeline; empty without a good backup. */
-  public Optional<Span> latest(Catalog catalog, Listing listing) throws E2dException {
+  /**
+   * Returns the latest one of the current timeline; empty without a good backup. What a clock that
+   * was ahead has stored counts as a gap.
+   */
+  public Optional<Span> latest(Catalog catalog, Listing listing, Instant now) throws E2dException {
+    WrongTimes times = new WrongTimes(listing, now);
     Optional<Entry> newest = listing.newest();
     List<Entry> backups =
         listing.entries().stream()
@@ -27,26 +33,40 @@ public record Spans(Chains chains) {
             .toList();
     Map<String, ChainFolder> folders = backups.isEmpty() ? Map.of() : ChainFolder.survey(catalog);
     Optional<Span> span = Optional.empty();
+    boolean ended = false;
     for (Entry backup : backups) {
       long revision = backup.origin().revision();
-      Optional<Span> joined = span.filter(before -> before.lastRevision() >= revision);
-      if (joined.isEmpty() && !backup.problem().isEmpty()) {
+      ended |= times.hasWrongTime(backup);
+      Optional<Span> joined =
+          ended ? Optional.empty() : span.filter(before -> before.lastRevision() >= revision);
+      if (joined.isEmpty() && (!backup.problem().isEmpty() || times.hasWrongTime(backup))) {
         continue;
       }
       Span begun = joined.orElse(Span.of(backup)).through(backup.time(), revision);
-      ChainFolder folder = folders.get(backup.id());
-      if (folder != null && folder.hasGap()) {
-        folder = ChainFolder.list(catalog, backup.id());
-      }
-      Span listed = folder == null ? begun : extended(begun, catalog, folder);
-      span =
-          Optional.of(
-              chains
-                  .beforeDamage(backup)
-                  .map(good -> begun.through(good.to(), good.lastRevision()))
-                  .orElse(listed));
+      Span whole = withChanges(begun, catalog, backup, folders.get(backup.id()));
+      ended =
+          whole.to().isAfter(begun.to()) && times.isWrong(whole.to(), backup, whole.lastRevision());
+      span = Optional.of(ended ? begun : whole);
     }
     return span;
+  }
+
+  /**
+   * Adds the changes after a backup.
+   *
+   * @param surveyed its chunks; null if there are none
+   */
+  private Span withChanges(Span begun, Catalog catalog, Entry backup, ChainFolder surveyed)
+      throws E2dException {
+    Optional<Span> good = chains.beforeDamage(backup);
+    if (good.isPresent()) {
+      return begun.through(good.get().to(), good.get().lastRevision());
+    }
+    if (surveyed == null) {
+      return begun;
+    }
+    return extended(
+        begun, catalog, surveyed.hasGap() ? ChainFolder.list(catalog, backup.id()) : surveyed);
   }
 
   /** Returns the span of one backup and the chunks that are listed after it. */

@@ -155,6 +155,7 @@ public final class BackupMaker {
             || (occasion == Occasion.IF_DUE
                 ? isDue(before, chain, now)
                 : hasChanged(own.get(), now, occasion))
+            || rule.needsRightTime(before, chain)
             || needsRenewal(catalog, before, own.get(), now);
     String incident =
         wentBack

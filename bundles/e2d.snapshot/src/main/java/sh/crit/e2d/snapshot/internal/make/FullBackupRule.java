@@ -10,6 +10,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
@@ -64,6 +65,15 @@ public final class FullBackupRule {
     return chain.leads() && hasLostMember(base)
         ? Optional.of("a member that may have recorded changes has left")
         : Optional.empty();
+  }
+
+  /** Whether a clock that was ahead has stored the latest state. This holds for any interval. */
+  boolean needsRightTime(Listing listing, Optional<Chain> newest) {
+    WrongTimes times = new WrongTimes(listing, clock.instant());
+    return newest
+        .filter(
+            c -> times.needsBackup(c.base(), c.time(c.reach()).orElse(Instant.EPOCH), c.reach()))
+        .isPresent();
   }
 
   private boolean lacksChanges(Chain chain, Origin now) {

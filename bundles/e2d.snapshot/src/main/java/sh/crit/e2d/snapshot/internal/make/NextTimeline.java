@@ -9,6 +9,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
@@ -55,7 +56,7 @@ final class NextTimeline {
       boolean begins = wentBack || !held.get().isWritten();
       return begins ? held.get().next(held.get().follows()) : held.get();
     }
-    if (marker.run().filter(m -> wasRestoredFrom(listing, newest.get(), now, m)).isPresent()) {
+    if (marker.run().filter(m -> wasRestoredFrom(listing, newest.get(), now, m, at)).isPresent()) {
       return current.next(newest.get().origin().clusterId());
     }
     if (ordered || current.beside() || takesOver(listing, newest.get(), now, at)) {
@@ -87,7 +88,7 @@ final class NextTimeline {
    * that has taken the store back lives.
    */
   private static boolean wasRestoredFrom(
-      Listing listing, Entry newest, Origin now, RestoreMarker marker) {
+      Listing listing, Entry newest, Origin now, RestoreMarker marker, Instant at) {
     if (HexId.format(newest.origin().clusterId()).equals(marker.instead())
         || marker.base().equals(newest.id())) {
       return true;
@@ -96,6 +97,11 @@ final class NextTimeline {
         .map(Entry::origin)
         .anyMatch(o -> o.clusterId() == now.clusterId() && o.timeline().follows() != 0)) {
       return false;
+    }
+    if (WrongTimes.isAhead(newest.time(), at)) {
+      // A time in the future does not show that the other cluster has outlived the restore.
+      return listing.entry(marker.base()).isPresent()
+          || marker.former() == newest.origin().clusterId();
     }
     boolean reached = marker.reaches(listing, newest.origin().revision());
     return marker

@@ -151,7 +151,7 @@ public final class BackupNode {
         pruner,
         tester,
         new Copier(known.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
-        new Unpacker(fetcher, points, parts.restore(), users(), random::nextInt),
+        new Unpacker(fetcher, points, parts.restore(), users(), timing, random::nextInt),
         new StoreOutlook(
             known, catalog -> service.refreshStatus(catalog), new Spans(chains), traffic, timing));
   }

@@ -255,7 +255,7 @@ final class BackupStatus {
     return newest == null
         ? "; no backup is known"
         : "; the newest is "
-            + Duration.between(Instant.parse(newest.time()), now).toMinutes()
+            + Math.max(0, Duration.between(Instant.parse(newest.time()), now).toMinutes())
             + " min old";
   }
 }

@@ -53,7 +53,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  */
 record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
-  private static final String OPERATION = "snapshot.fetch";
+  static final String OPERATION = "snapshot.fetch";
   private static final Duration SILENCE = Duration.ofMinutes(1);
   private static final BackupFormat PLAIN =
       new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -44,7 +43,7 @@ record RestoreTester(
       throws E2dException {
     RestoreMeter progress = RestoreMeter.ofTest(lines, () -> clock.elapsed().toNanos());
     RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
-    Point point = points.find(catalog, id, null, OptionalLong.empty());
+    Point point = points.find(catalog, catalog.confirmedListing(), id);
     Entry backup = point.chain().base();
     Instant begin = clock.instant();
     try {
@@ -126,7 +125,8 @@ record RestoreTester(
   private EtcdContent.Proof replayed(Catalog catalog, Point point, RestoreMeter progress)
       throws E2dException {
     EtcdContent.Proof found = asked(catalog, point, progress, (etcd, report) -> prove(etcd, 0));
-    if (found.revision() != point.revision()) {
+    if (found.revision() < point.revision()
+        || (point.exact() && found.revision() > point.revision())) {
       throw differs(
           catalog.store().url(point.chain().base().object()) + " and the changes after it",
           "revision " + found.revision(),

@@ -25,6 +25,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
@@ -179,6 +180,7 @@ public final class SnapshotService implements Snapshots {
         listing.entries().stream()
             .filter(entry -> entry.verified().isPresent())
             .map(Entry::time)
+            .filter(time -> !WrongTimes.isAhead(time, clock.instant()))
             .max(Comparator.naturalOrder()),
         problems);
   }

@@ -29,6 +29,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  */
 record StateReader(Fetcher fetcher, PlainBackups plain) {
   private static final Logger LOG = LoggerFactory.getLogger(StateReader.class);
+  private static final String DELETED = "snapshot.deleted";
 
   /** Where a state is written, and for what. */
   record Target(Path file, Fetcher.Purpose purpose, RestoreMeter progress) {}
@@ -38,14 +39,57 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
     try {
       return read(catalog.store(), point, to);
     } catch (E2dException e) {
-      // Damage at the beginning can look like another key, or like a file that is not a backup.
-      boolean mayBeDamage = Failures.isDamage(e) || e.code() == ErrorCode.WRONG_KEY;
-      if (!mayBeDamage || ReplayFailure.lastWorking(e).isPresent() || !hasCopy(listing, base)) {
+      if (isOfObject(e, base) && !base.isForeign() && !mayBeDamage(e)) {
+        return unserved(catalog, listing, point, to, e);
+      }
+      if (!mayBeDamage(e) || ReplayFailure.lastWorking(e).isPresent() || !hasCopy(listing, base)) {
         throw e;
       }
-      LOG.error("{}; trying its published copy", e.getMessage());
-      return read(catalog.store(), point.withBaseAt(catalog.names().newest()), to);
+      return readCopy(catalog, point, to, e);
     }
+  }
+
+  /** Damage at the beginning can look like another key, or like a file that is not a backup. */
+  private static boolean mayBeDamage(E2dException e) {
+    return Failures.isDamage(e) || e.code() == ErrorCode.WRONG_KEY;
+  }
+
+  /** Whether a failure concerns the backup's own object. */
+  static boolean isOfObject(E2dException e, Entry backup) {
+    return e.subject().endsWith(backup.object()) || e.getMessage().contains(backup.object() + ":");
+  }
+
+  /** Whether a failure says that a listed backup does not exist. */
+  static boolean isDeleted(E2dException e) {
+    return e.operation().equals(DELETED);
+  }
+
+  /** Goes on after the store has not given out the backup's object. */
+  private Fetched unserved(
+      Catalog catalog, Listing listing, Point point, Target to, E2dException why)
+      throws E2dException {
+    Failures.rethrowUnless(why, ErrorCode.NOT_FOUND, ErrorCode.STORAGE_UNUSABLE);
+    Entry base = point.chain().base();
+    boolean gone =
+        why.code() == ErrorCode.NOT_FOUND && catalog.store().find(base.object()).isEmpty();
+    if (hasCopy(listing, base)) {
+      try {
+        return readCopy(catalog, point, to, why);
+      } catch (E2dException e) {
+        // The published object may be of another backup, which says nothing about this one.
+        boolean ofCopy = mayBeDamage(e) || (!gone && e.code() == ErrorCode.STORAGE_UNUSABLE);
+        if (!ofCopy || ReplayFailure.lastWorking(e).isPresent()) {
+          throw e;
+        }
+      }
+    }
+    throw gone ? new E2dException(why.code(), DELETED, why.subject(), why.getMessage(), why) : why;
+  }
+
+  private Fetched readCopy(Catalog catalog, Point point, Target to, E2dException why)
+      throws E2dException {
+    LOG.error("{}; trying its published copy", why.getMessage());
+    return read(catalog.store(), point.withBaseAt(catalog.names().newest()), to);
   }
 
   /** Whether there may be a published copy. Its SHA-256 is checked when it is read. */

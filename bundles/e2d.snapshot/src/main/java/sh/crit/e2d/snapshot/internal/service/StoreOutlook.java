@@ -62,7 +62,7 @@ final class StoreOutlook {
       Entry newest = listing.newest().get();
       Optional<Span> span =
           spans
-              .latest(catalog, listing)
+              .latest(catalog, listing, known.clock().instant())
               .filter(found -> found.lastRevision() > found.firstRevision());
       RestoreSize size =
           RestoreSize.of(

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,17 +49,24 @@ final class Unpacker {
   private final Points points;
   private final EtcdRestore restore;
   private final MemberUsers users;
+  private final InstantSource clock;
   private final IntSupplier random;
 
   /** Targets in use; other scratch files beside them are remains of killed processes. */
   private final Map<Path, RestoreMeter> busy = new ConcurrentHashMap<>();
 
   Unpacker(
-      Fetcher fetcher, Points points, EtcdRestore restore, MemberUsers users, IntSupplier random) {
+      Fetcher fetcher,
+      Points points,
+      EtcdRestore restore,
+      MemberUsers users,
+      InstantSource clock,
+      IntSupplier random) {
     this.fetcher = fetcher;
     this.points = points;
     this.restore = restore;
     this.users = users;
+    this.clock = clock;
     this.random = random;
   }
 
@@ -123,7 +131,7 @@ final class Unpacker {
       throws E2dException {
     RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
     Listing listing = catalog.confirmedListing();
-    Point point = points.copies().keeping(() -> points.find(catalog, listing, id, at, running()));
+    Point point = points.copies().keeping(() -> point(catalog, listing, id, at));
     forecast.found(point);
     Entry base = point.chain().base();
     Optional<String> warning = warning(catalog, listing, point);
@@ -157,7 +165,7 @@ final class Unpacker {
   /** Returns the state that {@link #unpack} would restore. */
   Snapshots.Target find(Catalog catalog, String id, Instant at) throws E2dException {
     Listing listing = catalog.confirmedListing();
-    Point point = points.find(catalog, listing, id, at, running());
+    Point point = point(catalog, listing, id, at);
     Entry base = point.chain().base();
     if (base.isForeign()) {
       Optional<StoredObject> object = catalog.store().find(base.object());
@@ -168,6 +176,12 @@ final class Unpacker {
         base.isForeign() ? base.id() : point.id(),
         point.revision(),
         Views.withProblem(view, warning(catalog, listing, point)));
+  }
+
+  private Point point(Catalog catalog, Listing listing, String id, Instant at) throws E2dException {
+    return at == null
+        ? points.find(catalog, listing, id)
+        : points.byTime(catalog, listing, clock.instant()).find(id, at, running());
   }
 
   private Optional<String> warning(Catalog catalog, Listing listing, Point point)

@@ -38,6 +38,9 @@ final class MemoryStore implements Store {
     /** The objects that listings do not show yet. */
     volatile Predicate<String> unlisted = name -> false;
 
+    /** The objects that a lifecycle rule has put out of reach. */
+    volatile Predicate<String> archived = name -> false;
+
     /** Deleted objects that listings still show. */
     final List<StoredObject> stillListed = new CopyOnWriteArrayList<>();
 
@@ -119,6 +122,9 @@ final class MemoryStore implements Store {
   @Override
   public InputStream read(String name, long offset) throws E2dException {
     byte[] bytes = kept(name).bytes().toArray();
+    if (contents.archived.test(name)) {
+      throw contents.failure(ErrorCode.STORAGE_UNUSABLE, name, "is archived");
+    }
     return new ByteArrayInputStream(Arrays.copyOfRange(bytes, (int) offset, bytes.length));
   }
 

@@ -172,7 +172,7 @@ class MergedChainTest {
     Catalog catalog = catalog(store());
     Listing listing = catalog.listing();
     Entry backup = listing.newest().orElseThrow();
-    Span whole = spans.latest(catalog, listing).orElseThrow();
+    Span whole = spans.latest(catalog, listing, world.timing.instant()).orElseThrow();
     assertEquals(world.etcd.revision, whole.lastRevision());
     long lastGood = base.revision() + 8;
     Instant then = chain(store()).time(lastGood).orElseThrow();
@@ -183,11 +183,11 @@ class MergedChainTest {
     chains.reread(catalog, backup);
     assertEquals(
         new Span(whole.from(), base.revision(), then, lastGood),
-        spans.latest(catalog, listing).orElseThrow());
+        spans.latest(catalog, listing, world.timing.instant()).orElseThrow());
 
     world.store.put(third, intact, Condition.NONE);
     chains.reread(catalog, backup);
-    assertEquals(whole, spans.latest(catalog, listing).orElseThrow());
+    assertEquals(whole, spans.latest(catalog, listing, world.timing.instant()).orElseThrow());
   }
 
   @Test
@@ -502,7 +502,7 @@ class MergedChainTest {
     assertEquals(
         world.etcd.revision,
         new Spans(new Chains(chunks))
-            .latest(catalog, catalog.listing())
+            .latest(catalog, catalog.listing(), world.timing.instant())
             .orElseThrow()
             .firstRevision(),
         "after the last gap");

@@ -47,6 +47,9 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   /** What clients do after a reader of changes has stopped waiting for more. */
   Runnable meanwhile = () -> {};
 
+  /** What clients do between the reading of its revision and its snapshot. */
+  Runnable beforeSnapshot = () -> {};
+
   /** Whether watches fail, as while etcd restarts. */
   boolean away;
 
@@ -176,6 +179,9 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
 
   @Override
   public Snapshot snapshot(String endpoint, Duration silence) {
+    if (endpoint.equals(ENDPOINT)) {
+      beforeSnapshot.run();
+    }
     byte[] bytes = encode(of(endpoint), pages);
     InputStream stream = new ByteArrayInputStream(bytes);
     return new Snapshot() {

@@ -1,0 +1,58 @@
+package sh.crit.e2d.snapshot.internal.catalog;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Recognises times that come from a clock which was ahead. They lie in the future, or, once they
+ * have passed, behind the time of a later backup.
+ */
+public record WrongTimes(Listing listing, Instant now) {
+  /** How far the clocks of two machines may differ. */
+  private static final Duration CLOCKS = Duration.ofMinutes(10);
+
+  /**
+   * If two times are out of order by more than this and both have passed, the earlier one is taken
+   * for the wrong one: a machine without a clock of its own starts in the past.
+   */
+  private static final Duration RESET = Duration.ofDays(7);
+
+  /** Whether a time is further ahead of another than clocks may differ. */
+  public static boolean isAhead(Instant time, Instant of) {
+    return time.isAfter(of.plus(CLOCKS));
+  }
+
+  /** Whether the time of a backup is wrong. */
+  public boolean hasWrongTime(Entry backup) {
+    Instant begun = backup.time().minus(backup.duration());
+    return isWrong(begun, backup, backup.origin().revision() + 1) || isBehind(backup);
+  }
+
+  /** Whether a backup claims to be much older than one before it. */
+  public boolean isBehind(Entry backup) {
+    return listing.entries().stream()
+        .filter(e -> e.time().isAfter(backup.time().plus(RESET)) && !isAhead(e.time(), now))
+        .anyMatch(
+            e -> e.sameTimeline(backup) && e.origin().revision() < backup.origin().revision());
+  }
+
+  /** Whether the time of a change in the timeline of that backup is wrong. */
+  public boolean isWrong(Instant time, Entry backup, long revision) {
+    return isAhead(time, now)
+        || listing.entries().stream()
+            .filter(later -> isAhead(time, later.time()) && time.isBefore(later.time().plus(RESET)))
+            .anyMatch(later -> later.sameTimeline(backup) && later.origin().revision() >= revision);
+  }
+
+  /**
+   * Whether a state in the timeline of that backup needs a new backup, because it has a time in the
+   * future and no backup with a right time.
+   */
+  public boolean needsBackup(Entry backup, Instant time, long revision) {
+    return (isAhead(time, now) || isAhead(backup.time(), now))
+        && listing.entries().stream()
+            .filter(other -> other.verified().isPresent() && !isAhead(other.time(), now))
+            .noneMatch(
+                other -> other.sameTimeline(backup) && other.origin().revision() >= revision);
+  }
+}

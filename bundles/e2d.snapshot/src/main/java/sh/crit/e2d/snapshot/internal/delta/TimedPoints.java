@@ -1,0 +1,155 @@
+package sh.crit.e2d.snapshot.internal.delta;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
+import sh.crit.e2d.spi.storage.Store;
+
+/** Finds the state that a cluster had at a time. */
+public final class TimedPoints {
+  private final Points points;
+  private final ChunkStore chunks;
+  private final Catalog catalog;
+  private final Listing listing;
+  private final WrongTimes times;
+
+  TimedPoints(Points points, ChunkStore chunks, Catalog catalog, WrongTimes times) {
+    this.points = points;
+    this.chunks = chunks;
+    this.catalog = catalog;
+    this.listing = times.listing();
+    this.times = times;
+  }
+
+  /**
+   * Finds the state.
+   *
+   * @param id the backup that it follows; empty for the last one before that time
+   * @param running the cluster to which the time refers; empty for that of the newest backup
+   * @throws E2dException NOT_FOUND, also if a clock that was wrong hides the state
+   */
+  public Point find(String id, Instant time, OptionalLong running) throws E2dException {
+    if (PointId.parse(id).revision().isPresent()) {
+      throw Points.badUsage(id, "both a revision and a time are given; give only one");
+    }
+    Point found = id.isEmpty() ? at(time, running) : at(catalog.find(listing, id), time);
+    if (isFollowedByWrongTime(found)) {
+      throw Points.missing(
+          time.toString(),
+          ("the state at %s is not known, because a clock was ahead after revision %s. Name a revision"
+                  + " instead of a time, such as %s; e2d snapshot list shows those of the backups")
+              .formatted(time, found.revision(), found.id()));
+    }
+    return found;
+  }
+
+  /** Whether what came next has a wrong time, so that it may have come before the wanted one. */
+  private boolean isFollowedByWrongTime(Point state) {
+    Entry base = state.chain().base();
+    long next = state.revision() + 1;
+    Optional<Chunk> chunk =
+        state.chain().chunks().stream().filter(c -> c.head().to() >= next).findFirst();
+    if (chunk.isEmpty()) {
+      return listing.entries().stream()
+          .filter(e -> e.sameTimeline(base) && e.origin().revision() >= next)
+          .min(Comparator.comparingLong(e -> e.origin().revision()))
+          .filter(times::hasWrongTime)
+          .isPresent();
+    }
+    Instant end = state.chain().time(state.chain().reach()).orElseThrow();
+    return Stream.of(chunk.get().head().first(), state.chain().time(next).orElseThrow())
+        .anyMatch(time -> WrongTimes.isAhead(time, end) || times.isWrong(time, base, next));
+  }
+
+  /** Returns the state at a time: the last backup before it, and the changes up to then. */
+  private Point at(Instant time, OptionalLong running) throws E2dException {
+    Optional<Entry> newest =
+        (running.isPresent() ? listing.newestOf(running.getAsLong()) : Optional.<Entry>empty())
+            .or(listing::newest);
+    Entry base =
+        lastBefore(
+                time,
+                listing.entries().stream()
+                    .filter(e -> newest.get().equals(e) || e.sameCluster(newest.get()))
+                    .filter(e -> !times.isBehind(e)))
+            .orElseThrow(() -> Points.missing(time.toString(), noneBefore(newest, time)));
+    return at(base, time);
+  }
+
+  /**
+   * Returns the last backup before a time. Two may be made at once, of which the one with the lower
+   * revision may end later. A later timeline comes later, whatever the clocks said.
+   */
+  static Optional<Entry> lastBefore(Instant time, Stream<Entry> of) {
+    List<Entry> before = of.filter(e -> e.problem().isEmpty() && !e.time().isAfter(time)).toList();
+    Optional<Entry> last =
+        before.stream()
+            .max(
+                Comparator.comparingLong((Entry e) -> e.origin().timeline().number())
+                    .thenComparing(Entry::time));
+    return before.stream()
+        .filter(e -> e.equals(last.get()) || e.sameTimeline(last.get()))
+        .max(
+            Comparator.comparingLong((Entry e) -> e.origin().revision())
+                .thenComparing(Entry::time));
+  }
+
+  /** A restored cluster has a new ID, and earlier backups belong to its predecessor. */
+  private String noneBefore(Optional<Entry> newest, Instant time) {
+    Optional<Entry> other = lastBefore(time, listing.entries().stream());
+    Optional<Long> cluster = newest.map(e -> e.origin().clusterId());
+    if (cluster.isEmpty() || other.isEmpty()) {
+      return ("no backup at %s was made before %s; if nodes have stores of their own, ask another"
+              + " one")
+          .formatted(catalog.url(), time);
+    }
+    String id = other.get().id();
+    String former = HexId.format(other.get().origin().clusterId());
+    return ("no backup of cluster %s was made before %s. Backup %s of cluster %s was, at %s; to"
+            + " go back to that cluster, add that backup to your command: --at %s %s")
+        .formatted(HexId.format(cluster.get()), time, id, former, other.get().time(), time, id);
+  }
+
+  private Point at(Entry base, Instant time) throws E2dException {
+    if (base.isForeign()) {
+      throw catalog.missing(base.id());
+    }
+    if (base.time().isAfter(time)) {
+      throw Points.missing(
+          time.toString(),
+          "backup " + base.id() + " was made at " + base.time() + ", after " + time);
+    }
+    Chain chain = points.after(catalog, listing, base, c -> c.leadsBeyond(time));
+    long revision = base.origin().revision();
+    for (Chunk chunk : chain.chunks()) {
+      if (chunk.head().first().isAfter(time)) {
+        return new Point(chain, revision, false);
+      }
+      if (chunk.head().last().isAfter(time)) {
+        return new Point(chain, Math.max(revision, within(catalog.store(), chunk, time)), false);
+      }
+      revision = chunk.head().to();
+    }
+    chain.requireWhole();
+    return new Point(chain, revision, false);
+  }
+
+  private long within(Store store, Chunk chunk, Instant time) throws E2dException {
+    long[] found = {chunk.head().from()};
+    chunks.read(
+        store,
+        chunk.object(),
+        revision -> found[0] = revision.observed().isAfter(time) ? found[0] : revision.number());
+    return found[0];
+  }
+}
