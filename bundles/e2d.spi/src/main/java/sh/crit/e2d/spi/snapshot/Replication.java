@@ -39,6 +39,13 @@ public interface Replication {
   /** The history to which a backup, or a state after it, belongs. */
   History history(String url, String backup) throws E2dException;
 
+  /**
+   * Whether the cluster of a store has changed its users or roles since this member got its own.
+   */
+  default boolean hasNewerUsers(String url) throws E2dException {
+    return false;
+  }
+
   /** Begins to read the changes of a history; uses the store when it is asked. */
   Tail tail(String url, History history);
 

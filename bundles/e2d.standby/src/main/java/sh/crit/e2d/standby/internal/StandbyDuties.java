@@ -30,6 +30,7 @@ final class StandbyDuties {
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration OVERDUE = Duration.ofMillis(500);
   private static final Duration SEARCH = Duration.ofSeconds(30);
+  private static final Duration USERS = Duration.ofMinutes(1);
   private static final Duration STALLED = Duration.ofSeconds(5);
 
   /** A new backup may be stored a moment before the changes that lead to it. */
@@ -61,6 +62,7 @@ final class StandbyDuties {
   private long levelNanos;
   private long lookedNanos;
   private long searchedNanos;
+  private long comparedNanos;
   private long restoredNanos;
   private long request;
   private long requestNanos;
@@ -122,12 +124,25 @@ final class StandbyDuties {
       if (!more || !state.leads()) {
         catchUp.interrupted();
       }
+      compareUsers(role);
       boolean slowly = !applies || failures >= ATTEMPTS;
       return more ? Duration.ZERO : slowly ? LOOK : request != 0 ? HURRY : POLL;
     } catch (E2dException e) {
       catchUp.interrupted();
       lag.failing(e.getMessage());
       throw e;
+    }
+  }
+
+  /** Changes hold only keys, so a standby keeps the users of the backup that it began with. */
+  private void compareUsers(ClusterRole role) {
+    if (request == 0 && parts.isOver(comparedNanos, USERS)) {
+      comparedNanos = node.nanos();
+      try {
+        lag.formerUsers(parts.store().hasNewerUsers(role.source()));
+      } catch (E2dException e) {
+        LOG.debug("the users of the primary are not known", e);
+      }
     }
   }
 
@@ -143,6 +158,7 @@ final class StandbyDuties {
       applied = -1;
       lookedNanos = parts.longAgo();
       searchedNanos = lookedNanos;
+      comparedNanos = lookedNanos;
     }
     if (state.position().revision() != position) {
       position = state.position().revision();

@@ -45,6 +45,7 @@ final class StandbyLag {
   private Optional<String> blocked = Optional.empty();
   private String failure = "";
   private boolean preparing;
+  private boolean formerUsers;
   private long failingNanos;
   private long begunNanos;
   private long movedNanos;
@@ -58,6 +59,7 @@ final class StandbyLag {
   synchronized void observe(State state, ClusterRole now, Optional<Succession> read) {
     if (clusterId != state.clusterId()) {
       clusterId = state.clusterId();
+      formerUsers = false;
       proven = 0;
       ownRevision = 0;
       ahead.clear();
@@ -152,6 +154,15 @@ final class StandbyLag {
     preparing = now;
   }
 
+  /** Notes whether the primary has changed its users or roles since this standby began. */
+  synchronized void formerUsers(boolean now) {
+    formerUsers = now;
+  }
+
+  synchronized boolean hasFormerUsers() {
+    return formerUsers;
+  }
+
   private boolean isFailing() {
     return !failure.isEmpty()
         && node.nanos() - failingNanos >= watch.last().patience(PASSING).toNanos();
@@ -238,6 +249,14 @@ final class StandbyLag {
       return watch.silence().compareTo(NOTICED) < 0
           ? "this standby is more than a minute behind, although its primary lives"
           : "this standby is more than a minute behind, and its primary is not heard";
+    }
+    return lesserProblem(of);
+  }
+
+  private String lesserProblem(ClusterRole of) {
+    if (formerUsers) {
+      return "this standby has former users and roles, because the primary has changed its own;"
+          + " e2d follow starts it over with those of the newest backup";
     }
     boolean configured = node.follow().isEmpty() || node.follow().equals(of.source());
     return configured || of.supersedes() != 0

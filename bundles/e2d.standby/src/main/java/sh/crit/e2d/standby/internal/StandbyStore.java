@@ -48,6 +48,11 @@ record StandbyStore(
     return new StandbyStore(service, timer, clock, other);
   }
 
+  /** See {@link Replication#hasNewerUsers}. */
+  boolean hasNewerUsers(String url) throws E2dException {
+    return call(url, () -> replication().hasNewerUsers(url));
+  }
+
   Replication replication() throws E2dException {
     return service
         .get()

@@ -30,6 +30,10 @@ final class TakeoverEffects {
   List<String> lines(MemberStatus own) throws E2dException {
     List<String> effects =
         new ArrayList<>(plan.isPlanned() ? plannedEffects() : unplannedEffects());
+    if (lag.hasFormerUsers()) {
+      effects.add(
+          "warning: this cluster has former users and roles: the primary has changed its own");
+    }
     if (own.dbQuota() > 0 && own.dbInUse() >= own.dbQuota() / 5 * 4) {
       effects.add(
           "this cluster uses %d %% of its quota, and takes no writes once it is full: %s"

@@ -86,6 +86,11 @@ final class SimLife implements StandbyNode, Replication {
   }
 
   @Override
+  public boolean hasNewerUsers(String url) {
+    return world.usersChanged;
+  }
+
+  @Override
   public Tail tail(String url, History history) {
     return new Tail() {
       @Override

@@ -68,6 +68,14 @@ class TakeoverTest {
   }
 
   @Test
+  void theStatusAndThePlanTellOfFormerUsers() throws E2dException {
+    world.usersChanged = true;
+    world.pass(65_000);
+    assertTrue(view(standby).problem().contains("former users"), view(standby).problem());
+    assertTakesOverWithAllWrites(plan(false, "has former users and roles"));
+  }
+
+  @Test
   void aPrimaryThatHasNotNoticedItsStandbyIsAsked() throws E2dException {
     assertFalse(node.parts().store().heartbeat(primary.url()).exists());
     assertTrue(view(standby).summary().contains("an unknown number"), view(standby).summary());

@@ -79,6 +79,19 @@ public final class UserChanges {
     return changes.result();
   }
 
+  /** Returns the version of the users that the newest backup or its note shows; 0 if unknown. */
+  public static long latest(Catalog catalog) throws E2dException {
+    Optional<Entry> newest = catalog.listing().newest();
+    if (newest.isEmpty()) {
+      return 0;
+    }
+    Origin origin = newest.get().origin();
+    return UsersNote.read(catalog, newest.get().id())
+        .filter(note -> note.isOf(origin))
+        .map(UsersNote::authVersion)
+        .orElse(origin.authVersion());
+  }
+
   private boolean follows(Entry other) {
     return other.sameTimeline(base) && other.origin().revision() > base.origin().revision();
   }

@@ -158,9 +158,7 @@ public final class BackupMaker {
             || rule.needsRightTime(before, chain)
             || needsRenewal(catalog, before, own.get(), now);
     String incident =
-        wentBack
-            ? olderDataIncident(own.get(), stored, now)
-            : damageIncident(chain.filter(c -> fresh));
+        wentBack ? olderDataIncident(own.get(), stored, now) : damageIncident(chain, fresh);
     Entry entry =
         fresh
             ? store(
@@ -225,8 +223,9 @@ public final class BackupMaker {
         || !isThere(catalog.store(), last);
   }
 
-  private static String damageIncident(Optional<Chain> replaced) {
-    return replaced
+  private static String damageIncident(Optional<Chain> chain, boolean replaced) {
+    return chain
+        .filter(any -> replaced)
         .flatMap(Chain::broken)
         .filter(Chains::isBreak)
         .map(why -> why.getMessage() + "; a new backup has the current state")

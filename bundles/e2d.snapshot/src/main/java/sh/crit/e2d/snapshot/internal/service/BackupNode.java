@@ -134,7 +134,7 @@ public final class BackupNode {
     offers = new BackupOffers(known, known.encrypted(), pruner, fetcher, points, majority.marks());
     leader = new LeaderBackups(settings, service, member, recorder);
     repair = repair();
-    replication = new StandbyStores(settings, stores, chunks, offers, recorder, timing);
+    replication = new StandbyStores(settings, stores, chunks, offers, users(), recorder, timing);
     history = new HistoryReader(known, chunks, chains, replication);
   }
 

@@ -57,12 +57,16 @@ record Doubts(Point state, Optional<UserChanges.Found> users, Optional<Entry> su
         .filter(words -> !words.isEmpty());
   }
 
+  /** Whether authentication is disabled in the state, and was enabled later. */
+  boolean opensKeys() {
+    // An even version has it enabled.
+    return state.chain().base().origin().authVersion() % 2 == 1
+        && users.filter(change -> change.version() > 0 && change.version() % 2 == 0).isPresent();
+  }
+
   private String formerUsers(UserChanges.Found change) {
     String when = change.until() < state.revision() ? "revision " + change.until() : "it";
-    // An even version has authentication enabled.
-    boolean wasOpen = state.chain().base().origin().authVersion() % 2 == 1;
-    boolean opens = wasOpen && change.version() > 0 && change.version() % 2 == 0;
-    return (opens
+    return (opensKeys()
             ? "has authentication switched off and former users and roles, so anybody can read its keys"
             : "has former users and roles")
         + ": they were changed after "

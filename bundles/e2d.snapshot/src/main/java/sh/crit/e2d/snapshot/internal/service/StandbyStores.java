@@ -16,10 +16,12 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.delta.ChainTail;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
@@ -41,9 +43,11 @@ final class StandbyStores implements Replication {
   private final Stores stores;
   private final ChunkStore chunks;
   private final BackupOffers own;
+  private final MemberUsers users;
   private final Optional<Recorder> recorder;
   private final Function<String, KnownStore> known;
   private final Map<String, Backups> backups = new ConcurrentHashMap<>();
+  private final Map<String, KnownStore> followed = new ConcurrentHashMap<>();
   private final Map<String, Note> notes = new ConcurrentHashMap<>();
 
   /** The stores of clusters that encrypt, and therefore ignore a note that is not encrypted. */
@@ -54,6 +58,7 @@ final class StandbyStores implements Replication {
       Stores stores,
       ChunkStore chunks,
       BackupOffers own,
+      MemberUsers users,
       Optional<Recorder> recorder,
       Timing clock) {
     this.recorder = recorder;
@@ -61,6 +66,7 @@ final class StandbyStores implements Replication {
     this.stores = stores;
     this.chunks = chunks;
     this.own = own;
+    this.users = users;
     this.known = url -> KnownStore.of(url, stores, settings, clock);
   }
 
@@ -139,6 +145,14 @@ final class StandbyStores implements Replication {
       Entry entry = catalog.find(catalog.confirmedListing(), PointId.parse(backup).id());
       entry.seal().ifPresent(format -> encrypted.add(url));
       return ChainTail.history(entry);
+    }
+  }
+
+  @Override
+  public boolean hasNewerUsers(String url) throws E2dException {
+    try (Catalog catalog = followed.computeIfAbsent(url, known).open()) {
+      long own = users.version();
+      return own != 0 && UserChanges.latest(catalog) > own;
     }
   }
 

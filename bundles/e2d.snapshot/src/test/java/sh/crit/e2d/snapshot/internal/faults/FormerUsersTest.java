@@ -311,6 +311,28 @@ class FormerUsersTest {
   }
 
   @Test
+  void butNotForEverIfUsersChangeAllTheTime() throws Exception {
+    Backups followed = world.node().replication().backups(World.URL);
+    world.etcd.authVersion += 2;
+    write();
+    assertThrows(E2dException.class, followed::newest);
+    assertThrows(E2dException.class, followed::newest);
+    backUp();
+    world.etcd.authVersion += 2;
+    write();
+    assertEquals(world.etcd.revision, followed.newest().orElseThrow().revision());
+  }
+
+  @Test
+  void aStandbyLearnsThatItsUsersAreNoLongerThoseOfItsPrimary() throws Exception {
+    world.etcd.authVersion++;
+    write();
+    assertFalse(world.node().replication().hasNewerUsers(World.URL));
+    world.etcd.authVersion--;
+    assertTrue(world.node().replication().hasNewerUsers(World.URL));
+  }
+
+  @Test
   void theNoteOfADeletedBackupIsPruned() throws Exception {
     world.etcd.authVersion++;
     backUp();
