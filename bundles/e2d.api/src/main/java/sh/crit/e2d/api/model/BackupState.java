@@ -138,6 +138,7 @@ public record BackupState(
    * @param index a raft index of that term up to which it is complete, 0 if it is not known
    * @param time when it was made, in milliseconds since 1970; 0 if it is not known
    * @param verified whether it was read back and verified
+   * @param follows the cluster from whose backup its own was restored, 0 if none is known
    */
   public record Offer(
       String id,
@@ -146,7 +147,8 @@ public record BackupState(
       long term,
       long index,
       long time,
-      boolean verified) {
+      boolean verified,
+      long follows) {
     /**
      * Within one cluster the term decides, because revisions may repeat after a recovery. Then the
      * revision: recorded changes may reach beyond the last index that they are known to include.
@@ -160,6 +162,18 @@ public record BackupState(
       Objects.requireNonNull(id, "id");
     }
 
+    /** A backup of a cluster that follows no known one. */
+    public Offer(
+        String id,
+        long revision,
+        long clusterId,
+        long term,
+        long index,
+        long time,
+        boolean verified) {
+      this(id, revision, clusterId, term, index, time, verified, 0);
+    }
+
     /** A verified backup of unknown age. */
     public Offer(String id, long revision, long clusterId, long term, long index) {
       this(id, revision, clusterId, term, index, 0, true);
@@ -167,11 +181,12 @@ public record BackupState(
 
     /**
      * Whether a restore should use this backup and not the other one, in any store: the one that
-     * contains more; of two clusters the later one, which has replaced the earlier one.
+     * contains more; of two clusters the later one, which has replaced the earlier one. Their times
+     * decide that only if neither was restored from the other, because a clock may have been wrong.
      */
     public boolean isBetterThan(Offer other) {
       boolean comparable = clusterId != 0 && clusterId == other.clusterId;
-      int further = 0;
+      int further = Boolean.compare(succeeds(other), other.succeeds(this));
       if (comparable) {
         further =
             term == 0 || other.term == 0
@@ -180,6 +195,10 @@ public record BackupState(
       }
       int later = further != 0 ? further : Long.compare(time, other.time);
       return later > 0 || (later == 0 && id.compareTo(other.id) > 0);
+    }
+
+    private boolean succeeds(Offer other) {
+      return follows != 0 && follows == other.clusterId;
     }
   }
 }

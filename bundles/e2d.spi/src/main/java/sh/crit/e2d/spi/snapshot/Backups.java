@@ -164,6 +164,7 @@ public interface Backups {
    * @param clusterId the cluster it is of; 0 where that is not known
    * @param term the raft term when it was made; 0 where that is not known
    * @param index a raft index up to which it surely holds everything; 0 where that is not known
+   * @param follows the cluster from whose backup its own was restored; 0 for none that is known
    */
   record Offer(
       String id,
@@ -172,10 +173,29 @@ public interface Backups {
       boolean verified,
       long clusterId,
       long term,
-      long index) {
+      long index,
+      long follows) {
     public Offer {
       Objects.requireNonNull(id, "id");
       Objects.requireNonNull(time, "time");
+    }
+
+    /** A backup of a cluster that follows no known one. */
+    public Offer(
+        String id,
+        long revision,
+        Instant time,
+        boolean verified,
+        long clusterId,
+        long term,
+        long index) {
+      this(id, revision, time, verified, clusterId, term, index, 0);
+    }
+
+    /** The same as nodes announce it to each other. */
+    public BackupState.Offer announced() {
+      return new BackupState.Offer(
+          id, revision, clusterId, term, index, time.toEpochMilli(), verified, follows);
     }
   }
 

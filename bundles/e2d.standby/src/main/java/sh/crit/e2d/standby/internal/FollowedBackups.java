@@ -110,7 +110,8 @@ final class FollowedBackups implements Backups {
         offer.verified(),
         offer.clusterId(),
         offer.term(),
-        offer.index());
+        offer.index(),
+        offer.follows());
   }
 
   /** Whether a restore of this offer would go on with what a standby follows now. */

@@ -298,16 +298,4 @@ final class PeerBackups {
     return new E2dException(
         code, "core.restore", backup, "backup " + backup + " is not available yet: " + why);
   }
-
-  /** A backup as nodes announce it to each other. */
-  static BackupState.Offer offer(Backups.Offer offer) {
-    return new BackupState.Offer(
-        offer.id(),
-        offer.revision(),
-        offer.clusterId(),
-        offer.term(),
-        offer.index(),
-        offer.time().toEpochMilli(),
-        offer.verified());
-  }
 }

@@ -132,11 +132,11 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
                     s.cluster().value().isPresent()
                         || s.etcd().data().value().filter(DataDescriptor::isIntact).isPresent())
             .isPresent();
-    return needless ? offered() : running.search(backups()::newest).map(PeerBackups::offer);
+    return needless ? offered() : running.search(backups()::newest).map(Backups.Offer::announced);
   }
 
   private Optional<BackupState.Offer> offered() throws E2dException {
-    return backups().newest().map(PeerBackups::offer);
+    return backups().newest().map(Backups.Offer::announced);
   }
 
   private final class OwnStore implements SharedDatabase.Source {

@@ -3,7 +3,6 @@ package sh.crit.e2d.snapshot.internal.service;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.BackupState.Choice;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.spi.snapshot.Backups.Offer;
@@ -27,16 +26,7 @@ final class OperatorChoice {
    */
   synchronized void ask(Offer newest, String why, boolean required) {
     answer = chosenOver(newest);
-    BackupState.Offer announced =
-        new BackupState.Offer(
-            newest.id(),
-            newest.revision(),
-            newest.clusterId(),
-            newest.term(),
-            newest.index(),
-            newest.time().toEpochMilli(),
-            newest.verified());
-    question = Optional.of(new Choice(announced, why, required, false));
+    question = Optional.of(new Choice(newest.announced(), why, required, false));
   }
 
   synchronized void answer(PointId state) {

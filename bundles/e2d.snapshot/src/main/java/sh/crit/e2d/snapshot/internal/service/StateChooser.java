@@ -218,7 +218,8 @@ final class StateChooser {
         base.verified().isPresent(),
         base.origin().clusterId(),
         position.term(),
-        position.index());
+        position.index(),
+        base.origin().timeline().follows());
   }
 
   /** Whether this state was the last to be offered. */

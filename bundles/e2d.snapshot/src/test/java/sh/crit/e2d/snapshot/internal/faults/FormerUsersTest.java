@@ -117,7 +117,7 @@ class FormerUsersTest {
     String newest = state(world.etcd.revision);
 
     assertEquals(
-        ("backup %s has authentication switched off and former users and roles, so anybody can read its keys: they were changed after revision %s; to restore the newest keys all the same: e2d restore %s; to restore the state of revision %s, without the later writes: e2d restore %s")
+        "backup %s has authentication switched off and former users and roles, so anybody can read its keys: they were changed after revision %s; to restore the newest keys all the same: e2d restore %s; to restore the state of revision %s, without the later writes: e2d restore %s"
             .formatted(newest, before, newest, before, state(before)),
         question(node));
     assertEquals(Optional.of(newest), node.offers().withheld());
