@@ -21,7 +21,6 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
@@ -107,7 +106,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.shared =
         new SharedDatabase(
             files.restoreDatabase(),
-            new OwnStore(),
+            new OwnStore(backups, running, restore, others.heard()),
             others.questions(),
             others.asker(),
             others.seen(),
@@ -137,34 +136,6 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   private Optional<BackupState.Offer> offered() throws E2dException {
     return backups().newest().map(Backups.Offer::announced);
-  }
-
-  private final class OwnStore implements SharedDatabase.Source {
-    @Override
-    public Backups.Fetched fetch(String backup, Path to, Replay replay) throws E2dException {
-      if (replay == Replay.EVERYTHING) {
-        LOG.info("a founder has an earlier e2d, so all leases and revisions of {} stay", backup);
-      }
-      return running.follow(
-          backup,
-          Phase.APPLYING,
-          progress ->
-              switch (replay) {
-                case EVERYTHING -> backups().fetchEverything(backup, to, progress);
-                case FIRST_TTL -> backups().fetchWithFirstTtls(backup, to, progress);
-                case LATEST_TTL, UNDECIDED -> backups().fetch(backup, to, progress);
-              });
-    }
-
-    @Override
-    public Replay replay(Ballot ballot) {
-      return TermsDecider.replay(ballot, terms.heard().get());
-    }
-
-    @Override
-    public String storageVersion(Path database) throws E2dException {
-      return restore.storageVersion(database);
-    }
   }
 
   @Override
