@@ -36,6 +36,7 @@ final class Gateway {
   }
 
   /** Makes a call, whose JSON is written with single quotes. */
+  @SuppressWarnings("AnnotateFormatMethod") // The tests do not depend on those annotations.
   JsonObject call(String method, String json, Object... values) {
     HttpResponse<String> answer = send(method, json.formatted(values), token());
     if (answer.statusCode() != 200) {
