@@ -41,6 +41,11 @@ public interface EtcdChanges {
     return Optional.empty();
   }
 
+  /** Returns the fingerprint of a lease's keys, as {@link KnownLeases.Lease} has it. */
+  default long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException {
+    return KnownLeases.ANY_KEYS;
+  }
+
   /**
    * A lease of a running etcd.
    *

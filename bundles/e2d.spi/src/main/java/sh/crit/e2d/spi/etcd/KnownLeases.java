@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.etcd;
 
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import java.util.Optional;
  * @param complete whether every living lease without keys is listed, so that the others have ended
  */
 public record KnownLeases(List<Lease> leases, boolean complete) {
-  private static final int LEASE_BYTES = 2 * Long.BYTES + 1;
+  private static final int LEASE_BYTES = 3 * Long.BYTES + 1;
   private static final Comparator<Lease> BY_ID = Comparator.comparingLong(Lease::id);
 
   public static final KnownLeases NONE = new KnownLeases(List.of(), false);
@@ -32,8 +33,30 @@ public record KnownLeases(List<Lease> leases, boolean complete) {
     ALIVE
   }
 
-  /** A lease, with the seconds that it was granted for. */
-  public record Lease(long id, long ttlSeconds, Fate fate) {}
+  /** In place of a fingerprint of keys that is not known, or does not matter. */
+  public static final long ANY_KEYS = Long.MIN_VALUE;
+
+  /**
+   * A lease, with the seconds that it was granted for.
+   *
+   * @param keys the fingerprint of the keys that it had last, which is the sum of their {@link
+   *     #share}s. If the database has others, a lock may have changed hands in the lost writes, and
+   *     its former holder must not get it back. The lease then counts as not renewed
+   */
+  public record Lease(long id, long ttlSeconds, Fate fate, long keys) {
+    public Lease(long id, long ttlSeconds, Fate fate) {
+      this(id, ttlSeconds, fate, ANY_KEYS);
+    }
+
+    private boolean fits(long found) {
+      return keys == ANY_KEYS || keys == found;
+    }
+  }
+
+  /** Returns what a key adds to a fingerprint: the beginning of its SHA-256, made odd. */
+  public static long share(MessageDigest sha256, byte[] key) {
+    return ByteBuffer.wrap(sha256.digest(key)).getLong() | 1;
+  }
 
   public KnownLeases {
     leases = leases.stream().sorted(BY_ID).toList();
@@ -42,23 +65,26 @@ public record KnownLeases(List<Lease> leases, boolean complete) {
   /**
    * Returns the time to live with which a lease of the database is restored; 0 if it is not.
    *
+   * @param keys the fingerprint of its keys there; 0 for none, and {@link #ANY_KEYS} if unknown
    * @param ageSeconds of the database
    */
-  public long restoredTtl(long id, long ttlSeconds, boolean hasKeys, long ageSeconds) {
+  public long restoredTtl(long id, long ttlSeconds, long keys, long ageSeconds) {
+    boolean hasKeys = keys != 0;
     // Clients choose IDs, so one with keys and another time to live is another lease.
     Optional<Lease> known = find(id).filter(l -> l.ttlSeconds() == ttlSeconds || !hasKeys);
     if (known.isEmpty()) {
       return ttlSeconds > ageSeconds && (hasKeys || !complete) ? ttlSeconds : 0;
     }
     Fate fate = known.get().fate();
-    return fate == Fate.EXPIRED || (fate == Fate.REVOKED && !hasKeys)
+    boolean stale = !known.get().fits(keys) && ttlSeconds <= ageSeconds;
+    return fate == Fate.EXPIRED || stale || (fate == Fate.REVOKED && !hasKeys)
         ? 0
         : known.get().ttlSeconds();
   }
 
   /** Returns the leases that the restored database must have. */
   public List<Lease> alive() {
-    return leases.stream().filter(lease -> lease.fate() == Fate.ALIVE).toList();
+    return leases.stream().filter(lease -> lease.fate() == Fate.ALIVE && lease.fits(0)).toList();
   }
 
   private Optional<Lease> find(long id) {
@@ -71,7 +97,10 @@ public record KnownLeases(List<Lease> leases, boolean complete) {
     byte[] bytes = new byte[1 + leases.size() * LEASE_BYTES];
     ByteBuffer out = ByteBuffer.wrap(bytes).put((byte) (complete ? 1 : 0));
     for (Lease lease : leases) {
-      out.putLong(lease.id()).putLong(lease.ttlSeconds()).put(code(lease.fate()));
+      out.putLong(lease.id())
+          .putLong(lease.ttlSeconds())
+          .put(code(lease.fate()))
+          .putLong(lease.keys());
     }
     return bytes;
   }
@@ -91,7 +120,7 @@ public record KnownLeases(List<Lease> leases, boolean complete) {
     boolean complete = in.get() != 0;
     List<Lease> leases = new ArrayList<>();
     while (in.hasRemaining()) {
-      leases.add(new Lease(in.getLong(), in.getLong(), Fate.values()[in.get()]));
+      leases.add(new Lease(in.getLong(), in.getLong(), Fate.values()[in.get()], in.getLong()));
     }
     return new KnownLeases(leases, complete);
   }

@@ -27,8 +27,8 @@ final class TimeShift {
 
   private static final long SINCE = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
-  /** The least age by the rules of earlier versions, and how far clocks may differ. */
-  private static final Duration MINUTE = Duration.ofMinutes(1);
+  /** A lock of which nothing is known may have changed hands in the lost writes. */
+  private static final Duration LEAST_AGE = Duration.ofMinutes(1);
 
   private static final Duration UNKNOWN_AGE = Duration.ofHours(1);
 
@@ -63,28 +63,15 @@ final class TimeShift {
     if (!agesLeases(ballot)) {
       return Duration.ZERO;
     }
-    Duration age = since(asOf, ballot);
-    if (!age.isNegative()) {
-      return age;
-    }
-    // A state from the future has an unknown age, unless the clocks merely differ.
-    return age.plus(MINUTE).isNegative() ? MINUTE : Duration.ZERO;
+    Duration age =
+        asOf.map(time -> Duration.between(time, Instant.ofEpochMilli(ballot.time())))
+            .orElse(UNKNOWN_AGE);
+    return age.compareTo(LEAST_AGE) < 0 ? LEAST_AGE : age;
   }
 
-  /** Returns the agreed age, or else the one that earlier versions derive from the database. */
+  /** Returns the agreed age, or else the one that follows from the database. */
   static Duration agreedAge(Ballot ballot, Optional<Instant> asOf) {
-    if (ballot.terms().ageMillis() != RestoreTerms.DERIVED) {
-      return Duration.ofMillis(ballot.terms().ageMillis());
-    }
-    if (!agesLeases(ballot)) {
-      return Duration.ZERO;
-    }
-    Duration age = since(asOf, ballot);
-    return age.compareTo(MINUTE) < 0 ? MINUTE : age;
-  }
-
-  private static Duration since(Optional<Instant> asOf, Ballot ballot) {
-    return asOf.map(time -> Duration.between(time, Instant.ofEpochMilli(ballot.time())))
-        .orElse(UNKNOWN_AGE);
+    long agreed = ballot.terms().ageMillis();
+    return agreed == RestoreTerms.DERIVED ? age(ballot, asOf) : Duration.ofMillis(agreed);
   }
 }

@@ -81,7 +81,7 @@ class RestoreTermsTest {
   @Test
   void allUseTheLatestRecordOfLeasesEvenIfItsNodeIsGoneByThen() throws Exception {
     n1.basis = new Backups.Basis(7, Optional.of(NOW.minusSeconds(500)), leases(1), 1);
-    n3.basis = new Backups.Basis(7, Optional.of(NOW.minusSeconds(24)), leases(20_000), 2);
+    n3.basis = new Backups.Basis(7, Optional.of(NOW.minusSeconds(84)), leases(20_000), 2);
     Ballot ballot = n1.restorer.withTerms(proposal());
     assertEquals(ballot, n2.restorer.withTerms(ballot));
     nodes.forEach(node -> node.silent = true);
@@ -90,7 +90,7 @@ class RestoreTermsTest {
       node.restorer.prepare(ballot, node.founder.name());
 
       assertEquals(leases(20_000), node.order.leases());
-      assertEquals(Duration.ofSeconds(24), node.order.age());
+      assertEquals(Duration.ofSeconds(84), node.order.age());
       assertEquals(TIMED, node.order.revision());
     }
   }

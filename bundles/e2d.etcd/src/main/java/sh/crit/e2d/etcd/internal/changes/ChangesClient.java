@@ -54,6 +54,11 @@ public final class ChangesClient implements EtcdChanges {
     return new LeaseCalls(endpoint, channels, deadline).living(most);
   }
 
+  @Override
+  public long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException {
+    return new LeaseCalls(endpoint, channels, deadline).keys(lease);
+  }
+
   /**
    * Revokes leases one after the other, which deletes their keys, in an etcd that has no other
    * writer. No lease there may expire by itself before.

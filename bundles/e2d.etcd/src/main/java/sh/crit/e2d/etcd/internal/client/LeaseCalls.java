@@ -14,6 +14,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +25,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /** Calls about the leases of clients, on one member. */
 public final class LeaseCalls {
@@ -44,6 +47,7 @@ public final class LeaseCalls {
   private static final int LISTED_BYTES = 13;
 
   private static final int HEADER_BYTES = 64;
+  private static final int MOST_KEY_BYTES = 256 << 10;
 
   private static final String OPERATION = "etcd.lease";
 
@@ -115,6 +119,25 @@ public final class LeaseCalls {
       }
     }
     return Optional.of(living);
+  }
+
+  /** Returns the fingerprint of a lease's keys, unless they are too many for a lock. */
+  public long keys(long lease) throws E2dException {
+    LeaseTimeToLiveRequest request =
+        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+    MessageDigest sha256 = Sha256.begin();
+    try {
+      return byStub(LeaseGrpc.getLeaseTimeToLiveMethod(), request, MOST_KEY_BYTES)
+          .getKeysList()
+          .stream()
+          .mapToLong(key -> KnownLeases.share(sha256, key.toByteArray()))
+          .sum();
+    } catch (E2dException e) {
+      if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+        throw e;
+      }
+      return KnownLeases.ANY_KEYS;
+    }
   }
 
   /** Returns the times of a lease, and its keys if they are wanted and fit a message of 4 MiB. */

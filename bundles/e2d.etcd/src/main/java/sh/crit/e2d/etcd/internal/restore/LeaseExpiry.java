@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -84,8 +85,8 @@ final class LeaseExpiry {
           missing.remove(id);
           boolean stays =
               ttl > 0
-                  && restoredTtl(order, id, ttl, true) == ttl
-                  && restoredTtl(order, id, ttl, false) == ttl;
+                  && restoredTtl(order, id, ttl, KnownLeases.ANY_KEYS) == ttl
+                  && restoredTtl(order, id, ttl, 0) == ttl;
           changes.compareAndSet(false, !stays);
         });
     return changes.get() || !missing.isEmpty();
@@ -97,8 +98,8 @@ final class LeaseExpiry {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  private static long restoredTtl(Order order, long id, long ttl, boolean hasKeys) {
-    return order.leases().restoredTtl(id, ttl, hasKeys, order.age().toSeconds());
+  private static long restoredTtl(Order order, long id, long ttl, long keys) {
+    return order.leases().restoredTtl(id, ttl, keys, order.age().toSeconds());
   }
 
   private static void log(Order order, long revoked) {
@@ -162,7 +163,8 @@ final class LeaseExpiry {
     Set<Long> remaining = new HashSet<>();
     read(
         order.database(),
-        (id, ttl) -> (restoredTtl(order, id, ttl, true) == 0 ? ids : remaining).add(id));
+        (id, ttl) ->
+            (restoredTtl(order, id, ttl, KnownLeases.ANY_KEYS) == 0 ? ids : remaining).add(id));
     ids.sort(null);
     log(order, ids.size());
     for (int attempt = 1; !restored(order, ids, remaining, pace(attempt)); attempt++) {
@@ -191,7 +193,12 @@ final class LeaseExpiry {
     try (ScratchHandle scratch =
         scratches.run(order.database(), order.hashed(), workDir(order), pace)) {
       List<KnownLeases.Lease> missing =
-          order.leases().alive().stream().filter(lease -> !remaining.contains(lease.id())).toList();
+          order.leases().alive().stream()
+              .filter(
+                  lease ->
+                      !remaining.contains(lease.id())
+                          && Collections.binarySearch(expired, lease.id()) < 0)
+              .toList();
       if (!changed(scratch.endpoint(), expired, missing, pace)) {
         return false;
       }

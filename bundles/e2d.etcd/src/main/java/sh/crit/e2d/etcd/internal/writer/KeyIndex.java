@@ -3,7 +3,7 @@ package sh.crit.e2d.etcd.internal.writer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.util.function.LongConsumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
@@ -72,9 +72,14 @@ final class KeyIndex {
     return number -> (bits.get(number / Long.SIZE) & bit(number)) != 0;
   }
 
-  /** Passes on the lease of each key, or 0. */
-  void forEachLease(LongConsumer action) {
-    table.forEach(row -> action.accept(table.get(row, LEASE)));
+  /** Passes on the lease of each key that has one, and {@code KnownLeases.share} of that key. */
+  void forEachLease(BiConsumer<Long, Long> action) {
+    table.forEach(
+        row -> {
+          if (table.get(row, LEASE) != 0) {
+            action.accept(table.get(row, LEASE), table.name(row));
+          }
+        });
   }
 
   private static long bit(long number) {

@@ -27,7 +27,7 @@ final class LeaseIndex {
 
   private static final int SECONDS = 0;
   private static final int STATE = 1;
-  private static final int HAS_KEYS = 2;
+  private static final int KEYS = 2;
 
   /** The states: as it is in the backup, and granted or changed since. */
   private static final int STORED = 1;
@@ -48,7 +48,7 @@ final class LeaseIndex {
 
   LeaseIndex(WorkFiles files) throws IOException {
     this.files = files;
-    table = new DiskTable(files, HAS_KEYS + 1);
+    table = new DiskTable(files, KEYS + 1);
   }
 
   /** Takes a lease of the backup as an {@link EntrySink} gets it; false if it is not understood. */
@@ -100,7 +100,7 @@ final class LeaseIndex {
     table.forEach(
         row -> {
           long ttl = table.get(row, SECONDS);
-          long restored = known.restoredTtl(table.name(row), ttl, hasKeys(row), seconds);
+          long restored = known.restoredTtl(table.name(row), ttl, table.get(row, KEYS), seconds);
           if (restored == 0 || restored != ttl) {
             table.set(row, SECONDS, restored == 0 ? ENDED : restored);
             table.set(row, STATE, GRANTED);
@@ -124,17 +124,20 @@ final class LeaseIndex {
     return before - table.size();
   }
 
+  /** Computes the fingerprint of each lease's keys. */
   private void findUsed(KeyIndex keys) {
+    table.forEach(row -> table.set(row, KEYS, 0));
     keys.forEachLease(
-        id -> {
-          if (id != 0 && allows(id)) {
-            table.set(table.find(id, 0), HAS_KEYS, 1);
+        (id, share) -> {
+          long row = table.find(id, 0);
+          if (row != DiskTable.MISSING) {
+            table.set(row, KEYS, table.get(row, KEYS) + share);
           }
         });
   }
 
   private boolean hasKeys(long row) {
-    return table.get(row, HAS_KEYS) != 0;
+    return table.get(row, KEYS) != 0;
   }
 
   private boolean is(long id, LongPredicate test) {

@@ -45,11 +45,17 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
     Moment last = record.last();
     long slack = revision < last.revision() ? 0 : LeaseTracker.excessMillis(record.period());
     long latest = latestRenewal(record);
+    boolean lost = revision < last.revision();
     List<KnownLeases.Lease> known =
         record.leases().stream()
             .filter(lease -> tellsOfTheState(record, lease))
             .map(
-                lease -> new KnownLeases.Lease(lease.id(), lease.ttlSeconds(), fate(lease, latest)))
+                lease ->
+                    new KnownLeases.Lease(
+                        lease.id(),
+                        lease.ttlSeconds(),
+                        fate(lease, latest),
+                        lost && !lease.hasEnded() ? lease.keys() : KnownLeases.ANY_KEYS))
             .toList();
     return new Basis(
         revision,

@@ -35,8 +35,13 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
    * @param deadline by when it runs out, unless it is renewed after the next look
    * @param since a revision at which it was first seen
    * @param until a revision at which it had ended; 0 while it is alive
+   * @param keys see {@link sh.crit.e2d.spi.etcd.KnownLeases.Lease}
    */
-  record Lease(long id, long ttlSeconds, long deadline, long since, long until) {
+  record Lease(long id, long ttlSeconds, long deadline, long since, long until, long keys) {
+    Lease withKeys(long now) {
+      return new Lease(id, ttlSeconds, deadline, since, until, now);
+    }
+
     long ttlMillis() {
       return ttlSeconds * 1000;
     }
@@ -72,6 +77,7 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
       out.writeLong(lease.deadline());
       out.writeLong(lease.since());
       out.writeLong(lease.until());
+      out.writeLong(lease.keys());
     }
   }
 
@@ -89,7 +95,13 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
     List<Lease> leases = new ArrayList<>();
     for (int left = count(in, MOST_LEASES); left > 0; left--) {
       leases.add(
-          new Lease(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong()));
+          new Lease(
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readLong()));
     }
     if (moments.isEmpty() || in.read() >= 0) {
       throw new IOException("it has the wrong length");

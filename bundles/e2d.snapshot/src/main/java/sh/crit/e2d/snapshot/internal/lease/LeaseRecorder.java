@@ -2,8 +2,11 @@ package sh.crit.e2d.snapshot.internal.lease;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -30,6 +33,11 @@ public final class LeaseRecorder {
   /** Listing so many leases is work for etcd. */
   private static final Duration WHILE_TOO_MANY = Duration.ofMinutes(10);
 
+  /** Between two looks, the keys of so few leases are checked this often while keys are written. */
+  private static final Duration GLANCE = Duration.ofSeconds(1);
+
+  private static final int MOST_GLANCED = 50;
+
   private final Catalog.Opening store;
   private final LeaseStore records;
   private final EtcdChanges etcd;
@@ -38,6 +46,12 @@ public final class LeaseRecorder {
   private Optional<Term> term = Optional.empty();
   private Optional<LeaseRecord> stored = Optional.empty();
   private volatile boolean wanted;
+  private long glancesLeft;
+
+  /** The leases whose keys were read at {@link #keysRevision}. */
+  private List<Long> keysOf = List.of();
+
+  private long keysRevision;
 
   private record Term(long clusterId, long number, LeaseTracker tracker) {}
 
@@ -61,6 +75,21 @@ public final class LeaseRecorder {
 
   /** Looks at the leases, and returns the pause before the next turn. */
   public synchronized Duration turn() throws E2dException {
+    if (glancesLeft-- <= 0 || wanted) {
+      glancesLeft = 0;
+      return look();
+    }
+    MemberStatus status = member.status();
+    if (status.revision() != keysRevision && stored.isPresent() && isOfTerm(status)) {
+      LeaseRecord record = withKeys(stored.get(), status);
+      if (!record.leases().equals(stored.get().leases())) {
+        upload(record);
+      }
+    }
+    return GLANCE;
+  }
+
+  private Duration look() throws E2dException {
     boolean forced = wanted;
     Optional<List<LiveLease>> living =
         etcd.leases(member.endpoint(), LeaseRecord.MOST_LEASES, DEADLINE);
@@ -71,22 +100,51 @@ public final class LeaseRecorder {
       return WHILE_TOO_MANY;
     }
     MemberStatus status = member.status();
-    LeaseRecord record =
+    LeaseRecord seen =
         tracker(status).look(living.get(), new Moment(status.revision(), clock.millis()));
+    LeaseRecord record = withKeys(seen, status);
     if (forced || isNews(record)) {
-      try (Catalog catalog = store.open()) {
-        records.write(catalog.store(), record);
-      }
-      stored = Optional.of(record);
+      upload(record);
       wanted &= !forced;
     }
-    return record.period();
+    boolean glances = !keysOf.isEmpty() && keysOf.size() <= MOST_GLANCED;
+    glancesLeft = glances ? record.period().dividedBy(GLANCE) - 1 : 0;
+    return glances ? GLANCE : record.period();
+  }
+
+  /** Adds the keys of the leases that may hold locks. Without writes they stay as they were. */
+  private LeaseRecord withKeys(LeaseRecord record, MemberStatus before) throws E2dException {
+    LeaseTracker tracker = term.orElseThrow().tracker();
+    List<Long> locks = tracker.locks(clock.millis());
+    Set<Long> current = before.revision() == keysRevision ? Set.copyOf(keysOf) : Set.of();
+    Map<Long, Long> keys = new HashMap<>();
+    for (long lease : locks) {
+      if (!current.contains(lease)) {
+        keys.put(lease, etcd.leaseKeys(member.endpoint(), lease, DEADLINE));
+      }
+    }
+    long revision = keys.isEmpty() ? before.revision() : member.status().revision();
+    keysOf = locks;
+    keysRevision = before.revision();
+    return tracker.withKeys(record, keys, new Moment(revision, clock.millis()));
+  }
+
+  private void upload(LeaseRecord record) throws E2dException {
+    try (Catalog catalog = store.open()) {
+      records.write(catalog.store(), record);
+    }
+    stored = Optional.of(record);
+  }
+
+  private boolean isOfTerm(MemberStatus status) {
+    return term.filter(t -> t.clusterId() == status.clusterId() && t.number() == status.term())
+        .isPresent();
   }
 
   /** Another node may have written records since this one last led. */
   private LeaseTracker tracker(MemberStatus status) throws E2dException {
-    if (term.filter(t -> t.clusterId() == status.clusterId() && t.number() == status.term())
-        .isEmpty()) {
+    if (!isOfTerm(status)) {
+      keysOf = List.of();
       try (Catalog catalog = store.open()) {
         stored = records.read(catalog.store(), status.clusterId());
       }

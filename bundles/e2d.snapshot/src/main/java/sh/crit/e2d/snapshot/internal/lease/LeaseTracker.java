@@ -10,6 +10,7 @@ import java.util.Optional;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /**
  * Makes records from the looks at the leases during one term of a leader. One thread at a time.
@@ -26,6 +27,9 @@ final class LeaseTracker {
 
   /** Each lease takes a request, so this limits them to 50 a second. */
   private static final Duration PERIOD_PER_LEASE = Duration.ofMillis(20);
+
+  /** Leases up to this length are taken for locks before any renewal is seen. */
+  private static final long LOCK_SECONDS = 60;
 
   private final long clusterId;
   private final List<Moment> moments = new ArrayList<>();
@@ -81,9 +85,7 @@ final class LeaseTracker {
         .limit(Math.min(LeaseRecord.MOST_LEASES - living.size(), 1000 + living.size()))
         .forEach(gone -> next.put(gone.lease().id(), gone));
     tracked = next;
-    moments.removeIf(earlier -> earlier.revision() >= now.revision());
-    moments.add(now);
-    moments.subList(0, Math.max(0, moments.size() - LeaseRecord.MOST_MOMENTS)).clear();
+    note(now);
     Duration paced = PERIOD_PER_LEASE.multipliedBy(living.size());
     Duration period = paced.compareTo(SHORTEST_PERIOD) > 0 ? paced : SHORTEST_PERIOD;
     List<Lease> leases =
@@ -94,6 +96,49 @@ final class LeaseTracker {
     return new LeaseRecord(clusterId, moments, period, leases);
   }
 
+  /** Returns the living leases whose keys matter, because their clients may keep them for ever. */
+  List<Long> locks(long now) {
+    return tracked.values().stream()
+        .filter(each -> !each.lease().hasEnded())
+        .filter(
+            each ->
+                each.pace() > 0
+                    || (each.lease().keys() != KnownLeases.ANY_KEYS
+                        && each.lease().ttlSeconds() > LOCK_SECONDS)
+                    || isFreshAndShort(each.lease(), now))
+        .map(each -> each.lease().id())
+        .toList();
+  }
+
+  private static boolean isFreshAndShort(Lease lease, long now) {
+    return lease.ttlSeconds() <= LOCK_SECONDS && lease.deadline() - now > lease.ttlMillis() / 2;
+  }
+
+  /**
+   * Returns a record with these fingerprints of keys, by the IDs of their leases.
+   *
+   * @param now read after the keys
+   */
+  LeaseRecord withKeys(LeaseRecord record, Map<Long, Long> keys, Moment now) {
+    keys.forEach(
+        (id, print) ->
+            tracked.computeIfPresent(
+                id,
+                (same, was) -> new Tracked(was.lease().withKeys(print), was.pace(), was.seen())));
+    note(now);
+    List<Lease> leases =
+        record.leases().stream()
+            .map(lease -> lease.withKeys(keys.getOrDefault(lease.id(), lease.keys())))
+            .toList();
+    return new LeaseRecord(clusterId, moments, record.period(), leases);
+  }
+
+  private void note(Moment now) {
+    moments.removeIf(earlier -> earlier.revision() >= now.revision());
+    moments.add(now);
+    moments.subList(0, Math.max(0, moments.size() - LeaseRecord.MOST_MOMENTS)).clear();
+  }
+
   /** Keeps the deadline of a lease that was not renewed, so that the record stays the same. */
   private static Tracked alive(LiveLease live, Tracked before, Moment now) {
     long deadline = live.deadline().toEpochMilli();
@@ -101,7 +146,10 @@ final class LeaseTracker {
         || before.lease().hasEnded()
         || before.lease().ttlSeconds() != live.ttlSeconds()) {
       return new Tracked(
-          new Lease(live.id(), live.ttlSeconds(), deadline, now.revision(), 0), 0, now.millis());
+          new Lease(
+              live.id(), live.ttlSeconds(), deadline, now.revision(), 0, KnownLeases.ANY_KEYS),
+          0,
+          now.millis());
     }
     long gained = deadline - before.lease().deadline();
     if (before.pace() != Tracked.FORMER && Math.abs(gained) <= TOLERANCE_MILLIS) {
@@ -114,7 +162,13 @@ final class LeaseTracker {
   private static Tracked ended(Tracked gone, Moment now) {
     Lease was = gone.lease();
     return new Tracked(
-        new Lease(was.id(), was.ttlSeconds(), was.deadline(), was.since(), now.revision()),
+        new Lease(
+            was.id(),
+            was.ttlSeconds(),
+            was.deadline(),
+            was.since(),
+            now.revision(),
+            KnownLeases.ANY_KEYS),
         0,
         now.millis());
   }
@@ -138,6 +192,7 @@ final class LeaseTracker {
   }
 
   private static Lease withDeadline(Lease lease, long deadline) {
-    return new Lease(lease.id(), lease.ttlSeconds(), deadline, lease.since(), lease.until());
+    return new Lease(
+        lease.id(), lease.ttlSeconds(), deadline, lease.since(), lease.until(), lease.keys());
   }
 }

@@ -66,7 +66,7 @@ class LeaseFatesTest {
 
   private long ttl(Basis basis, long id, long ttl, boolean hasKeys, long outage) {
     long age = now + outage - basis.asOf().orElseThrow().getEpochSecond();
-    return basis.leases().restoredTtl(id, ttl, hasKeys, age);
+    return basis.leases().restoredTtl(id, ttl, hasKeys ? 11 : 0, age);
   }
 
   private boolean isBack(long id, long ttl, long outage) {
@@ -177,6 +177,25 @@ class LeaseFatesTest {
     pass(100);
     assertEquals(0, ttl(restore(5, 0, 5, true), 7, 60, true, 5));
     assertEquals(60, ttl(restore(5, 0, 5, false), 7, 60, true, 5));
+  }
+
+  @Test
+  void aLockThatWasReleasedInTheLostWritesDoesNotReturn() {
+    keepAlive(7, 30, 10);
+    keepAlive(8, 30, 10);
+    keepAlive(9, 9000, 10);
+    pass(100);
+    assertEquals(Set.of(7L, 8L, 9L), Set.copyOf(tracker.locks(now * 1000)));
+    records.add(
+        tracker.withKeys(last(), Map.of(7L, 0L, 8L, 11L, 9L, 0L), new Moment(6, now * 1000)));
+
+    assertFalse(isBackAt5(7, 30));
+    assertTrue(isBackAt5(8, 30), "it has the keys that it had");
+    assertTrue(isBackAt5(9, 9000), "it needs no renewal to live");
+  }
+
+  private boolean isBackAt5(long id, long ttl) {
+    return ttl(restore(5, 0, 5, false), id, ttl, true, 5) == ttl;
   }
 
   @Test

@@ -101,12 +101,19 @@ final class ClusterModel {
       Lease lease, long revision, boolean ordered, Instant now, Map<Long, Long> restored) {
     Instant least = lease.deadline;
     Instant most = lease.deadline;
-    if (ordered) {
+    if (ordered || !keysOf(lease, revision).equals(keysOf(lease, revision()))) {
       least =
           earlier(least, moments.floorEntry(revision).getValue().begin().plusSeconds(lease.ttl));
+    }
+    if (ordered) {
       most = earlier(most, moments.higherEntry(revision).getValue().begin().plusSeconds(lease.ttl));
     }
     checkLease(lease, least, most, now, restored);
+  }
+
+  private List<String> keysOf(Lease lease, long revision) {
+    Map<String, Value> values = moments.floorEntry(revision).getValue().keys().values();
+    return values.keySet().stream().filter(key -> values.get(key).lease() == lease.id).toList();
   }
 
   private static Instant earlier(Instant one, Instant other) {

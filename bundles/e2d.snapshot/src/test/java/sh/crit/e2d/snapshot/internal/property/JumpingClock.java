@@ -81,6 +81,11 @@ final class JumpingClock {
     }
 
     @Override
+    public long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException {
+      return real.leaseKeys(endpoint, lease, deadline);
+    }
+
+    @Override
     public OptionalLong grantedTtl(String endpoint, long lease, Duration deadline)
         throws E2dException {
       return real.grantedTtl(endpoint, lease, deadline);
