@@ -11,6 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,13 +24,16 @@ import sh.crit.e2d.spi.http.Reply;
 
 /**
  * Logs in by Keystone v3, and keeps token and catalog until shortly before the token expires. The
- * settings are read at each login. Safe for several threads, none of which waits for another.
+ * settings are read at each login. Safe for several threads, which wait a short time for the login
+ * of another.
  */
 final class Keystone {
   private static final Gson GSON = new Gson();
   private static final Duration MARGIN = Duration.ofMinutes(2);
+  private static final long LOGIN_WAIT_SECONDS = 5;
 
   private final Map<String, String> environment;
+  private final Lock loggingIn = new ReentrantLock();
   private volatile Session session;
 
   /** Sends a request, with the deadline or the attempts that the caller wants. */
@@ -101,8 +107,34 @@ final class Keystone {
   /** Begins a request with a valid token; {@code service} is a type of the catalog. */
   HttpRequest.Builder request(HttpApi http, Sender sender, String service, String path)
       throws E2dException {
+    boolean locked = !isValid(session) && awaitTurn();
+    try {
+      return withSession(http, sender, service, path);
+    } finally {
+      if (locked) {
+        loggingIn.unlock();
+      }
+    }
+  }
+
+  /** Returns false if the login of another thread hangs, or if this one is interrupted. */
+  private boolean awaitTurn() {
+    try {
+      return loggingIn.tryLock(LOGIN_WAIT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static boolean isValid(Session session) {
+    return session != null && session.endNanos - System.nanoTime() > 0;
+  }
+
+  private HttpRequest.Builder withSession(HttpApi http, Sender sender, String service, String path)
+      throws E2dException {
     Session now = session;
-    boolean valid = now != null && now.endNanos - System.nanoTime() > 0;
+    boolean valid = isValid(now);
     OpenStackSettings settings = valid ? now.settings : new OpenStackSettings(environment);
     if (settings.get("cacert").isPresent()) {
       http.trust(Path.of(settings.need("cacert")));
