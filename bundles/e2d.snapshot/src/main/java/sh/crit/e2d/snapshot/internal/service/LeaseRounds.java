@@ -26,6 +26,7 @@ final class LeaseRounds implements AutoCloseable {
   private final Timing timing;
   private final Loop loop = new Loop(NAME, Loop.UNLIMITED, LOG::error);
   private volatile boolean started;
+  private volatile Duration nextRegular = Duration.ZERO;
   private int failures;
 
   LeaseRounds(LeaseRecorder recorder, BooleanSupplier leads, BackupStatus status, Timing timing) {
@@ -37,15 +38,35 @@ final class LeaseRounds implements AutoCloseable {
 
   void start() {
     started = true;
-    loop.repeatOn(timing::after, PAUSE, this::turn, PAUSE);
+    nextRegular = timing.elapsed().plus(PAUSE);
+    loop.repeatOn(timing::after, PAUSE, this::regularTurn, PAUSE);
   }
 
   /** Has a record uploaded at once, beside the backup that begins. */
   void noteBackup() {
     recorder.want();
     if (started) {
-      timing.after(Duration.ZERO, () -> Loop.once(NAME, Loop.UNLIMITED, LOG::error, this::turn));
+      extraTurnAfter(Duration.ZERO);
     }
+  }
+
+  private Duration regularTurn() {
+    Duration pause = turn();
+    nextRegular = timing.elapsed().plus(pause);
+    return pause;
+  }
+
+  /** An extra turn may find locks, which want turns sooner than the next regular one. */
+  private void extraTurnAfter(Duration delay) {
+    Runnable work =
+        () -> {
+          Duration pause = turn();
+          if (pause.compareTo(PAUSE) < 0
+              && timing.elapsed().plus(pause).compareTo(nextRegular) < 0) {
+            extraTurnAfter(pause);
+          }
+        };
+    timing.after(delay, () -> Loop.once(NAME, Loop.UNLIMITED, LOG::error, work));
   }
 
   private synchronized Duration turn() {
