@@ -39,6 +39,11 @@ public record RestoreTerms(Replay replay, long revision, long ageMillis, String 
     return new RestoreTerms(replay, 0, DERIVED, "");
   }
 
+  /** Whether they were decided beside a founder with an earlier version of e2d. */
+  public boolean areForEarlierVersions() {
+    return !bindAll() && replay != Replay.UNDECIDED;
+  }
+
   /** Whether only a founder that knows these terms can keep them. */
   public boolean bindAll() {
     return revision != 0;

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -27,6 +28,7 @@ import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.PodUpdates;
 import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.standby.Standbys;
 
 /** Builds the one-screen status from the engine's last observation. */
 final class StatusReport {
@@ -191,8 +193,9 @@ final class StatusReport {
     PeerAddressCheck.problem(snapshot.seen()).ifPresent(warnings::add);
     snapshot.seen().cluster().value().flatMap(this::reducedTolerance).ifPresent(warnings::add);
     unreachable.ifPresent(warnings::add);
-    healedData(engine.explanations(Integer.MAX_VALUE), parts.scheduler().wallClock())
-        .ifPresent(warnings::add);
+    Instant now = parts.scheduler().wallClock();
+    healedData(engine.explanations(Integer.MAX_VALUE), now).ifPresent(warnings::add);
+    restoredByEarlierRules(snapshot.seen().state().founding(), now).ifPresent(warnings::add);
     warnings.addAll(snapshot.decision().refused());
     return warnings(warnings, alarms);
   }
@@ -209,6 +212,27 @@ final class StatusReport {
                     + time
                     + " the majority contradicted the data of this member, so its clients may"
                     + " have read wrong values: see e2d explain -n 50, and check its disk and memory");
+  }
+
+  /**
+   * A founder with an earlier e2d can be told neither a revision nor which leases live, and the
+   * members must be equal. What that may have cost clients is shown for a day.
+   */
+  static Optional<String> restoredByEarlierRules(FoundingRecord founding, Instant now) {
+    return founding
+        .current()
+        .filter(ballot -> founding.committed())
+        .filter(ballot -> ballot.restores() && !Standbys.isFollowed(ballot.backup()))
+        .filter(ballot -> ballot.terms().areForEarlierVersions())
+        .map(ballot -> Instant.ofEpochMilli(ballot.time()).truncatedTo(ChronoUnit.SECONDS))
+        .filter(time -> now.isBefore(time.plus(Duration.ofDays(1))))
+        .map(
+            time ->
+                "at "
+                    + time
+                    + " this cluster was restored beside a node with an earlier e2d, so leases"
+                    + " that were alive may be gone, and the revision may have fallen if the store was"
+                    + " an old copy: restart the clients that hold leases or watches");
   }
 
   /** Warns when the cluster still serves but tolerates fewer failures than configured. */
