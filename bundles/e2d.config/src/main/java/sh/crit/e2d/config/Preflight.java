@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -175,6 +176,18 @@ public final class Preflight {
             + appliance.pid()
             + "; stop that one first, or write another directory");
     return new Report(problems.errors(), List.of());
+  }
+
+  /** One of the names under which the node is reached or listens, if it does not resolve now. */
+  public Optional<String> unresolvedName(Configuration configuration) {
+    Network network = configuration.network();
+    return Stream.of(
+            configuration.host(),
+            network.client().bindHost(),
+            network.peer().bindHost(),
+            network.gossip().bindHost())
+        .filter(name -> hosts.resolve(name).isEmpty())
+        .findFirst();
   }
 
   /** An etcd that an earlier appliance left running is expected to use its two addresses. */

@@ -71,6 +71,17 @@ class PreflightTest {
   }
 
   @Test
+  void namesAnOwnHostThatDoesNotResolve() {
+    Preflight machine = new Preflight(Optional.of(home), Map.of());
+    String lost = yaml().replace("host: 127.0.0.1", "host: no-such-host.invalid");
+    assertEquals(
+        Optional.empty(), machine.unresolvedName(Loading.loaded(yaml(), Map.of()).configuration()));
+    assertEquals(
+        Optional.of("no-such-host.invalid"),
+        machine.unresolvedName(Loading.loaded(lost, Map.of()).configuration()));
+  }
+
+  @Test
   void checksChangeNothing() throws IOException {
     Report report = check(yaml());
     assertEquals(List.of(), report.problems());
@@ -315,7 +326,7 @@ class PreflightTest {
                 + " is a bad address: it is not on this machine; write one that is, or 0.0.0.0:"
                 + client,
             IN
-                + "4: peerAddr: no-such-host.invalid is a bad address: it does not resolve; write an address of this machine"),
+                + "4: peerAddr: no-such-host.invalid is a bad address: it does not resolve; enter the name into DNS or /etc/hosts, or write an address of this machine"),
         Loading.lines(report.problems()));
     assertEquals(
         List.of(

@@ -195,6 +195,11 @@ final class LibraryChecker implements ConfigurationChecker {
     }
 
     @Override
+    public Optional<String> unresolvedName() {
+      return machine.unresolvedName(loaded.configuration());
+    }
+
+    @Override
     public List<Value> values() {
       return Setting.of(loaded).stream()
           .map(setting -> new Value(setting.key(), setting.value(), setting.origin()))

@@ -16,6 +16,7 @@ import sh.crit.e2d.launcher.internal.node.EtcdFirst;
 import sh.crit.e2d.launcher.internal.node.LaunchLogging;
 import sh.crit.e2d.launcher.internal.node.NodeRun;
 import sh.crit.e2d.launcher.internal.node.StartChecks;
+import sh.crit.e2d.launcher.internal.node.StartWait;
 import sh.crit.e2d.launcher.internal.node.Starter;
 import sh.crit.e2d.launcher.internal.node.Stopper;
 
@@ -41,7 +42,8 @@ final class LifecycleCommands {
     Checked node = checker.check(choice);
     boolean waited = false;
     while (context.disks(node.files()).awaited().isPresent()) {
-      if (!context.disks(node.files()).await(context::say)) {
+      DataDisks disks = context.disks(node.files());
+      if (!new StartWait(node.files(), disks).await(disks::awaited, context::say)) {
         return ProgramContext.SUCCESS;
       }
       waited = true;
@@ -49,6 +51,13 @@ final class LifecycleCommands {
     }
     EtcdFirst first = new EtcdFirst(around.layout().home(), choice, around.environment());
     first.start(node.files(), node.isolated());
+    if (StartWait.ownName(node).isPresent()) {
+      if (!awaitOwnName(node.files(), choice)) {
+        return ProgramContext.SUCCESS;
+      }
+      waited = true;
+      node = checker.check(choice);
+    }
     boolean background = call.has(Flag.BACKGROUND);
     if (!background || waited) {
       requireStartable(node);
@@ -63,6 +72,13 @@ final class LifecycleCommands {
     return end == NodeRun.End.DETACHED ? DETACHED : ProgramContext.SUCCESS;
   }
 
+  /** The configuration is read again each time, so that a correction of it ends the wait too. */
+  private boolean awaitOwnName(NodeFiles files, ConfigurationChoice choice)
+      throws E2dException, InterruptedException {
+    return new StartWait(files, context.disks(files))
+        .await(() -> StartWait.ownName(checker.check(choice)), context::say);
+  }
+
   int start(Invocation call) throws E2dException, InterruptedException {
     ConfigurationChoice choice = context.choice(call);
     if (choice.text().isPresent()) {
@@ -74,7 +90,7 @@ final class LifecycleCommands {
     Optional<Starter.Outcome> running = starter.alreadyRunning();
     boolean late = disks.awaited().isPresent();
     if (running.isEmpty()) {
-      if (!late) {
+      if (!late && StartWait.ownName(node).isEmpty()) {
         requireStartable(node);
       }
       choice

@@ -17,6 +17,7 @@ import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.client.ShellClient;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
+import sh.crit.e2d.launcher.internal.node.StartWait;
 import sh.crit.e2d.launcher.internal.node.Starter;
 
 /** Passes commands to the running node through its control socket. */
@@ -54,14 +55,16 @@ final class RemoteCommands {
           .call(call.words(around::resolve), call.json(), around.out(), around.err());
     } catch (E2dException e) {
       Optional<Starter.Outcome> waiting =
-          e.code() == ErrorCode.NOT_RUNNING ? context.disks(files).status() : Optional.empty();
+          e.code() == ErrorCode.NOT_RUNNING
+              ? new StartWait(files, context.disks(files)).status()
+              : Optional.empty();
       if (waiting.isEmpty()) {
         throw e;
       }
       if (call.command() != Command.STATUS) {
         String why =
             "the appliance takes no commands yet: it waits for "
-                + context.disks(files).awaited().orElse("its disk");
+                + context.disks(files).awaited().orElse("its own name to resolve");
         throw new E2dException(
             ErrorCode.UNREACHABLE, "client.connect", files.dataDir().toString(), why, e);
       }

@@ -34,9 +34,7 @@ public final class AddressCheck {
   public void own(String host, ValueOrigin origin) {
     Optional<InetAddress> address = hosts.resolve(host);
     if (address.isEmpty()) {
-      problems.error(
-          origin,
-          host + " is a bad address: it does not resolve; write an address of this machine");
+      problems.error(origin, unresolved(host));
     } else if (!isOurs(address.get())) {
       problems.warn(
           origin,
@@ -47,6 +45,11 @@ public final class AddressCheck {
           host
               + " does not answer, because the loopback interface is down; run: ip link set lo up");
     }
+  }
+
+  private static String unresolved(String name) {
+    return name
+        + " is a bad address: it does not resolve; enter the name into DNS or /etc/hosts, or write an address of this machine";
   }
 
   private static boolean isLoopbackUp() {
@@ -82,10 +85,7 @@ public final class AddressCheck {
   public void free(Listener listener, ValueOrigin origin) {
     Optional<InetAddress> address = hosts.resolve(listener.bindHost());
     if (address.isEmpty()) {
-      problems.error(
-          origin,
-          listener.bindHost()
-              + " is a bad address: it does not resolve; write an address of this machine");
+      problems.error(origin, unresolved(listener.bindHost()));
     } else if (!isOurs(address.get())) {
       problems.error(
           origin,

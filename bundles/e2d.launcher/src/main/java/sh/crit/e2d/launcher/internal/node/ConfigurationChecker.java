@@ -70,6 +70,9 @@ public interface ConfigurationChecker {
     /** Whether it has no way to find another node: static discovery without peers. */
     boolean isolated();
 
+    /** One of the node's own names that does not resolve now, if there is one. */
+    Optional<String> unresolvedName();
+
     /** Every value, in the order of the documentation. */
     List<Value> values();
 

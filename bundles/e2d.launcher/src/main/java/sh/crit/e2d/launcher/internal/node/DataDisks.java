@@ -1,20 +1,12 @@
 package sh.crit.e2d.launcher.internal.node;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jline.utils.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -30,8 +22,6 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
  */
 public final class DataDisks {
   private static final Logger LOG = LoggerFactory.getLogger(DataDisks.class);
-  private static final long POLL_MILLIS = 500;
-  private static final String REASON = "a disk of its data is not mounted";
 
   private final NodeFiles files;
   private final Mounts mounts;
@@ -81,46 +71,6 @@ public final class DataDisks {
     return "the disk of " + disk.place() + " to be mounted; " + remedy + disk.listedIn();
   }
 
-  /**
-   * Returns when nothing is awaited any more, or when the process is asked to end.
-   *
-   * @param say receives what is awaited, one line each
-   * @return whether the node may start
-   */
-  public boolean await(Consumer<String> say) throws InterruptedException {
-    CountDownLatch over = new CountDownLatch(1);
-    Map<String, Object> handlers = new HashMap<>();
-    handlers.put("TERM", Signals.register("TERM", over::countDown));
-    handlers.put("INT", Signals.register("INT", over::countDown));
-    handlers.put("HUP", Signals.register("HUP", () -> LOG.debug("SIGHUP is ignored")));
-    Thread sign = new Thread(() -> stayUntil(over), NodeProcesses.waitingThread(files));
-    sign.start();
-    try {
-      String said = "";
-      for (Optional<String> disk = awaited(); disk.isPresent(); disk = awaited()) {
-        if (!disk.get().equals(said)) {
-          said = disk.get();
-          say.accept("waiting for " + said);
-        }
-        if (over.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-          return false;
-        }
-      }
-      return true;
-    } finally {
-      over.countDown();
-      handlers.forEach(Signals::unregister);
-    }
-  }
-
-  private static void stayUntil(CountDownLatch over) {
-    try {
-      over.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   /** Notes the disks that the data is on now. Without a note only the machine's tables count. */
   public void remember() {
     String text =
@@ -142,38 +92,5 @@ public final class DataDisks {
         LOG.debug("cannot write {}", note, e);
       }
     }
-  }
-
-  /** The status of an appliance that waits for a disk, and so has no control socket yet. */
-  public Optional<Starter.Outcome> status() {
-    return readiness().map(Starter.Outcome::of);
-  }
-
-  Optional<Readiness> readiness() {
-    return awaited()
-        .filter(disk -> !NodeProcesses.waiting(files).isEmpty())
-        .map(disk -> new Readiness(json(disk), "", "waiting", REASON, 0, List.of(disk), List.of()));
-  }
-
-  private static String json(String awaited) {
-    JsonObject status = new JsonObject();
-    for (String unknown :
-        "node clusterId leader etcdVersion peerUrl clientUrl gossip".split(" ", -1)) {
-      status.addProperty(unknown, "");
-    }
-    for (String empty :
-        "members present paused certificates waitingFor warnings alarms".split(" ", -1)) {
-      status.add(empty, new JsonArray());
-    }
-    status.addProperty("state", "waiting");
-    status.addProperty("reason", REASON);
-    status.addProperty("requiredClusterSize", 0);
-    status.addProperty("etcdPid", 0);
-    status.addProperty("etcdAdopted", false);
-    status.addProperty("gossipSecured", false);
-    status.add("lastSnapshot", JsonNull.INSTANCE);
-    status.add("standby", JsonNull.INSTANCE);
-    status.getAsJsonArray("waitingFor").add(awaited);
-    return status.toString();
   }
 }

@@ -49,7 +49,7 @@ public final class Starter {
   }
 
   private Optional<Readiness> ask() throws E2dException {
-    return Readiness.ask(client).or(disks::readiness);
+    return Readiness.ask(client).or(new StartWait(files, disks)::readiness);
   }
 
   /**

@@ -56,7 +56,8 @@ class DataDisksTest {
     Path place = files.dataDir().resolve(where).normalize();
     Files.writeString(mounts.table(), "/dev/sdb " + place + " xfs\n");
     BlockingQueue<String> said = new LinkedBlockingQueue<>();
-    FutureTask<Boolean> waiting = new FutureTask<>(() -> disks.await(said::add));
+    FutureTask<Boolean> waiting =
+        new FutureTask<>(() -> new StartWait(files, disks).await(disks::awaited, said::add));
     new Thread(waiting).start();
 
     assertEquals(

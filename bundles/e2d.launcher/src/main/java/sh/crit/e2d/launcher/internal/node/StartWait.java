@@ -1,0 +1,145 @@
+package sh.crit.e2d.launcher.internal.node;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jline.utils.Signals;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+
+/**
+ * The wait of a node for its disks or for its own name, before anything else runs. It has no
+ * control socket yet, so commands learn of the wait from the name of a thread.
+ */
+public final class StartWait {
+  private static final Logger LOG = LoggerFactory.getLogger(StartWait.class);
+  private static final long POLL_MILLIS = 500;
+
+  private final NodeFiles files;
+  private final DataDisks disks;
+
+  /** Reads nothing yet. */
+  public StartWait(NodeFiles files, DataDisks disks) {
+    this.files = files;
+    this.disks = disks;
+  }
+
+  /** What a start must wait for now, with the remedy; empty if nothing. */
+  public interface Awaited {
+    Optional<String> now() throws E2dException;
+  }
+
+  /**
+   * Returns when nothing is awaited any more, or when the process is asked to end.
+   *
+   * @param say receives what is awaited, one line each
+   * @return whether the node may start
+   */
+  public boolean await(Awaited awaited, Consumer<String> say)
+      throws E2dException, InterruptedException {
+    CountDownLatch over = new CountDownLatch(1);
+    Map<String, Object> handlers = new HashMap<>();
+    handlers.put("TERM", Signals.register("TERM", over::countDown));
+    handlers.put("INT", Signals.register("INT", over::countDown));
+    handlers.put("HUP", Signals.register("HUP", () -> LOG.debug("SIGHUP is ignored")));
+    Thread sign = new Thread(() -> stayUntil(over), NodeProcesses.waitingThread(files));
+    sign.start();
+    try {
+      String said = "";
+      for (Optional<String> what = awaited.now(); what.isPresent(); what = awaited.now()) {
+        if (!what.get().equals(said)) {
+          said = what.get();
+          say.accept("waiting for " + said);
+        }
+        if (over.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+          return false;
+        }
+      }
+      return true;
+    } finally {
+      over.countDown();
+      handlers.forEach(Signals::unregister);
+    }
+  }
+
+  private static void stayUntil(CountDownLatch over) {
+    try {
+      over.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * What a member waits for while one of its own names does not resolve. It has run with them, so
+   * DNS is at fault. For a node without data such a name is a mistake of the configuration.
+   */
+  public static Optional<String> ownName(ConfigurationChecker.Checked node) {
+    return Files.exists(node.files().database())
+        ? node.unresolvedName().map(StartWait::toResolve)
+        : Optional.empty();
+  }
+
+  private static String toResolve(String name) {
+    return name + " to resolve; mend DNS, or enter the name into /etc/hosts";
+  }
+
+  /** The status of an appliance that waits. */
+  public Optional<Starter.Outcome> status() {
+    return readiness().map(Starter.Outcome::of);
+  }
+
+  Optional<Readiness> readiness() {
+    if (NodeProcesses.waiting(files).isEmpty()) {
+      return Optional.empty();
+    }
+    return disks
+        .awaited()
+        .map(disk -> waiting("a disk of its data is not mounted", disk))
+        .or(
+            () ->
+                Optional.of(
+                        waiting(
+                            "its own name does not resolve",
+                            toResolve("the host in its configuration")))
+                    .filter(any -> Files.exists(files.database())));
+  }
+
+  private static Readiness waiting(String reason, String awaited) {
+    return new Readiness(
+        json(reason, awaited), "", "waiting", reason, 0, List.of(awaited), List.of());
+  }
+
+  private static String json(String reason, String awaited) {
+    JsonObject status = new JsonObject();
+    for (String unknown :
+        "node clusterId leader etcdVersion peerUrl clientUrl gossip".split(" ", -1)) {
+      status.addProperty(unknown, "");
+    }
+    for (String empty :
+        "members present paused certificates waitingFor warnings alarms".split(" ", -1)) {
+      status.add(empty, new JsonArray());
+    }
+    status.addProperty("state", "waiting");
+    status.addProperty("reason", reason);
+    status.addProperty("requiredClusterSize", 0);
+    status.addProperty("etcdPid", 0);
+    status.addProperty("etcdAdopted", false);
+    status.addProperty("gossipSecured", false);
+    status.add("lastSnapshot", JsonNull.INSTANCE);
+    status.add("standby", JsonNull.INSTANCE);
+    status.getAsJsonArray("waitingFor").add(awaited);
+    return status.toString();
+  }
+}
