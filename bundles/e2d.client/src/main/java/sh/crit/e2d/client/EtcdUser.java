@@ -13,11 +13,14 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -64,11 +67,12 @@ public final class EtcdUser implements ClientInterceptor {
   private final boolean patient;
   private volatile String token = "";
   private volatile String accepted = "";
-  private int timeouts;
+  private final AtomicInteger timeouts = new AtomicInteger();
+  private final Map<String, Lock> logins = new ConcurrentHashMap<>();
   private long forgottenNanos = System.nanoTime() - PAUSE_NANOS;
 
   /** Each member has its own, because a refusal also shows that this member has a quorum. */
-  private final Map<String, Refusal> refusals = new HashMap<>();
+  private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
   private static final class Refusal {
     final long nanos = System.nanoTime();
@@ -159,10 +163,28 @@ public final class EtcdUser implements ClientInterceptor {
     }
   }
 
-  private synchronized void logIn(Channel channel, String used, long nanos) {
-    if (!token.equals(used)) {
-      return;
+  /** A member that hangs must hold up neither the logins at others, nor a call beyond its time. */
+  private void logIn(Channel channel, String used, long nanos) {
+    long end = System.nanoTime() + nanos;
+    Lock lock = logins.computeIfAbsent(channel.authority(), any -> new ReentrantLock());
+    try {
+      if (!lock.tryLock(nanos, TimeUnit.NANOSECONDS)) {
+        throw noLogin(Status.DEADLINE_EXCEEDED.asRuntimeException());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED.withCause(e).asRuntimeException();
     }
+    try {
+      if (token.equals(used)) {
+        offerPasswords(channel, end - System.nanoTime());
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void offerPasswords(Channel channel, long nanos) {
     String wanted = password.get();
     long began = System.nanoTime();
     refusals.values().removeIf(r -> began - r.nanos >= PAUSE_NANOS || !r.password.equals(wanted));
@@ -184,11 +206,13 @@ public final class EtcdUser implements ClientInterceptor {
     }
   }
 
-  private AuthBlockingStub stub(Channel channel, long nanos) {
+  private synchronized AuthBlockingStub stub(Channel channel, long nanos) {
     AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
-    if (!patient || timeouts < HASTY_LOGINS) {
+    if (!patient || timeouts.get() < HASTY_LOGINS) {
       return auth.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
     }
+    // The member may hang instead, and then the next calls must get to the others in time.
+    timeouts.set(0);
     // A token that is so hard to get is not given up for the next slow call.
     forgottenNanos = System.nanoTime() + PATIENT_NANOS;
     Metadata headers = new Metadata();
@@ -205,22 +229,26 @@ public final class EtcdUser implements ClientInterceptor {
                   AuthenticateRequest.newBuilder().setName(name).setPassword(offered).build())
               .getToken();
       accepted = offered;
-      timeouts = 0;
+      timeouts.set(0);
       return Optional.empty();
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        timeouts++;
-        // The member has just answered, but only a quorum can give a token.
-        throw Status.UNAVAILABLE
-            .withDescription("no leader for the login of etcd's user " + name)
-            .withCause(e)
-            .asRuntimeException();
+        timeouts.incrementAndGet();
+        throw noLogin(e);
       }
       if (e.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
         return Optional.of(e);
       }
       throw e;
     }
+  }
+
+  /** The member has just answered, but only a quorum can give a token. */
+  private StatusRuntimeException noLogin(StatusRuntimeException timeout) {
+    return Status.UNAVAILABLE
+        .withDescription("no leader for the login of etcd's user " + name)
+        .withCause(timeout)
+        .asRuntimeException();
   }
 
   /** Whether the last login has succeeded with another password than this one. */
