@@ -1,5 +1,6 @@
 package sh.crit.e2d.brain;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.BackupState;
@@ -261,6 +262,27 @@ public sealed interface Step {
     @Override
     public String describe() {
       return "take the leadership from " + from.name();
+    }
+  }
+
+  /**
+   * Have this node's member, which leads and applies nothing or is far behind, hand over.
+   *
+   * @param successors healthy voters, of which the first that serves a read gets the leadership
+   * @param suspension for how long etcd may be suspended if it cannot be asked, so that the others
+   *     elect a leader; zero if they are no quorum without it
+   * @param clientUrl this node's own
+   */
+  record GiveUpLeadership(
+      long memberId, List<Member> successors, Duration suspension, String clientUrl)
+      implements Step {
+    public GiveUpLeadership {
+      successors = List.copyOf(successors);
+    }
+
+    @Override
+    public String describe() {
+      return "give up the leadership";
     }
   }
 

@@ -206,7 +206,7 @@ class HealingTest {
     cluster.n3.progress = HUNG;
     cluster.n3.disk = STALLED;
     assertNoStepFor(60);
-    cluster.n3.progress = new Vitals.Progress(9, 30_000, 30_000, true, true, 0, 0);
+    cluster.n3.progress = SickCluster.SERVING;
     assertStepWithin(1, "save a stack dump");
   }
 

@@ -52,6 +52,7 @@ final class SickCluster {
     Vitals.Comparison comparison = Vitals.Comparison.NONE;
     final List<Vitals.Link> links = new ArrayList<>();
     Stance stance = Stance.ACTIVE;
+    NodeStatus status = NodeStatus.RUNNING;
 
     Node(int id) {
       this.id = id;
@@ -83,7 +84,7 @@ final class SickCluster {
               new HostPort("n" + id, 7980),
               spec.requiredClusterSize(),
               "e2d",
-              id > 3 ? NodeStatus.WAITING : NodeStatus.RUNNING,
+              id > 3 ? NodeStatus.WAITING : status,
               "",
               id <= 3,
               data(),

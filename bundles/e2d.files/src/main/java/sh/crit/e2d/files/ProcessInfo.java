@@ -9,8 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,6 +29,8 @@ public final class ProcessInfo {
 
   /** The kernel appends this to the name of an open file that was deleted. */
   private static final String REMOVED = " (deleted)";
+
+  private static final String CALLS = "syscr|syscw";
 
   private final ProcessHandle process;
   private final Path directory;
@@ -79,9 +84,40 @@ public final class ProcessInfo {
     return ofThreads("stat").anyMatch(text -> text.contains(") D "));
   }
 
-  /** Whether one of its threads runs or waits for a processor. */
-  public boolean isRunnable() {
-    return ofThreads("stat").anyMatch(text -> text.contains(") R "));
+  /**
+   * A mark for each thread that computes or waits for a disk. A mark changes when the thread begins
+   * something else, so one that is seen twice stands for one long piece of work. A thread that
+   * syncs a log again and again has another mark each time.
+   */
+  public Set<String> busyThreads() {
+    Set<String> marks = new HashSet<>();
+    for (String thread : threads().toList()) {
+      String stat = text(thread + "stat");
+      if (stat.contains(") D ")) {
+        marks.add(thread + "D" + counted(thread + "io", CALLS));
+      } else if (stat.contains(") R ")) {
+        marks.add(thread + "R" + counted(thread + "status", "voluntary_ctxt_switches"));
+      }
+    }
+    return marks;
+  }
+
+  /** How often it has asked the kernel to read or to write. */
+  public long readsAndWrites() {
+    return counted("io", CALLS);
+  }
+
+  /** Its limit of open files, if it may open no more than so many further ones. */
+  public OptionalLong reachedFileLimit(long reserve) {
+    long limit = counted("limits", "Max open files");
+    // The size of the table is known at once, while the files have to be counted.
+    if (limit == 0 || counted("status", "FDSize") < limit - reserve) {
+      return OptionalLong.empty();
+    }
+    String[] open = directory.resolve("fd").toFile().list();
+    return open != null && open.length >= limit - reserve
+        ? OptionalLong.of(limit)
+        : OptionalLong.empty();
   }
 
   /** Whether a signal has stopped it. A debugger that holds it does not count. */
@@ -90,9 +126,13 @@ public final class ProcessInfo {
   }
 
   private Stream<String> ofThreads(String file) {
+    return threads().map(thread -> text(thread + file));
+  }
+
+  private Stream<String> threads() {
     return Stream.ofNullable(directory.resolve("task").toFile().list())
         .flatMap(Arrays::stream)
-        .map(id -> text("task/" + id + "/" + file));
+        .map(id -> "task/" + id + "/");
   }
 
   /** The bytes that it has read and written so far, on disks and through system calls. */
@@ -126,7 +166,7 @@ public final class ProcessInfo {
   }
 
   private long counted(String file, String names) {
-    return Pattern.compile("(?m)^(?:" + names + "):\\s*(\\d+)")
+    return Pattern.compile("(?m)^(?:" + names + "):?\\s+(\\d+)")
         .matcher(text(file))
         .results()
         .mapToLong(number -> Long.parseLong(number.group(1)))

@@ -17,6 +17,7 @@ public record Ailment(String member, Cause cause, String summary, String remedy)
     DISK_FAILS,
     DISK_STALLED,
     HUNG,
+    LACKS_FILES,
     SLOW_DISK,
     LACKS_PROCESSOR,
     PEER_PORT_UNREACHABLE,

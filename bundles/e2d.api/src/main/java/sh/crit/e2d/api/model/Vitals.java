@@ -78,14 +78,16 @@ public record Vitals(
    * example because the whole machine was suspended, does not count.
    *
    * @param pid the process that was measured; 0 if none runs
-   * @param silentMillis for how long it has not answered a request for its status
+   * @param silentMillis for how long it has not answered a request for its status, or has applied
+   *     none of the entries that wait in its log
    * @param idleMillis for how much of that time, without a break until now, it has neither used nor
-   *     waited for a processor or a disk, apart from what an etcd at rest needs
-   * @param served whether this process has ever answered
+   *     waited for a processor or a disk, apart from what its log and its connections need
+   * @param served whether this process has begun to serve clients
    * @param answersPeers whether its peer port answers requests, as that of an etcd that waits for a
    *     quorum does
    * @param behindMillis for how long it has not reached a revision that another member had
    * @param behindRevisions how many revisions it lacks
+   * @param reachedFileLimit its limit of open files, if it has no room for more clients; else 0
    */
   public record Progress(
       long pid,
@@ -94,9 +96,22 @@ public record Vitals(
       boolean served,
       boolean answersPeers,
       long behindMillis,
-      long behindRevisions) {
+      long behindRevisions,
+      long reachedFileLimit) {
     public static final Progress NONE =
         new Progress(0, UNKNOWN, UNKNOWN, false, false, UNKNOWN, UNKNOWN);
+
+    /** An etcd that has room for more open files. */
+    public Progress(
+        long pid,
+        long silentMillis,
+        long idleMillis,
+        boolean served,
+        boolean answersPeers,
+        long behindMillis,
+        long behindRevisions) {
+      this(pid, silentMillis, idleMillis, served, answersPeers, behindMillis, behindRevisions, 0);
+    }
   }
 
   /**

@@ -24,7 +24,7 @@ public final class Checkup {
 
   private final List<Member> members;
   private final List<MeasuredNode> nodes;
-  private final boolean hasQuorum;
+
   private final DataVersions versions;
   private final Slowness slowness;
   private final Map<String, Ailment> byName = new TreeMap<>();
@@ -32,7 +32,7 @@ public final class Checkup {
   Checkup(RuleContext context) {
     members = context.cluster().map(ClusterReading::members).orElse(context.data().members());
     nodes = MeasuredNode.all(context, members);
-    hasQuorum = context.cluster().isPresent();
+
     versions =
         new DataVersions(
             context.cluster().map(ClusterReading::clusterId).orElse(context.data().clusterId()),
@@ -51,6 +51,7 @@ public final class Checkup {
           .or(() -> crashLoop(node))
           .or(() -> brokenDisk(node))
           .or(() -> hung(node))
+          .or(() -> files(node))
           .or(() -> slowness.disk(node))
           .or(() -> slowness.processor(node))
           .or(() -> links.port(node, Vitals.Port.PEER))
@@ -102,7 +103,7 @@ public final class Checkup {
     return members.stream().filter(m -> !m.learner()).count();
   }
 
-  private long quorum() {
+  long quorum() {
     return ClusterSpec.quorum(voters());
   }
 
@@ -115,14 +116,21 @@ public final class Checkup {
         >= quorum();
   }
 
+  /** The voters whose databases stand still, if the others are no quorum without them. */
+  List<MeasuredNode> neededForTheirVotes() {
+    return nodes.stream().filter(MeasuredNode::votes).count() >= quorum()
+        ? List.of()
+        : nodes.stream().filter(MeasuredNode::onlyVotes).toList();
+  }
+
   /** Whether a new member would copy data that other members contradict. */
   boolean isLeaderDisputed(ClusterReading cluster) {
     return versions.isDisputed(cluster.leaderId(), nodes);
   }
 
   /**
-   * An etcd that waits for a quorum or for its disk is silent and idle too, but a restart would not
-   * help it.
+   * An etcd that waits for its disk, or for a quorum at its start, is silent and idle too, but a
+   * restart would not help it.
    */
   boolean isHung(MeasuredNode node) {
     return !node.isStalled() && seemsHung(node);
@@ -133,7 +141,7 @@ public final class Checkup {
     Vitals.Progress progress = node.vitals().progress();
     return node.running()
         && Math.min(progress.silentMillis(), progress.idleMillis()) >= HUNG_MILLIS
-        && (!progress.answersPeers() || (progress.served() && (hasQuorum || voters() == 1)));
+        && (!progress.answersPeers() || progress.served());
   }
 
   Optional<Ailment> hung(MeasuredNode node) {
@@ -145,9 +153,31 @@ public final class Checkup {
                 + node.name()
                 + " hangs: it has neither answered nor worked for "
                 + seconds(node.vitals().progress().idleMillis()),
-            voters() > 1 && nodes.stream().filter(this::seemsHung).count() >= voters()
-                ? "all members hang, so e2d restarts none; kill one etcd with SIGKILL"
-                : "if e2d does not restart it within a minute, kill that etcd with SIGKILL");
+            remedyForHang(node));
+  }
+
+  private String remedyForHang(MeasuredNode node) {
+    if (voters() > 1 && nodes.stream().filter(this::seemsHung).count() >= voters()) {
+      return "all members hang, so e2d restarts none; kill one etcd with SIGKILL";
+    }
+    return voters() > 1 && neededForTheirVotes().contains(node)
+        ? "the quorum needs its vote, so e2d restarts it when another voter is back; if you kill"
+            + " that etcd before, the cluster stops until it has started again"
+        : "if e2d does not restart it within a minute, kill that etcd with SIGKILL";
+  }
+
+  private static Optional<Ailment> files(MeasuredNode node) {
+    long limit = node.vitals().progress().reachedFileLimit();
+    return limit <= 0 || !node.running()
+        ? Optional.empty()
+        : node.has(
+            Cause.LACKS_FILES,
+            "etcd on "
+                + node.name()
+                + " is at its limit of "
+                + limit
+                + " open files, so new clients cannot connect",
+            "look for a client that leaks connections, or raise the limit (LimitNOFILE) and restart etcd");
   }
 
   private static Optional<Ailment> crashLoop(MeasuredNode node) {
@@ -193,6 +223,9 @@ public final class Checkup {
 
   private static Optional<Ailment> behind(MeasuredNode node) {
     Vitals.Progress progress = node.vitals().progress();
+    if (node.isBehind() && progress.silentMillis() > progress.behindMillis()) {
+      return Optional.of(standstill(node));
+    }
     return !node.isBehind()
         ? Optional.empty()
         : node.has(
@@ -205,6 +238,17 @@ public final class Checkup {
                     ? " and lacks " + progress.behindRevisions() + " revisions"
                     : ""),
             "if it does not catch up, run e2d doctor");
+  }
+
+  static Ailment standstill(MeasuredNode node) {
+    return new Ailment(
+        node.name(),
+        Cause.BEHIND,
+        "etcd on "
+            + node.name()
+            + " has served no client for "
+            + seconds(node.vitals().progress().silentMillis()),
+        "wait if it is being defragmented; e2d restarts it if it does no work");
   }
 
   private static Optional<Ailment> memory(MeasuredNode node) {

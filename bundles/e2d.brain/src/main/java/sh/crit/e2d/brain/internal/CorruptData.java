@@ -17,6 +17,10 @@ import sh.crit.e2d.brain.Step;
  * the data stays where it is, because some of it may be needed.
  */
 final class CorruptData {
+  private static final String WAY_ON =
+      "the operator: stop e2d, rename the directory member in dataDir, and start e2d again. It"
+          + " then restores the newest backup; without backups, e2d bootstrap --new starts empty";
+
   private CorruptData() {}
 
   static Decision decide(RuleContext context, String detail) {
@@ -31,10 +35,11 @@ final class CorruptData {
     if (recovery.isPresent()) {
       return recovery.get();
     }
-    List<String> refused = List.of("to start etcd with data that it cannot use: " + detail);
+    List<String> refused =
+        List.of("this node does not start etcd, because its data is damaged: " + detail);
     String reason = "the data directory is corrupt";
     return context.size() == 1
-        ? new DecisionBuilder(context, Situation.CORRUPT_DATA).refuse(reason, refused)
+        ? new DecisionBuilder(context, Situation.CORRUPT_DATA).refuse(reason, refused, WAY_ON)
         : new DecisionBuilder(context, Situation.CORRUPT_DATA)
             .hold(reason, refused, "a quorum of its cluster, so that this node can join again");
   }

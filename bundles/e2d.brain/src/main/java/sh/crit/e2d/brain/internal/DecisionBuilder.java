@@ -54,7 +54,12 @@ final class DecisionBuilder {
 
   /** Refuses a problem that only the operator can solve. */
   Decision refuse(String reason, List<String> refused) {
-    return refusal(NodeStatus.REFUSED, reason, refused, List.of("the operator"));
+    return refuse(reason, refused, "the operator");
+  }
+
+  /** The same, with what the operator has to do. */
+  Decision refuse(String reason, List<String> refused, String waitingFor) {
+    return refusal(NodeStatus.REFUSED, reason, refused, List.of(waitingFor));
   }
 
   /** Refuses until something happens that solves the problem. */

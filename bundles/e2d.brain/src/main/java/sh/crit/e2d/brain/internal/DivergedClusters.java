@@ -176,7 +176,7 @@ final class DivergedClusters {
         .refuse(
             "two different clusters: " + HexId.format(here) + " and " + HexId.format(there),
             List.of(
-                "to choose between cluster "
+                "e2d does not choose between cluster "
                     + HexId.format(here)
                     + " (here) and cluster "
                     + HexId.format(there)
@@ -185,7 +185,7 @@ final class DivergedClusters {
 
   private static Decision refuse(RuleContext context, String other, String why) {
     String choice =
-        "to choose between the data here and that of "
+        "e2d does not choose between the data here and that of "
             + other
             + ": "
             + why

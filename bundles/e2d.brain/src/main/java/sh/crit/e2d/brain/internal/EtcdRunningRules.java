@@ -76,11 +76,7 @@ final class EtcdRunningRules {
       return moved.get();
     }
     if (!cluster.endpoint().equals(context.self().clientUrl())) {
-      return new DecisionBuilder(context, Situation.NO_QUORUM)
-          .wait(
-              NodeStatus.DEGRADED,
-              "the cluster has a quorum, but the local etcd is not connected to it",
-              List.of("the local etcd to catch up or to reach its peers"));
+      return notServing(context);
     }
     String voting = "voting member of cluster " + HexId.format(cluster.clusterId());
     List<String> others = new ArrayList<>(others(context, cluster));
@@ -102,6 +98,24 @@ final class EtcdRunningRules {
     return FoundingFromBackup.mark(context, cluster)
         .or(() -> MemberCleanup.decide(context, cluster))
         .orElseGet(() -> new DecisionBuilder(context, Situation.NONE).goal(voting));
+  }
+
+  /** The reason names the cause without its figures, because each new one is logged. */
+  private static Decision notServing(RuleContext context) {
+    Checkup checkup = context.checkup();
+    Optional<String> cause =
+        checkup.self().vitals().progress().reachedFileLimit() > 0
+            ? Optional.of("is at its limit of open files")
+            : Optional.of("does not serve").filter(any -> checkup.self().onlyVotes());
+    return new DecisionBuilder(context, Situation.NO_QUORUM)
+        .wait(
+            NodeStatus.DEGRADED,
+            "the cluster has a quorum, but the local etcd "
+                + cause.orElse("is not connected to it"),
+            List.of(
+                cause.isPresent()
+                    ? "the local etcd to answer again"
+                    : "the local etcd to catch up or to reach its peers"));
   }
 
   /** Nodes configured for this cluster that hold data of another one. */

@@ -3,6 +3,7 @@ package sh.crit.e2d.brain.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
@@ -61,6 +62,7 @@ final class Healing {
     List<Treatment> treatments = new ArrayList<>();
     HungEtcd.treat(context).ifPresent(treatments::add);
     if (!DISPUTED.contains(usual.situation()) && context.state().stance() != Stance.LEFT) {
+      StuckLeader.treat(context).ifPresent(treatments::add);
       context.cluster().flatMap(c -> DifferingMember.treat(context, c)).ifPresent(treatments::add);
       if (usual.step().isEmpty()) {
         SickLeader.treat(context).ifPresent(treatments::add);
@@ -88,6 +90,29 @@ final class Healing {
     return waitingFor.isEmpty() || usual.step().isPresent()
         ? usual
         : usual.alsoWaitingFor(waitingFor);
+  }
+
+  /**
+   * Holds back a change of the membership while the quorum needs a member that only votes. etcd
+   * takes no further part in Raft until it has applied such a change.
+   */
+  static Decision keepQuorum(RuleContext context, Decision decision) {
+    Optional<Step> change =
+        decision
+            .step()
+            .filter(s -> s instanceof Step.MembershipChange && !(s instanceof Step.MoveLeader));
+    if (change.isEmpty() || context.checkup().neededForTheirVotes().isEmpty()) {
+      return decision;
+    }
+    String needed = context.checkup().neededForTheirVotes().get(0).name();
+    return new DecisionBuilder(context.with(decision.memory()), decision.situation())
+        .wait(
+            decision.status(),
+            decision.reason(),
+            List.of(
+                needed
+                    + " to serve again, because the quorum needs it; then this node will "
+                    + change.get().describe()));
   }
 
   /** What must happen before a voter can be taken out of the cluster; empty if nothing. */

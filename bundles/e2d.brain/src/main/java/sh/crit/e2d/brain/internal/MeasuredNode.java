@@ -88,7 +88,18 @@ record MeasuredNode(
     return running
         && isVoter()
         && vitals.progress().served()
-        && vitals.progress().behindMillis() >= BEHIND_MILLIS;
+        && Math.max(vitals.progress().behindMillis(), vitals.progress().silentMillis())
+            >= BEHIND_MILLIS;
+  }
+
+  /** Whether its database stands still, while Raft goes on voting and writing its log. */
+  boolean onlyVotes() {
+    return running
+        && isVoter()
+        && !answers()
+        && vitals.progress().served()
+        && vitals.progress().answersPeers()
+        && !isStalled();
   }
 
   boolean isInCrashLoop() {

@@ -15,7 +15,7 @@ public final class RuleSelector {
 
   /** Updates the memory and decides. */
   public static Decision decide(RuleContext context) {
-    return select(context.with(update(context)));
+    return Healing.keepQuorum(context, select(context.with(update(context))));
   }
 
   /**

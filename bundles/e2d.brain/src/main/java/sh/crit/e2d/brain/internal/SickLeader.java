@@ -118,13 +118,20 @@ final class SickLeader {
             Situation.SICK_LEADER, ailment, step, obstacle(context, leader, due)));
   }
 
+  /** The obstacle if another voter is paused, because its operator may rely on who leads. */
+  static String pausedVoter(Checkup checkup) {
+    return checkup.nodes().stream()
+        .filter(n -> n.isVoter() && n.stance() == Stance.PAUSED && !n.is(checkup.self()))
+        .map(n -> "e2d resume on " + n.name())
+        .findFirst()
+        .orElse("");
+  }
+
   private static String obstacle(RuleContext context, MeasuredNode leader, long dueNanos) {
     Checkup checkup = context.checkup();
     long now = context.nowNanos();
-    for (MeasuredNode node : checkup.nodes()) {
-      if (node.isVoter() && node.stance() == Stance.PAUSED && !node.is(checkup.self())) {
-        return "e2d resume on " + node.name();
-      }
+    if (!pausedVoter(checkup).isEmpty()) {
+      return pausedVoter(checkup);
     }
     // A leader that has only lost a link is as good a follower as any, and may be needed as one.
     boolean follows = checkup.sickness(leader).orElseThrow().cause() == Cause.PEER_PORT_UNREACHABLE;

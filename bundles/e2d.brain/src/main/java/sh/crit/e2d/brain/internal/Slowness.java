@@ -52,6 +52,7 @@ final class Slowness {
       case SLOW_LINKS ->
           isFarBelow(roundTrip(node), roundTrip(sick), roundTrip(node) >= node.heartbeatMillis());
       case PEER_PORT_UNREACHABLE -> !node.vitals().links().isEmpty();
+      case HUNG, BEHIND -> node.vitals().progress().served();
       default -> false;
     };
   }

@@ -85,6 +85,15 @@ public final class BenchEtcds implements EtcdCluster {
   /** The URLs at which the log was settled, in order. */
   public final List<String> settled = new ArrayList<>();
 
+  /** The leader that the members name in their status. */
+  public long leaderId;
+
+  /** Whether the leader does not answer a request to hand over. */
+  public boolean keepsLeadership;
+
+  /** The IDs of the members whose keys differ from those of the others. */
+  public Set<Long> differing = Set.of();
+
   /** A voter of the cluster 0xc1. */
   public static Member voter(int node) {
     String url = "http://10.0.0." + node + ":";
@@ -130,7 +139,7 @@ public final class BenchEtcds implements EtcdCluster {
     return new MemberStatus(
         clusterId,
         id,
-        0,
+        leaderId,
         4,
         95,
         revisions.getOrDefault(id, 40L),
@@ -181,8 +190,22 @@ public final class BenchEtcds implements EtcdCluster {
   }
 
   @Override
-  public void moveLeader(List<String> endpoints, long memberId, Duration deadline) {
+  public void moveLeader(List<String> endpoints, long memberId, Duration deadline)
+      throws E2dException {
+    if (keepsLeadership) {
+      throw new E2dException(ErrorCode.UNREACHABLE, "etcd.move-leader", "", "no answer");
+    }
     led.add(memberId);
+  }
+
+  @Override
+  public KeysHash keysHash(String endpoint, Duration deadline) {
+    return new KeysHash(40, 0, differing.contains(id(endpoint)) ? 1 : 2);
+  }
+
+  @Override
+  public void disarmCorruption(List<String> endpoints, Duration deadline) {
+    problems = List.of();
   }
 
   @Override

@@ -54,6 +54,7 @@ public final class OrderBench {
   public final BenchEtcds etcds = new BenchEtcds();
   public final List<EtcdLaunch> launches = new ArrayList<>();
   public final List<Duration> stops = new ArrayList<>();
+  public final List<Duration> suspensions = new ArrayList<>();
   public final List<PeerSighting> sightings = new ArrayList<>();
   public NodeState state = NodeState.NEW;
   public DataDescriptor onDisk = DataDescriptor.absent();
@@ -295,6 +296,11 @@ public final class OrderBench {
     public void stop(Duration timeout) {
       stops.add(timeout);
       running = false;
+    }
+
+    @Override
+    public void suspend(Duration time) {
+      suspensions.add(time);
     }
 
     @Override

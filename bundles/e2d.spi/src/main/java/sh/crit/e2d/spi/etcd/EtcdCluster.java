@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 
@@ -51,6 +52,14 @@ public interface EtcdCluster {
   void moveLeader(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
 
   /**
+   * The same for a leader whose database may stand still, so that it tells no status. It hands over
+   * all the same, unless it has to look up a user first.
+   */
+  default void handOver(String leader, long memberId, Duration deadline) throws E2dException {
+    moveLeader(List.of(leader), memberId, deadline);
+  }
+
+  /**
    * Releases the free space in a member's database; the member does not answer meanwhile, and goes
    * on after the deadline. REFUSED_FOR_NOW while a snapshot of it is read here: the member would
    * not answer until its end. A learner refuses this. A leader lets leases run out meanwhile, so
@@ -84,6 +93,17 @@ public interface EtcdCluster {
    * quota. That member raises it again if the database is still too large.
    */
   void acceptWrites(List<String> endpoints, Duration deadline) throws E2dException;
+
+  /** etcd's own hash of a voter's keys. The member reads its whole database for it. */
+  default KeysHash keysHash(String endpoint, Duration deadline) throws E2dException {
+    throw new E2dException(ErrorCode.FAILED, "etcd.hash", endpoint, "this client knows no hashes");
+  }
+
+  /** Members have the same keys if these are equal, and nobody has written in between. */
+  record KeysHash(long revision, long compactedRevision, long hash) {}
+
+  /** Disarms the alarms CORRUPT, except for those that are fences of a standby. */
+  default void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException {}
 
   /** Removes a member; NOT_FOUND if it was removed already. */
   void remove(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
@@ -123,6 +143,7 @@ public interface EtcdCluster {
    *     and if it does not say
    * @param dbInUse bytes of its database that defragmentation would leave
    * @param dbQuota the size of its database at which etcd accepts no more writes; 0 for none
+   * @param applied the index of the last entry that it has applied
    */
   record MemberStatus(
       long clusterId,
@@ -138,9 +159,37 @@ public interface EtcdCluster {
       String storage,
       String downgrade,
       long dbInUse,
-      long dbQuota) {
+      long dbQuota,
+      long applied) {
     public MemberStatus {
       problems = List.copyOf(problems);
+    }
+
+    /** Whether it reports an alarm CORRUPT that is no fence of a standby. */
+    public boolean reportsCorruption() {
+      return problems.stream()
+          .anyMatch(p -> p.contains("CORRUPT") && EtcdStandby.fences(List.of(p)).isEmpty());
+    }
+
+    /** A member that has applied its whole log. */
+    public MemberStatus(
+        long clusterId,
+        long memberId,
+        long leaderId,
+        long term,
+        long index,
+        long revision,
+        long dbSize,
+        boolean learner,
+        String version,
+        List<String> problems,
+        String storage,
+        String downgrade,
+        long dbInUse,
+        long dbQuota) {
+      this(
+          clusterId, memberId, leaderId, term, index, revision, dbSize, learner, version, problems,
+          storage, downgrade, dbInUse, dbQuota, index);
     }
 
     /** A member that says nothing of its data, whose database has no free space and no quota. */

@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.etcd;
 
 import java.time.Duration;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdProcessState;
 
 /**
@@ -48,6 +49,16 @@ public interface EtcdProcess {
    */
   default void abort() throws E2dException {
     stop(Duration.ZERO);
+  }
+
+  /**
+   * Lets the process stand still for a time, and returns when it runs again. It continues also if
+   * the appliance ends meanwhile.
+   *
+   * @throws E2dException FAILED if that is not possible
+   */
+  default void suspend(Duration time) throws E2dException {
+    throw new E2dException(ErrorCode.FAILED, "etcd.suspend", "etcd", "etcd cannot be suspended");
   }
 
   /** The current state; never blocks. */

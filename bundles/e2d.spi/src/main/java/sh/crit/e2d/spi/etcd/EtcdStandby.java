@@ -59,12 +59,18 @@ public interface EtcdStandby {
     Set<Long> fences = new HashSet<>();
     for (String problem : problems) {
       Matcher alarm = Pattern.compile("memberID: *(\\d{1,20}) +alarm: *CORRUPT").matcher(problem);
-      long id = alarm.find() ? Long.parseUnsignedLong(alarm.group(1)) ^ FENCE_MARK : 0;
-      if (id > 0 && id <= HIGHEST_FENCE) {
-        fences.add(id);
+      long member = alarm.find() ? Long.parseUnsignedLong(alarm.group(1)) : 0;
+      if (isFence(member)) {
+        fences.add(member ^ FENCE_MARK);
       }
     }
     return fences;
+  }
+
+  /** Whether an alarm CORRUPT in the name of this member is a fence. */
+  static boolean isFence(long memberId) {
+    long id = memberId ^ FENCE_MARK;
+    return id > 0 && id <= HIGHEST_FENCE;
   }
 
   /**

@@ -41,11 +41,15 @@ public interface EtcdStatistics {
 
   /** What became of a request for a member's status. */
   enum Reaction {
-    /** It has answered, perhaps with an error. */
+    /** It has answered from its database. A refusal alone does not count. */
     ANSWER,
     /** It was connected, this process was ready for its answer, and none came. */
     SILENCE,
-    /** The network, TLS or this process has failed. */
+    /**
+     * The same, although it has taken the request. etcd takes none before its start is complete.
+     */
+    STUCK,
+    /** The network, TLS or this process has failed, or the member has refused every question. */
     UNKNOWN
   }
 }

@@ -12,4 +12,10 @@ import sh.crit.e2d.api.model.Vitals;
 public interface VitalsSource {
   /** The latest figures. Returns at once, also while the disk stands still. */
   Vitals vitals();
+
+  /**
+   * Calls back after each measurement that finds etcd silent, so that a node at rest reacts at
+   * once. The listener replaces the former one, and must not block.
+   */
+  default void onSilence(Runnable listener) {}
 }

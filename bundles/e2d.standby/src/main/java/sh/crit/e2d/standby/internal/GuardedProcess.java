@@ -71,6 +71,11 @@ final class GuardedProcess implements EtcdProcess {
   }
 
   @Override
+  public void suspend(Duration time) throws E2dException {
+    process.suspend(time);
+  }
+
+  @Override
   public synchronized void permitRestart(RestartPermit permit) throws E2dException {
     if (!standby.guardsStart() && !process.isReadOnly()) {
       process.permitRestart(permit);

@@ -142,6 +142,11 @@ final class HealingGuard {
     if (step instanceof Step.TakeLeadership take) {
       taking.add(by.node());
       holder(take.from().id()).ifPresent(leader -> deposing(by, leader));
+    } else if (step instanceof Step.GiveUpLeadership) {
+      require(
+          of(by).lately(State.FAILS) || of(by).lately(State.UNKNOWN),
+          by,
+          "gives up the leadership although it works");
     } else if (step instanceof Step.AbortEtcd) {
       require(
           of(by).lately(State.HANGS) || of(by).lately(State.UNKNOWN),

@@ -45,7 +45,7 @@ final class HealthRecord {
   void update() {
     EtcdHost host = machine.host();
     boolean works =
-        host.server().filter(s -> s.booted() && !s.isStuck()).isPresent()
+        host.server().filter(s -> s.booted() && !s.isStuck() && !s.hangs()).isPresent()
             && sim.leader().stream().allMatch(l -> reaches(Channel.PEER, l));
     boolean hangs = host.server().filter(EtcdServer::hangs).isPresent();
     boolean broken = host.suffers(Affliction.STALLED_DISK) || machine.diskContent().isFull();

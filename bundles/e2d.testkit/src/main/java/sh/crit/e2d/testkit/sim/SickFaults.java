@@ -74,7 +74,14 @@ final class SickFaults {
   }
 
   private void hang(Machine machine, long nanos) {
-    machine.host().server().ifPresent(server -> during(3 * nanos, server::hang));
+    machine
+        .host()
+        .server()
+        .ifPresent(
+            server ->
+                during(
+                    3 * nanos,
+                    server.serves() && nanos % 2 == 0 ? server::deadlock : server::hang));
   }
 
   /** Cuts the links to the others; all links if the machine itself is among those. */
@@ -116,6 +123,7 @@ final class SickFaults {
         sim.machines().stream().flatMap(m -> m.host().server().stream()).toList();
     if (all.size() > 1 && all.stream().allMatch(EtcdServer::hangs)) {
       all.forEach(server -> server.hang(false));
+      all.forEach(server -> server.deadlock(false));
     }
   }
 }

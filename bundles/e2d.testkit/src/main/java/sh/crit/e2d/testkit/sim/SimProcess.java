@@ -13,6 +13,7 @@ import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
+import sh.crit.e2d.testkit.sim.etcd.EtcdServer;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
 /** The machine's etcd as one appliance sees it; its end is noticed with a delay. */
@@ -111,6 +112,18 @@ final class SimProcess implements EtcdProcess {
     scheduler.block();
     sim.healing().aborted();
     host.kill(EtcdExit.Reason.STOPPED);
+  }
+
+  @Override
+  public void suspend(Duration time) {
+    scheduler.block();
+    host.server()
+        .filter(EtcdServer::booted)
+        .ifPresent(
+            server -> {
+              server.hang(true);
+              sim.world().after(time.toNanos(), () -> server.hang(false));
+            });
   }
 
   @Override

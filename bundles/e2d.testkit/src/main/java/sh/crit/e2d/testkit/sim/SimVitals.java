@@ -134,7 +134,7 @@ final class SimVitals implements VitalsSource {
         pid,
         lasting(!etcd.serves(), before.silentMillis()),
         lasting(idle, before.idleMillis()),
-        before.served() || etcd.serves(),
+        before.served() || etcd.serves() || (etcd.booted() && etcd.hangs()),
         etcd.booted(),
         lasting(behind, before.behindMillis()),
         behind ? revisionToReach - etcd.data().revision() : 0);

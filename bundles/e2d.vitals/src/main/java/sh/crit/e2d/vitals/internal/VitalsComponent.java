@@ -54,13 +54,9 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
   @Activate
   void activate(BundleContext context, VitalsConfig config) {
     timers = new Vitals.Timers(config.heartbeatMillis(), config.electionMillis());
+    EtcdAsker asker = new EtcdAsker(cluster, statistics, config.clientUrl());
     local =
-        new LocalVitals(
-            new NodeFiles(Path.of(config.dataDir())),
-            timers,
-            process,
-            new EtcdAsker(cluster, statistics, config.clientUrl()),
-            gossip);
+        new LocalVitals(new NodeFiles(Path.of(config.dataDir())), timers, process, asker, gossip);
     links = LinkWatch.start(gossip, questions);
     doctor =
         new ClusterDoctor(
@@ -78,6 +74,7 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
                 questions,
                 config.clientUrl(),
                 () -> process.state().pid(),
+                asker::reportsCorruption,
                 System::nanoTime));
     content.start();
     comparison = context.registerService(DataComparison.class, content, null);
@@ -100,6 +97,11 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
   @Override
   public List<String> warnings() {
     return Stream.concat(content.warnings().stream(), links.warnings().stream()).toList();
+  }
+
+  @Override
+  public void onSilence(Runnable listener) {
+    local.onSilence(listener);
   }
 
   @Override

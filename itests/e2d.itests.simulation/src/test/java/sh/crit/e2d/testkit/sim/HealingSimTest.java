@@ -74,6 +74,27 @@ class HealingSimTest {
   }
 
   @Test
+  void aLeaderInADeadlockIsRelievedBeforeItIsRestarted() {
+    DirectedRun run = new DirectedRun(3, 0);
+    Machine sick = run.leader();
+    sick.host().server().orElseThrow().deadlock(true);
+    run.await(10, () -> run.voters().stream().anyMatch(Machine::leads));
+    assertEquals(Map.of(), run.cures());
+    run.await(60, run::isWhole);
+  }
+
+  @Test
+  void aFollowerInADeadlockKeepsItsVoteUntilADeadMemberIsBack() {
+    DirectedRun run = new DirectedRun(3, 0);
+    List<Machine> followers = run.followers();
+    followers.get(0).powerOff();
+    followers.get(1).host().server().orElseThrow().deadlock(true);
+    run.assertNoActionFor(200);
+    followers.get(0).startAppliance();
+    run.await(60, run::isWhole);
+  }
+
+  @Test
   void restartsNothingWhenAllHang() {
     DirectedRun run = new DirectedRun(3, 0);
     run.machines().forEach(DirectedRun::hang);

@@ -29,6 +29,7 @@ final class DataWatch {
   private final FactWatch<DataDescriptor> watch;
   private volatile long answeredNanos;
   private volatile long leaderId;
+  private volatile boolean corruptionReported;
 
   DataWatch(EngineParts parts, String clientUrl, Runnable onNews) {
     this.scheduler = parts.scheduler();
@@ -68,6 +69,10 @@ final class DataWatch {
     return leaderId;
   }
 
+  boolean isCorruptionReported() {
+    return corruptionReported;
+  }
+
   /** Makes the next poll ask again. */
   void refresh() {
     watch.refresh();
@@ -89,6 +94,7 @@ final class DataWatch {
       EtcdCluster.MemberStatus s = cluster.status(clientUrl, STATUS_DEADLINE);
       answeredNanos = scheduler.nanos();
       leaderId = s.leaderId();
+      corruptionReported = s.reportsCorruption();
       return new DataDescriptor(
           DataDescriptor.State.INTACT,
           s.clusterId(),

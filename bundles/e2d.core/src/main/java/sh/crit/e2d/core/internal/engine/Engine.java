@@ -37,6 +37,7 @@ public final class Engine implements AutoCloseable {
   private final DecisionMaker decisionMaker;
   private final RestartPermits permits;
   private final StepSlot slot;
+  private final Turn turn;
   private final RoundTriggers triggers;
   private Observer observer;
   private final DecisionHistory history = new DecisionHistory();
@@ -54,6 +55,7 @@ public final class Engine implements AutoCloseable {
   private volatile Optional<EngineState> snapshot = Optional.empty();
   private volatile List<Ailment> ailments = List.of();
   private volatile String startProblem = "";
+  private volatile boolean corruptionReported;
 
   /** Does nothing until {@link #start}. */
   public Engine(EngineConfig config, EngineParts parts, DecisionMaker decisionMaker) {
@@ -62,7 +64,9 @@ public final class Engine implements AutoCloseable {
     this.scheduler = parts.scheduler();
     this.decisionMaker = decisionMaker;
     this.permits = new RestartPermits(parts);
-    this.slot = new StepSlot(scheduler, new StepRunner(parts, permits), this::round);
+    StepRunner runner = new StepRunner(parts, permits);
+    this.turn = runner.turn();
+    this.slot = new StepSlot(scheduler, runner, this::round);
     this.triggers = new RoundTriggers(parts, this::round, this::rests);
     this.observer = new Observer(config, parts, this::round);
     this.begun = scheduler.nanos();
@@ -110,6 +114,7 @@ public final class Engine implements AutoCloseable {
     Observation seen = observer.observe(self(), config, state, lastStep);
     ailments = Brain.ailments(config.spec(), seen, scheduler.nanos());
     observer.allowFor(ailments);
+    corruptionReported = observer.isCorruptionReported();
     if (isIdle() && !stopping) {
       rememberData(seen);
     }
@@ -237,7 +242,7 @@ public final class Engine implements AutoCloseable {
     if (StepSlot.changesData(step)) {
       observer.dataChanged();
     }
-    if (step instanceof Step.TakeLeadership) {
+    if (step instanceof Step.TakeLeadership || step instanceof Step.GiveUpLeadership) {
       observer.refreshLeader();
     }
     if (failure != null && (step instanceof Step.Prepare || step instanceof Step.Prove)) {
@@ -329,6 +334,21 @@ public final class Engine implements AutoCloseable {
           observer.refreshBackup();
           round();
         });
+  }
+
+  /** Decides again at once, because a measurement cannot wait for the next round. */
+  public void wake() {
+    scheduler.execute(this::round);
+  }
+
+  /** What keeps this node's steps and orders apart from those of the others without a lock. */
+  public Turn turn() {
+    return turn;
+  }
+
+  /** Whether the local etcd reported the alarm CORRUPT when it last answered. */
+  public boolean isCorruptionReported() {
+    return corruptionReported;
   }
 
   /** Ends the loop; etcd keeps running. */

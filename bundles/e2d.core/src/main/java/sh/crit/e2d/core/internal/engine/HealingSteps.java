@@ -1,15 +1,22 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 
-/** Carries out the steps against a sick leader and a hung etcd. Neither needs a quorum's answer. */
+/** Carries out the steps against a sick leader and a hung etcd. */
 final class HealingSteps {
+  private static final Logger LOG = LoggerFactory.getLogger(HealingSteps.class);
   private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
   private static final Duration MOVE_DEADLINE = Duration.ofSeconds(10);
+
+  /** Leases run out meanwhile, and an etcd that can hand over needs a fraction of this. */
+  private static final Duration HURRIED = Duration.ofSeconds(1);
 
   private final EngineParts parts;
 
@@ -19,6 +26,7 @@ final class HealingSteps {
 
   void addTo(StepTable table) {
     table.on(Step.TakeLeadership.class, (step, run) -> takeLeadership(step));
+    table.on(Step.GiveUpLeadership.class, (step, run) -> giveUp(step));
     table.on(Step.AbortEtcd.class, (step, run) -> abort(step));
   }
 
@@ -28,20 +36,59 @@ final class HealingSteps {
     if (own.term() != take.term() || own.leaderId() != take.from().id()) {
       throw outdated("the leadership has moved since the decision");
     }
-    parts.cluster().moveLeader(take.from().clientUrls(), own.memberId(), MOVE_DEADLINE);
+    parts.cluster().handOver(take.from().clientUrls().get(0), own.memberId(), MOVE_DEADLINE);
+  }
+
+  private void giveUp(Step.GiveUpLeadership give) throws E2dException {
+    Member successor = successor(give);
+    try {
+      parts.cluster().handOver(give.clientUrl(), successor.id(), HURRIED);
+    } catch (E2dException e) {
+      if (!leads(give, successor)) {
+        return;
+      }
+      if (give.suspension().isZero()) {
+        throw e;
+      }
+      LOG.warn(
+          "etcd does not hand over, so it is suspended until the others have elected a leader: {}",
+          e.getMessage());
+      parts.process().suspend(give.suspension());
+    }
+  }
+
+  private boolean leads(Step.GiveUpLeadership give, Member witness) throws E2dException {
+    return parts.cluster().status(witness.clientUrls().get(0), STATUS_DEADLINE).leaderId()
+        == give.memberId();
+  }
+
+  /** A member that serves a read has applied the whole log, so it is not stuck alike. */
+  private Member successor(Step.GiveUpLeadership give) throws E2dException {
+    for (Member member : give.successors()) {
+      try {
+        if (parts.cluster().read(member.clientUrls(), STATUS_DEADLINE).leaderId()
+            == give.memberId()) {
+          return member;
+        }
+      } catch (E2dException e) {
+        LOG.debug("{} cannot take the leadership now", member.name(), e);
+      }
+    }
+    throw outdated("no other voter serves and follows this member");
   }
 
   private void abort(Step.AbortEtcd abort) throws E2dException {
-    if (answers(abort.clientUrl()) || parts.process().state().pid() != abort.pid()) {
+    if (works(abort.clientUrl()) || parts.process().state().pid() != abort.pid()) {
       throw outdated("etcd no longer hangs");
     }
     parts.process().abort();
   }
 
-  private boolean answers(String clientUrl) {
+  private boolean works(String clientUrl) {
     try {
-      parts.cluster().status(clientUrl, STATUS_DEADLINE);
-      return true;
+      EtcdCluster.MemberStatus first = parts.cluster().status(clientUrl, STATUS_DEADLINE);
+      return first.applied() >= first.index()
+          || parts.cluster().status(clientUrl, STATUS_DEADLINE).applied() > first.applied();
     } catch (E2dException e) {
       return false;
     }

@@ -23,8 +23,10 @@ final class MembershipSteps {
   private final EngineParts parts;
   private final PreRemovalBackup preRemovalBackup;
   private final ClusterChangeLock lock;
+  private final Turn turn;
 
-  MembershipSteps(EngineParts parts) {
+  MembershipSteps(EngineParts parts, Turn turn) {
+    this.turn = turn;
     this.parts = parts;
     this.preRemovalBackup = new PreRemovalBackup(parts.preChangeBackup(), parts.scheduler());
     this.lock = new ClusterChangeLock(parts.lock(), parts.scheduler());
@@ -55,10 +57,21 @@ final class MembershipSteps {
             run.name(),
             step.describe(),
             ClusterChangeLock.A_CHANGE,
-            lease -> {
-              action.perform(step, run);
-              return step;
-            });
+            lease ->
+                turn.during(
+                    () -> {
+                      if (lease.equals(ClusterChangeLock.NO_LEASE)) {
+                        turn.requireFree(parts.heard(), staying(step), false);
+                      }
+                      action.perform(step, run);
+                      return step;
+                    }));
+  }
+
+  private static List<Member> staying(Step.MembershipChange change) {
+    return change.basis().members().stream()
+        .filter(m -> !(change instanceof Step.RemoveMember evict && evict.member().equals(m)))
+        .toList();
   }
 
   private StepTable.Action<Step.RemoveMember> afterBackup(

@@ -116,6 +116,10 @@ final class Observer {
     return data.fact();
   }
 
+  boolean isCorruptionReported() {
+    return process.running() && data.isCorruptionReported();
+  }
+
   /** To be called when a step has changed the directory. */
   void dataChanged() {
     data.changed();

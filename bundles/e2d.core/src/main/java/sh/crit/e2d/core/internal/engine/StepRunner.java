@@ -21,14 +21,16 @@ final class StepRunner {
 
   private final EngineParts parts;
   private final RestartPermits permits;
+  private final Turn turn;
   private final StepTable table = new StepTable();
   private volatile StepRun last;
 
   StepRunner(EngineParts parts, RestartPermits permits) {
     this.parts = parts;
     this.permits = permits;
+    this.turn = new Turn(parts.questions());
     new StartSteps(parts).addTo(table);
-    new MembershipSteps(parts).addTo(table);
+    new MembershipSteps(parts, turn).addTo(table);
     new RecoverySteps(parts).addTo(table);
     new InPlaceRestoreSteps(parts).addTo(table);
     new HealingSteps(parts).addTo(table);
@@ -49,7 +51,7 @@ final class StepRunner {
     StepRun run = new StepRun(parts.store(), name, state);
     last = run;
     try {
-      if (!(step instanceof Step.MembershipChange) || step instanceof Step.Leave) {
+      if (endsPermit(step)) {
         permits.end();
       }
       table.perform(step, run);
@@ -57,6 +59,15 @@ final class StepRunner {
     } catch (E2dException | RuntimeException | VirtualMachineError | LinkageError e) {
       return new Outcome(run.state(), Optional.empty(), EngineErrors.failure(e));
     }
+  }
+
+  private static boolean endsPermit(Step step) {
+    return step instanceof Step.Leave
+        || !(step instanceof Step.MembershipChange || step instanceof Step.GiveUpLeadership);
+  }
+
+  Turn turn() {
+    return turn;
   }
 
   /** Saves what the node must remember from now on. */

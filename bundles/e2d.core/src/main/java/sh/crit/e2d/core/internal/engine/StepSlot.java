@@ -76,6 +76,7 @@ final class StepSlot {
     return (step instanceof Step.Vote vote && !vote.ballot().restores())
         || step instanceof Step.Uncommit
         || step instanceof Step.TakeLeadership
+        || step instanceof Step.GiveUpLeadership
         || step instanceof Step.MembershipChange;
   }
 

@@ -40,6 +40,7 @@ public final class OrderService {
   private final Defragmentation defragmentation;
   private final DefragOrder defrag;
   private final SpaceMaintenance space;
+  private final CorruptionAlarm corruption;
   private final Optional<StandbyOrders> standby;
   private final UndeleteOrder undelete;
   private final PodUpdates updates;
@@ -76,7 +77,7 @@ public final class OrderService {
     this.backup = new PreOrderBackup(parts.preChangeBackup(), control);
     this.node = new NodeOrders(control);
     this.members = new MemberOrders(control);
-    this.turn = new RestartTurn(control, parts.questions(), pods);
+    this.turn = new RestartTurn(control, engine.turn(), pods);
     this.updates = new PodUpdates(parts, control, turn, pods);
     RollingChange rolling = new RollingChange(parts, control, turn);
     this.etcd = new EtcdOrders(parts, control, rolling);
@@ -84,6 +85,7 @@ public final class OrderService {
     this.defragmentation = new Defragmentation(control, rolling, parts.process().program(), online);
     this.defrag = new DefragOrder(parts, control, defragmentation, online);
     this.space = new SpaceMaintenance(parts, control, defragmentation);
+    this.corruption = new CorruptionAlarm(control, engine);
     this.recovery = new RecoverOrder(control);
     this.restore = new RestoreOrder(parts, control);
     this.undelete = new UndeleteOrder(control, this::isStandby, undeletions);
@@ -92,6 +94,11 @@ public final class OrderService {
   /** What defragments without an order. It takes turns with the orders. */
   public SpaceMaintenance space() {
     return space;
+  }
+
+  /** What disarms etcd's alarm CORRUPT without an order. */
+  public CorruptionAlarm corruption() {
+    return corruption;
   }
 
   /** What replaces outdated pods. It takes turns with the orders too. */

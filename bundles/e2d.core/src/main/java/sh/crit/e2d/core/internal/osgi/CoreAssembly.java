@@ -131,6 +131,11 @@ final class CoreAssembly implements AutoCloseable {
     scheduler.repeat(
         "the care of space", Duration.ofSeconds(15), LASTING, appliance::lookAfterSpace);
     scheduler.repeat(
+        "the care of the alarm CORRUPT",
+        Duration.ofSeconds(2),
+        LASTING,
+        orders.corruption()::maintain);
+    scheduler.repeat(
         "the update of pods", Duration.ofSeconds(2), LASTING, orders.updates()::follow);
   }
 

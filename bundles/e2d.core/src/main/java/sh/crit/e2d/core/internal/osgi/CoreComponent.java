@@ -61,6 +61,7 @@ import sh.crit.e2d.spi.vitals.VitalsSource;
 @Designate(ocd = CoreConfig.class)
 public final class CoreComponent implements Appliance {
   private final AtomicReference<Backups> backups = new AtomicReference<>();
+  private final AtomicReference<VitalsSource> vitals = new AtomicReference<>();
   private final BundleContext context;
   private final CoreAssembly core;
   private final Appliance appliance;
@@ -76,11 +77,6 @@ public final class CoreComponent implements Appliance {
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
   private volatile NodeCertificates certificates;
-
-  @Reference(
-      cardinality = ReferenceCardinality.OPTIONAL,
-      policyOption = ReferencePolicyOption.GREEDY)
-  private volatile VitalsSource vitals;
 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
@@ -122,7 +118,7 @@ public final class CoreComponent implements Appliance {
             () -> Optional.ofNullable(undeletions),
             () -> Optional.ofNullable(orchestrator),
             () -> warnings,
-            () -> Optional.ofNullable(vitals).map(VitalsSource::vitals).orElse(Vitals.NONE));
+            () -> Optional.ofNullable(vitals.get()).map(VitalsSource::vitals).orElse(Vitals.NONE));
     core = new CoreAssembly(services, config);
     appliance = core.appliance();
     core.start();
@@ -140,6 +136,21 @@ public final class CoreComponent implements Appliance {
 
   void removeBackups(Backups service) {
     backups.compareAndSet(service, null);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      policyOption = ReferencePolicyOption.GREEDY,
+      unbind = "removeVitals")
+  void addVitals(VitalsSource service) {
+    vitals.set(service);
+    service.onSilence(core.engine()::wake);
+  }
+
+  void removeVitals(VitalsSource service) {
+    service.onSilence(() -> {});
+    vitals.compareAndSet(service, null);
   }
 
   @Reference(

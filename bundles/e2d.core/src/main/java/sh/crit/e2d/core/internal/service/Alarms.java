@@ -3,7 +3,6 @@ package sh.crit.e2d.core.internal.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 
@@ -31,17 +30,15 @@ final class Alarms {
    * One line for each alarm. Empty where etcd does not run or answer, which other checks report.
    */
   List<String> raised() {
-    if (!parts.process().state().running()) {
+    if (!parts.process().state().running()
+        || parts.vitals().vitals().progress().silentMillis() > 0) {
       return List.of();
     }
-    try {
-      return parts.cluster().status(clientUrl, DEADLINE).problems().stream()
-          .flatMap(problem -> explain(problem).stream())
-          .distinct()
-          .toList();
-    } catch (E2dException e) {
-      return List.of();
-    }
+    return Inquiry.start(DEADLINE, time -> parts.cluster().status(clientUrl, time)).join().stream()
+        .flatMap(status -> status.problems().stream())
+        .flatMap(problem -> explain(problem).stream())
+        .distinct()
+        .toList();
   }
 
   private Optional<String> explain(String problem) {
@@ -64,9 +61,9 @@ final class Alarms {
     }
     if (problem.contains("alarm:CORRUPT")) {
       return Optional.of(
-          "etcd found that members differ (alarm CORRUPT) and accepts no writes: compare"
-              + " their hashes (etcdctl endpoint hashkv --cluster), wipe the one that differs, then"
-              + " etcdctl alarm disarm");
+          "etcd found that members differ (alarm CORRUPT) and accepts no writes: e2d replaces the"
+              + " member that differs, and disarms the alarm when the others agree. If healing is"
+              + " manual or paused, replace that member yourself and run etcdctl alarm disarm");
     }
     return Optional.empty();
   }

@@ -99,7 +99,13 @@ public final class ApplianceService implements Appliance {
         new StatusReport(
             parts,
             engine,
-            () -> Stream.concat(space.warnings().stream(), warnings.get().stream()).toList(),
+            () ->
+                Stream.of(
+                        space.warnings().stream(),
+                        orders.corruption().warning().stream(),
+                        warnings.get().stream())
+                    .flatMap(lines -> lines)
+                    .toList(),
             backups,
             certificates,
             reconciler,
@@ -128,14 +134,12 @@ public final class ApplianceService implements Appliance {
     if (restarts || !MemberReport.isMajoritySilent(listed)) {
       return diagnosed(snapshot, listed, false);
     }
-    try {
-      ClusterReading now = parts.cluster().read(Endpoints.of(snapshot.seen()), RECHECK_DEADLINE);
-      List<MemberView> again = members.of(now, adminStates(snapshot)::of);
-      return diagnosed(snapshot, again, MemberReport.isMajoritySilent(again));
-    } catch (E2dException e) {
-      LOG.debug("the quorum of the last reading is gone", e);
-      return diagnosed(snapshot, listed, false);
-    }
+    return Inquiry.start(
+            RECHECK_DEADLINE, time -> parts.cluster().read(Endpoints.of(snapshot.seen()), time))
+        .join()
+        .map(now -> members.of(now, adminStates(snapshot)::of))
+        .map(again -> diagnosed(snapshot, again, MemberReport.isMajoritySilent(again)))
+        .orElseGet(() -> diagnosed(snapshot, listed, false));
   }
 
   private StatusView diagnosed(EngineState snapshot, List<MemberView> listed, boolean cutOff) {

@@ -3,9 +3,9 @@ package sh.crit.e2d.core.internal.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.HexId;
@@ -37,10 +37,11 @@ final class MemberReport {
    */
   List<MemberView> of(ClusterReading reading, Function<Member, Optional<Stance>> adminStates) {
     long asked = nanos.getAsLong();
-    List<MemberView> members =
-        reading.members().parallelStream()
-            .map(m -> view(m, reading.leaderId(), adminStates.apply(m)))
+    List<CompletableFuture<MemberView>> answers =
+        reading.members().stream()
+            .map(m -> ask(m, reading.leaderId(), adminStates.apply(m)))
             .toList();
+    List<MemberView> members = answers.stream().map(CompletableFuture::join).toList();
     stragglers.judge(reading, members, asked, nanos.getAsLong());
     return members;
   }
@@ -75,19 +76,22 @@ final class MemberReport {
     return voters.size() > 1 && voters.size() - silent < ClusterSpec.quorum(voters.size());
   }
 
-  private MemberView view(Member member, long leaderId, Optional<Stance> stance) {
+  private CompletableFuture<MemberView> ask(Member member, long leaderId, Optional<Stance> stance) {
     if (!member.started() || member.clientUrls().isEmpty()) {
-      return view(member, leaderId, stance, MemberView.Status.UNSTARTED, Optional.empty());
+      return CompletableFuture.completedFuture(
+          view(member, leaderId, stance, MemberView.Status.UNSTARTED, Optional.empty()));
     }
-    try {
-      EtcdCluster.MemberStatus status = cluster.status(member.clientUrls().get(0), DEADLINE);
-      // Another member may have started at its address.
-      return status.memberId() == member.id()
-          ? view(member, leaderId, stance, MemberView.Status.HEALTHY, Optional.of(status))
-          : view(member, leaderId, stance, MemberView.Status.UNREACHABLE, Optional.empty());
-    } catch (E2dException e) {
-      return view(member, leaderId, stance, MemberView.Status.UNREACHABLE, Optional.empty());
-    }
+    return Inquiry.start(DEADLINE, time -> cluster.status(member.clientUrls().get(0), time))
+        // Another member may have started at its address.
+        .thenApply(answer -> answer.filter(status -> status.memberId() == member.id()))
+        .thenApply(
+            answer ->
+                view(
+                    member,
+                    leaderId,
+                    stance,
+                    answer.isPresent() ? MemberView.Status.HEALTHY : MemberView.Status.UNREACHABLE,
+                    answer));
   }
 
   private static MemberView view(

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.core.internal.BenchEtcds.cluster;
 import static sh.crit.e2d.core.internal.BenchEtcds.voter;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.OrderBench;
@@ -46,6 +48,48 @@ class HealingStepsTest {
     assertEquals(List.of(), bench.etcds.removed);
 
     bench.etcds.blocked = Set.of(3L);
+    run(new Step.RemoveUseless(reading, voter(3)));
+    assertEquals(List.of(3L), bench.etcds.removed);
+  }
+
+  private void giveUp(Duration suspension) {
+    bench.etcds.reading = Optional.of(cluster(voter(1), voter(2), voter(3)));
+    bench.etcds.answering = Set.of(2L, 3L);
+    run(new Step.GiveUpLeadership(1, List.of(voter(2), voter(3)), suspension, OWN));
+  }
+
+  @Test
+  void aStuckLeaderHandsOverOnlyToAMemberThatServes() {
+    bench.etcds.blocked = Set.of(2L, 3L);
+    giveUp(Duration.ofSeconds(3));
+    bench.etcds.blocked = Set.of(2L);
+    giveUp(Duration.ofSeconds(3));
+    assertEquals(List.of(3L), bench.etcds.led);
+    assertEquals(List.of(), bench.suspensions);
+  }
+
+  @Test
+  void aLeaderThatCannotBeAskedIsSuspendedIfItStillLeadsAndTheQuorumAllows() {
+    bench.etcds.keepsLeadership = true;
+    bench.etcds.leaderId = 2;
+    giveUp(Duration.ofSeconds(4));
+    bench.etcds.leaderId = 1;
+    giveUp(Duration.ZERO);
+    giveUp(Duration.ofSeconds(3));
+    assertEquals(List.of(Duration.ofSeconds(3)), bench.suspensions);
+  }
+
+  @Test
+  void underAnAlarmNoMemberIsRemovedWhileAnotherNodeHasItsTurn() {
+    ClusterReading reading = cluster(voter(1), voter(2), voter(3));
+    bench.etcds.reading = Optional.of(reading);
+    bench.etcds.blocked = Set.of(3L);
+    bench.lock.full = true;
+    bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.unknown(""));
+    bench.questions.answers.put("n2 restarting ", "true");
+    run(new Step.RemoveUseless(reading, voter(3)));
+    assertEquals(List.of(), bench.etcds.removed);
+    bench.questions.answers.put("n2 restarting ", "false");
     run(new Step.RemoveUseless(reading, voter(3)));
     assertEquals(List.of(3L), bench.etcds.removed);
   }

@@ -116,7 +116,7 @@ class PodUpdatesTest {
   void waitsForARestartEvenIfTheDatabaseIsTooFullForTheLock() {
     bench.lock.full = true;
     bench.questions.answers.put("p-0 restarting ", "true");
-    assertEndsWith("p-0 is restarting its etcd");
+    assertEndsWith("p-0 is restarting its etcd or removing a member");
   }
 
   @Test

@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.internal.client;
 
 import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.maintenance.HashKVResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -220,7 +221,8 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
         status.getUnknownFields().getField(QUOTA_FIELD).getVarintList().stream()
             .findFirst()
             .map(reported -> Math.max(0, reported))
-            .orElse(quota));
+            .orElse(quota),
+        status.getRaftAppliedIndex());
   }
 
   @Override
@@ -277,6 +279,32 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
           }
           calls.moveLeader(memberId);
           return memberId;
+        });
+  }
+
+  @Override
+  public void handOver(String leader, long memberId, Duration deadline) throws E2dException {
+    new MemberCalls("etcd.move-leader", leader, channels, Deadline.after(deadline))
+        .moveLeader(memberId);
+  }
+
+  @Override
+  public KeysHash keysHash(String endpoint, Duration deadline) throws E2dException {
+    HashKVResponse answer =
+        new MemberCalls("etcd.hash", endpoint, channels, Deadline.after(deadline)).hash(0);
+    return new KeysHash(answer.getHeader().getRevision(), answer.getCompacted(), answer.getHash());
+  }
+
+  @Override
+  public void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException {
+    any.member(
+        "etcd.alarm",
+        endpoints,
+        deadline,
+        true,
+        (url, calls, status) -> {
+          calls.disarmCorruption(EtcdStandby.fences(status.getErrorsList()));
+          return url;
         });
   }
 

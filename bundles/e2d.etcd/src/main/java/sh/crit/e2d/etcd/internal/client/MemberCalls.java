@@ -24,6 +24,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /**
  * Calls of one operation on one member, with a common deadline.
@@ -43,7 +45,7 @@ final class MemberCalls {
   private static final Logger LOGGER = LoggerFactory.getLogger(MemberCalls.class);
 
   /** Nobody writes this key, beside those of e2d. Reading a missing key is cheap. */
-  private static final ByteSequence NO_KEY = ByteSequence.from("/_e2d/quorum", UTF_8);
+  static final ByteSequence NO_KEY = ByteSequence.from("/_e2d/quorum", UTF_8);
 
   /** As begin and end of a range, this means all keys to etcd. */
   static final ByteSequence EVERYTHING = ByteSequence.from(new byte[1]);
@@ -219,6 +221,23 @@ final class MemberCalls {
       if (alarm.getAlarmType() == AlarmType.NOSPACE) {
         alarm(io.etcd.jetcd.api.AlarmType.NOSPACE_VALUE, alarm.getMemberId(), false);
       }
+    }
+  }
+
+  /**
+   * Lifts each alarm CORRUPT that is no fence. Before etcd 3.6, that ends the effect of an alarm
+   * NOSPACE until a member restarts, and then this member alone would refuse writes. So that alarm
+   * is lifted too; it returns with the next write if the database is still full.
+   */
+  void disarmCorruption(Set<Long> fences) throws E2dException {
+    for (AlarmMember alarm : alarms()) {
+      if (alarm.getAlarmType() == AlarmType.UNRECOGNIZED
+          && !EtcdStandby.isFence(alarm.getMemberId())) {
+        corruptionAlarm(alarm.getMemberId(), false);
+      }
+    }
+    if (fences.isEmpty()) {
+      acceptWrites();
     }
   }
 

@@ -1,10 +1,14 @@
 package sh.crit.e2d.etcd.internal.client;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -14,6 +18,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.time.Duration;
@@ -150,23 +155,58 @@ public final class MemberClient implements AutoCloseable {
     }
   }
 
-  /** Asks for the status without the user's token, and finds out whose fault a failure is. */
+  /**
+   * Asks for the status without the user's token, and finds out whose fault a failure is. etcd
+   * refuses that without a look at its database if it wants a login. It refuses a watch too, but
+   * tells its revision then, which it has to read.
+   */
   Reaction reaction(Duration time) {
     Deadline punctual = Deadline.after(time.plus(OWN_DELAY));
+    CallOptions timed = CallOptions.DEFAULT.withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS);
     try {
-      var unused =
-          MaintenanceGrpc.newBlockingStub(connection)
-              .withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS)
-              .status(StatusRequest.getDefaultInstance());
+      if (!tellsStatus(timed)) {
+        askForWatch(timed);
+      }
       return Reaction.ANSWER;
     } catch (StatusRuntimeException e) {
       // The member knows the deadline too, and may end the call itself just before it.
-      if (punctual.leftNanos() > OWN_DELAY.plus(time.dividedBy(10)).toNanos()) {
-        return isConnected() && EtcdErrors.isAnswer(e.getStatus())
-            ? Reaction.ANSWER
-            : Reaction.UNKNOWN;
+      boolean early = punctual.leftNanos() > OWN_DELAY.plus(time.dividedBy(10)).toNanos();
+      if (early || !isListening() || punctual.hasPassed()) {
+        return Reaction.UNKNOWN;
       }
-      return isListening() && !punctual.hasPassed() ? Reaction.SILENCE : Reaction.UNKNOWN;
+      return isConnected() ? Reaction.STUCK : Reaction.SILENCE;
+    }
+  }
+
+  private boolean tellsStatus(CallOptions timed) {
+    try {
+      var unused =
+          ClientCalls.blockingUnaryCall(
+              connection,
+              MaintenanceGrpc.getStatusMethod(),
+              timed,
+              StatusRequest.getDefaultInstance());
+      return true;
+    } catch (StatusRuntimeException e) {
+      if (isConnected() && EtcdErrors.isAnswer(e.getStatus())) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Waits for the first answer. The watch ends with the connection. */
+  private void askForWatch(CallOptions timed) {
+    WatchRequest request =
+        WatchRequest.newBuilder()
+            .setCreateRequest(
+                WatchCreateRequest.newBuilder()
+                    .setKey(ByteString.copyFrom(MemberCalls.NO_KEY.getBytes())))
+            .build();
+    if (!ClientCalls.blockingServerStreamingCall(
+            connection, WatchGrpc.getWatchMethod(), timed, request)
+        .hasNext()) {
+      throw Status.UNAVAILABLE.withDescription(EtcdErrors.ENDED).asRuntimeException();
     }
   }
 

@@ -115,23 +115,30 @@ final class ChildProcess {
 
   /**
    * Sends SIGQUIT, at which etcd prints its stacks and ends, and SIGCONT in case it is suspended.
-   * Java cannot send these itself. Returns whether they may have been sent.
+   * Returns whether they may have been sent.
    */
   boolean quit() throws InterruptedException {
+    return signal("kill -s QUIT $0; kill -s CONT $0", KILL_TIMEOUT);
+  }
+
+  /** Sends SIGSTOP, and SIGCONT after a time. Returns whether they may have been sent. */
+  boolean suspend(Duration time) throws InterruptedException {
+    return signal(
+        "trap '' HUP INT TERM; kill -s STOP $0; sleep " + time.toSeconds() + "; kill -s CONT $0",
+        time.plus(KILL_TIMEOUT));
+  }
+
+  /** Java cannot send these signals itself. The shell goes on if this process ends. */
+  private boolean signal(String script, Duration timeout) throws InterruptedException {
     if (!alive()) {
       return false;
     }
     try {
-      Process shell =
-          new ProcessBuilder("/bin/sh", "-c", "kill -s QUIT " + pid() + "; kill -s CONT " + pid())
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      try {
-        return shell.waitFor(KILL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-      } finally {
-        shell.destroyForcibly();
-      }
+      return new ProcessBuilder("/bin/sh", "-c", script, Long.toString(pid()))
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .start()
+          .waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (IOException e) {
       return false;
     }

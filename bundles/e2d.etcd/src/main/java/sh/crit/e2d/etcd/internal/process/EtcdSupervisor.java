@@ -164,6 +164,21 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     }
   }
 
+  @Override
+  public void suspend(Duration time) throws E2dException {
+    order.lock();
+    try {
+      if (state.running() && !monitor.process().suspend(time)) {
+        throw failed(monitor, "etcd could not be suspended");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failed(monitor, "interrupted while etcd is suspended");
+    } finally {
+      order.unlock();
+    }
+  }
+
   private static void kill(ProcessMonitor current) throws E2dException, InterruptedException {
     current.process().kill();
     if (!current.awaitEnd(ChildProcess.KILL_TIMEOUT)) {

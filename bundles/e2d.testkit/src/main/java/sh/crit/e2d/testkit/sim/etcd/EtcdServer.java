@@ -31,6 +31,7 @@ public final class EtcdServer implements Raft.Outside {
   private boolean published;
   private boolean stopped;
   private boolean hung;
+  private boolean deadlocked;
   private int ticks;
 
   EtcdServer(EtcdNet net, EtcdHost host, EtcdLaunch launch) {
@@ -242,8 +243,17 @@ public final class EtcdServer implements Raft.Outside {
     }
   }
 
+  /** Lets the database stand still while Raft goes on, or continue. */
+  public void deadlock(boolean locked) {
+    if (deadlocked != locked && !stopped) {
+      world.note("n%d etcd %s", node() + 1, locked ? "is in a deadlock" : "leaves its deadlock");
+      deadlocked = locked;
+    }
+  }
+
+  /** Whether it hangs in either way. */
   public boolean hangs() {
-    return hung;
+    return hung || deadlocked;
   }
 
   /** Whether it can take no part in Raft. */
@@ -253,7 +263,7 @@ public final class EtcdServer implements Raft.Outside {
 
   /** Whether it answers clients. */
   public boolean serves() {
-    return booted() && published;
+    return booted() && published && !deadlocked;
   }
 
   /** Returns the time since its start. */

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -60,12 +61,15 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
   /** The etcd that ran at the last turn; 0 if none did, or if no peer was present. */
   private long lastPid;
 
+  private boolean alarmed;
+
   private long recheckedNanos;
 
   /**
    * What the comparison uses.
    *
    * @param pid that of the own etcd; 0 while none runs
+   * @param alarmed whether etcd's own check has found a difference
    * @param clock the monotonic clock of the gossip's sightings
    */
   public record Parts(
@@ -75,6 +79,7 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
       Questions questions,
       String clientUrl,
       LongSupplier pid,
+      BooleanSupplier alarmed,
       LongSupplier clock) {}
 
   private record Held(Finding finding, long pid, long nanos) {}
@@ -193,7 +198,9 @@ public final class ContentWatch implements DataComparison, WarningSource, AutoCl
 
   void turn() {
     long pid = peers().isEmpty() ? 0 : parts.pid().getAsLong();
-    if (pid != lastPid) {
+    boolean wasAlarmed = alarmed;
+    alarmed = parts.alarmed().getAsBoolean();
+    if (pid != lastPid || (alarmed && !wasAlarmed)) {
       lastPid = pid;
       schedule.soon();
     }

@@ -15,7 +15,6 @@ import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
 public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String clientUrl)
     implements ProgressMeter.Asker {
   private static final Duration USUAL = Duration.ofSeconds(2);
-  private static final Duration PATIENT = Duration.ofSeconds(3);
 
   @Override
   public Optional<MemberStatus> status() {
@@ -28,7 +27,12 @@ public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String c
 
   @Override
   public Reaction reaction() {
-    return statistics.reaction(clientUrl, PATIENT);
+    return statistics.reaction(clientUrl, USUAL);
+  }
+
+  /** Whether etcd has reported that its members differ when it was last asked. Asks nobody. */
+  public boolean reportsCorruption() {
+    return statistics.lastStatus(clientUrl).filter(MemberStatus::reportsCorruption).isPresent();
   }
 
   List<String> syncMetrics() {

@@ -1,78 +1,85 @@
 package sh.crit.e2d.vitals.internal.local;
 
-import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.files.ControlGroups;
-import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.ProcessInfo;
 import sh.crit.e2d.files.ProcessWork;
 import sh.crit.e2d.files.ProcessorUse;
 
 /**
- * For how long a silent etcd has done no work. In doubt it works, because an idle one is killed.
+ * For how long a silent etcd has done no work on its database. In doubt it works, because an idle
+ * one is killed.
  *
- * <p>Work that keeps etcd from answering has a thread that runs, or waits for a processor or a
- * disk, nearly all the time. The exception is a snapshot that arrives slowly, and its file grows.
- * Traffic, log lines and memory do not count, because clients cause these in a deadlocked etcd too.
- * One thread; may block with the disk.
+ * <p>An etcd in a deadlock still takes requests, votes and syncs its log, so none of that is work.
+ * Work changes the files of the database, reads from the disk, keeps one thread busy for long, or
+ * needs more of a processor than the traffic explains. One thread; may block with the disk.
  */
 final class IdleWatch {
-  /** Taking requests that are never answered needs less of a processor than this. */
   private static final long BUSY_PERCENT = 50;
 
-  /** The counters miss a thread that never gets its turn, and time that a hypervisor takes. */
-  private static final int RUNNABLE_GLANCES = 2;
+  /** More processor time than a member needs for each read or write of a socket or of its log. */
+  private static final long NANOS_PER_CALL = 150_000;
 
   private final long pid;
   private final ProcessInfo process;
   private final ControlGroups groups;
   private final ProcessWork work;
   private ProcessorUse use;
+  private long calls;
+  private Set<String> busy;
   private long measuredAt;
   private long workedAt;
-  private int runnable;
-  private boolean waitedForDisk;
 
   /** Begins to watch a process that keeps its database and its snapshots in a directory. */
   IdleWatch(ProcessHandle handle, Path snapshots, long now) {
     this.pid = handle.pid();
     this.process = ProcessInfo.of(handle);
     this.groups = ControlGroups.of(pid);
-    this.work = new ProcessWork(handle, info -> info.bytesReadFromDisk() + size(snapshots));
+    this.work = new ProcessWork(handle, info -> info.bytesReadFromDisk() + stamp(snapshots));
     this.use = new ProcessorUse(pid, groups);
+    this.calls = process.readsAndWrites();
+    this.busy = process.busyThreads();
     this.measuredAt = now;
     this.workedAt = now;
   }
 
-  private static long size(Path directory) {
-    try {
-      return FileTree.size(directory);
-    } catch (IOException e) {
-      return 0;
-    }
-  }
-
-  /** Looks at the threads. To be called before a request, which would wake one of them. */
-  void glance() {
-    runnable = process.isRunnable() ? runnable + 1 : 0;
-    waitedForDisk = process.waitsForDisk();
+  /** A number that changes with each write to the files. */
+  private static long stamp(Path directory) {
+    return Stream.ofNullable(directory.toFile().listFiles())
+        .flatMap(Arrays::stream)
+        .mapToLong(file -> file.length() + file.lastModified())
+        .sum();
   }
 
   /** Measures the work since the last call, and returns the time since there was any. */
   long idleMillis(long now) {
     ProcessWork.Amount done = work.sinceLastCall();
-    ProcessorUse before = use;
-    use = new ProcessorUse(pid, groups);
-    long waited = use.since(before).map(ProcessorUse.Times::waitedNanos).orElse(0L);
     boolean computes =
-        100 * done.processor().plusNanos(waited).toMillis() > BUSY_PERCENT * (now - measuredAt);
-    boolean usesDisk = done.bytes() != 0 || waitedForDisk || process.waitsForDisk();
+        100 * computedMillis(done.processor().toNanos()) > BUSY_PERCENT * (now - measuredAt);
+    Set<String> before = busy;
+    busy = process.busyThreads();
     boolean hidden = process.state() == '?';
     measuredAt = now;
-    if (computes || usesDisk || hidden || runnable >= RUNNABLE_GLANCES) {
+    if (computes || done.bytes() != 0 || hidden || !Collections.disjoint(before, busy)) {
       workedAt = now;
     }
     return hidden ? Vitals.UNKNOWN : now - workedAt;
+  }
+
+  /** The time in which it ran or waited for a processor, without the share of the traffic. */
+  private long computedMillis(long ranNanos) {
+    ProcessorUse before = use;
+    use = new ProcessorUse(pid, groups);
+    long waited = use.since(before).map(ProcessorUse.Times::waitedNanos).orElse(0L);
+    long callsBefore = calls;
+    calls = process.readsAndWrites();
+    double traffic = (double) (calls - callsBefore) * NANOS_PER_CALL / Math.max(1, ranNanos);
+    return Math.round((1 - traffic) * TimeUnit.NANOSECONDS.toMillis(ranNanos + waited));
   }
 }

@@ -57,6 +57,8 @@ public final class LocalVitals implements AutoCloseable {
   private final EtcdProcess.Subscription changes;
   private volatile Optional<ProgressMeter> meter = Optional.empty();
 
+  private volatile Runnable onSilence = () -> {};
+
   /** Begins to measure. */
   public LocalVitals(
       NodeFiles files, Timers timers, EtcdProcess process, EtcdAsker asker, Gossip gossip) {
@@ -87,7 +89,8 @@ public final class LocalVitals implements AutoCloseable {
     progressLoop.start(
         "e2d-vitals-progress",
         Duration.ZERO,
-        () -> meter.filter(ProgressMeter::isSuspect).isPresent() ? SOON : SELDOM,
+        () ->
+            meter.filter(of -> of.isUrgent(!dataOfOthers().isEmpty())).isPresent() ? SOON : SELDOM,
         this::measureProgress);
   }
 
@@ -116,6 +119,14 @@ public final class LocalVitals implements AutoCloseable {
                           handle, files.database().getParent(), asker, clock::millis));
     }
     meter.ifPresent(of -> of.measure(dataOfOthers()));
+    if (progress().served() && progress().silentMillis() > 0) {
+      onSilence.run();
+    }
+  }
+
+  /** Sets who is told of each measurement that finds etcd silent after it has served. */
+  public void onSilence(Runnable listener) {
+    onSilence = listener;
   }
 
   private List<DataDescriptor> dataOfOthers() {

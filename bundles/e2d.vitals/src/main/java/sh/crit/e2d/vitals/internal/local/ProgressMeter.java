@@ -11,10 +11,16 @@ import sh.crit.e2d.files.ProcessInfo;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
 
-/** Whether one etcd process answers and keeps up. One thread measures, and any may read. */
+/**
+ * Whether one etcd process answers, applies its log and keeps up. One thread measures, and any may
+ * read.
+ */
 final class ProgressMeter {
   /** If the measuring itself stands still, etcd may have recovered since. */
   private static final long LIFETIME_MILLIS = 15_000;
+
+  /** etcd accepts no more clients when fewer files than these are left for its own use. */
+  private static final long RESERVED_FILES = 150;
 
   /** The questions to the process. Each blocks for a few seconds at most. */
   interface Asker {
@@ -30,6 +36,8 @@ final class ProgressMeter {
   private final RevisionLag lag = new RevisionLag();
   private Optional<IdleWatch> silence = Optional.empty();
   private long silentSince;
+  private Optional<MemberStatus> status = Optional.empty();
+  private volatile long fileLimit;
   private volatile boolean served;
   private volatile long index;
   private volatile Progress progress;
@@ -48,65 +56,85 @@ final class ProgressMeter {
     Optional<IdleWatch> watch = silence;
     // A turn that fails ends the silence, because nobody has listened then.
     silence = Optional.empty();
-    progress = watch.isPresent() ? listen(watch.get()) : ask(others);
+    fileLimit = ProcessInfo.of(handle).reachedFileLimit(RESERVED_FILES).orElse(0);
+    if (watch.isEmpty()) {
+      silentSince = clock.getAsLong();
+    }
+    progress = watch.isPresent() && status.isEmpty() ? listen(watch.get()) : ask(watch, others);
     measuredAt = clock.getAsLong();
   }
 
-  private Progress ask(List<DataDescriptor> others) {
-    silentSince = clock.getAsLong();
-    Optional<MemberStatus> status = asker.status();
+  private Progress ask(Optional<IdleWatch> watch, List<DataDescriptor> others) {
+    Optional<MemberStatus> before = status;
+    status = asker.status();
     if (status.isEmpty()) {
-      return listen(new IdleWatch(handle, snapshots, clock.getAsLong()));
+      return listen(watch.orElseGet(this::watch));
     }
-    index = status.get().index();
-    return answered(lag.next(clock.getAsLong(), status.get(), others));
+    MemberStatus now = status.get();
+    index = now.index();
+    served = true;
+    RevisionLag.Behind behind = lag.next(clock.getAsLong(), now, others);
+    boolean stands =
+        now.applied() < now.index() && before.filter(b -> b.applied() == now.applied()).isPresent();
+    return stands ? silent(watch.orElseGet(this::watch), true, behind) : answered(behind);
+  }
+
+  private IdleWatch watch() {
+    return new IdleWatch(handle, snapshots, clock.getAsLong());
   }
 
   private Progress listen(IdleWatch watch) {
     ProcessInfo process = ProcessInfo.of(handle);
-    watch.glance();
     Reaction reaction = asker.reaction();
+    served |= reaction == Reaction.ANSWER || reaction == Reaction.STUCK;
     if (reaction == Reaction.ANSWER) {
       return answered(RevisionLag.Behind.UNKNOWN);
     }
     // Clients fill the backlog of a suspended process, and then no connection is made any more.
     boolean suspended = process.isSuspended();
-    if (reaction == Reaction.UNKNOWN && !suspended) {
+    boolean explained = reaction == Reaction.SILENCE && fileLimit > 0;
+    if ((reaction == Reaction.UNKNOWN || explained) && !suspended) {
       return unknown();
     }
     boolean answersPeers = !suspended && !OwnPeerPort.isSilent(process.commandLine());
+    return silent(watch, answersPeers, RevisionLag.Behind.UNKNOWN);
+  }
+
+  private Progress silent(IdleWatch watch, boolean answersPeers, RevisionLag.Behind behind) {
     long now = clock.getAsLong();
     long idle = watch.idleMillis(now);
     silence = Optional.of(watch);
-    return new Progress(
-        handle.pid(),
-        now - silentSince,
-        idle,
-        served,
-        answersPeers,
-        Vitals.UNKNOWN,
-        Vitals.UNKNOWN);
+    return figures(now - silentSince, idle, answersPeers, behind);
   }
 
   private Progress answered(RevisionLag.Behind behind) {
-    served = true;
-    return new Progress(handle.pid(), 0, 0, true, true, behind.millis(), behind.revisions());
+    return figures(0, 0, true, behind);
   }
 
   private Progress unknown() {
-    return new Progress(
-        handle.pid(),
-        Vitals.UNKNOWN,
-        Vitals.UNKNOWN,
-        served,
-        false,
-        Vitals.UNKNOWN,
-        Vitals.UNKNOWN);
+    return figures(Vitals.UNKNOWN, Vitals.UNKNOWN, false, RevisionLag.Behind.UNKNOWN);
   }
 
-  /** Whether the next measurement should follow soon. For the thread that measures. */
-  boolean isSuspect() {
-    return silence.isPresent() || lag.isSuspect() || !served;
+  private Progress figures(
+      long silent, long idle, boolean answersPeers, RevisionLag.Behind behind) {
+    return new Progress(
+        handle.pid(),
+        silent,
+        idle,
+        served,
+        answersPeers,
+        behind.millis(),
+        behind.revisions(),
+        fileLimit);
+  }
+
+  /**
+   * Whether the next measurement should follow soon. All clients suffer when a leader hangs, so one
+   * that has a successor is always watched closely. For the thread that measures.
+   */
+  boolean isUrgent(boolean hasPeers) {
+    boolean leads = status.filter(s -> s.leaderId() == s.memberId()).isPresent();
+    return silence.isPresent() || lag.isSuspect() || !served || (leads && hasPeers);
   }
 
   Progress progress() {

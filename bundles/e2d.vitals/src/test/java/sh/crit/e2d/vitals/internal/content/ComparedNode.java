@@ -45,6 +45,7 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
   final EtcdClient client = new EtcdClient(defaults());
   Runnable gossipChanged;
   long pid = 1;
+  boolean alarmed;
   long now;
 
   private final List<ComparedNode> all;
@@ -58,7 +59,7 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
     watch =
         new ContentWatch(
             new ContentWatch.Parts(
-                client, records, this, this, etcd.clientUrl, () -> pid, () -> now));
+                client, records, this, this, etcd.clientUrl, () -> pid, () -> alarmed, () -> now));
   }
 
   private static EtcdConfig defaults() {

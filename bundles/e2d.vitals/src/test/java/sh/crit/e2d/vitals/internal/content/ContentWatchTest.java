@@ -145,6 +145,18 @@ class ContentWatchTest {
   }
 
   @Test
+  void anAlarmOfEtcdMakesAComparisonDue() throws Exception {
+    b.turn();
+    damage(b, "right-value", "right-valuE");
+    b.turn();
+    assertFalse(b.watch.isContradicted());
+    b.alarmed = true;
+    b.turn();
+    b.turn();
+    assertTrue(b.watch.isContradicted());
+  }
+
+  @Test
   void aReportStopsBackupsOnlyWhileTheOwnScanHasNoResult() throws Exception {
     damage(b, "right-value", "right-valuE");
     assertEquals(ids(a, c), a.compare());

@@ -1,5 +1,6 @@
 package sh.crit.e2d.vitals.internal.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,10 +25,12 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   private ProgressMeter meter;
   private Reaction reaction = Reaction.SILENCE;
   private long now;
+  private Optional<MemberStatus> status = Optional.empty();
 
   @Override
   public Optional<MemberStatus> status() {
-    return Optional.empty();
+    now += status.isPresent() ? 1000 : 0;
+    return status;
   }
 
   @Override
@@ -74,6 +77,49 @@ class ProgressMeterTest implements ProgressMeter.Asker {
     awaitIdle();
     Files.writeString(dir.resolve("tmp1"), "a few bytes");
     assertEquals(0, measure().idleMillis());
+  }
+
+  private void tell(long index, long applied) {
+    status =
+        Optional.of(
+            new MemberStatus(
+                1, 1, 2, 1, index, 1, 1, false, "3.5.30", List.of(), "", "", 1, 0, applied));
+  }
+
+  @Test
+  void aMemberThatAnswersButAppliesNothingIsSilent() throws IOException {
+    watch("read line");
+    tell(9, 9);
+    measure();
+    assertEquals(0, measure().silentMillis(), "there is nothing to apply");
+    tell(12, 9);
+    awaitIdle();
+    tell(15, 10);
+    assertEquals(0, measure().silentMillis());
+  }
+
+  @Test
+  void writingALogIsNoWork() throws IOException {
+    Path log = Files.createDirectory(dir.resolve("wal")).resolve("log");
+    watch("while read line; do echo $line >> " + log + "; sync " + log + "; echo; done");
+    await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              process.getOutputStream().write("entry\n".getBytes(UTF_8));
+              process.getOutputStream().flush();
+              return process.getInputStream().read() == '\n' && measure().idleMillis() >= 6000;
+            });
+  }
+
+  @Test
+  void theLimitOfFilesExplainsOnlyThatNoRequestIsTaken() throws IOException {
+    watch("ulimit -n 100; echo; read line");
+    assertEquals('\n', process.getInputStream().read());
+    assertEquals(100, measure().reachedFileLimit());
+    assertEquals(Vitals.UNKNOWN, meter.progress().silentMillis());
+    reaction = Reaction.STUCK;
+    awaitIdle();
   }
 
   @Test

@@ -17,6 +17,7 @@ final class AilmentWords {
           Ailment.Cause.DISK_FAILS,
           Ailment.Cause.DISK_STALLED,
           Ailment.Cause.HUNG,
+          Ailment.Cause.LACKS_FILES,
           Ailment.Cause.LACKS_MEMORY);
 
   private AilmentWords() {}
@@ -65,6 +66,7 @@ final class AilmentWords {
       case DISK_FAILS -> "has a disk that takes no writes";
       case DISK_STALLED -> "has a disk that stands still";
       case HUNG -> "has an etcd that hangs";
+      case LACKS_FILES -> "has reached its limit of open files";
       case SLOW_DISK -> "has a slow disk";
       case LACKS_PROCESSOR -> "lacks processor time";
       case PEER_PORT_UNREACHABLE -> "has a blocked link between peer ports";
@@ -84,7 +86,7 @@ final class AilmentWords {
   static Headline of(HealingCause healing, String node, Optional<String> reason) {
     String action =
         switch (healing) {
-          case SICK_LEADER -> " took the leadership from a sick member";
+          case SICK_LEADER -> " moved the leadership away from a sick member";
           case HUNG_ETCD -> " restarts its etcd, which hung";
           case USELESS_MEMBER ->
               " removed a member that stayed sick, so that a spare takes its seat";

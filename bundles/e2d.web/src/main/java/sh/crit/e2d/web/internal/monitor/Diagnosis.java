@@ -147,7 +147,9 @@ final class Diagnosis {
       case REFUSED ->
           waiting("refused", "this node refuses to act: " + status.reason())
               .helpedBy(
-                  "Configurations or data contradict each other, and an operator has to decide.",
+                  status.waitingFor().stream().anyMatch(line -> line.startsWith("the operator: "))
+                      ? awaited()
+                      : "Configurations or data contradict each other, and an operator has to decide.",
                   "e2d plan",
                   List.of());
       case FOUNDING, RESTORING ->
