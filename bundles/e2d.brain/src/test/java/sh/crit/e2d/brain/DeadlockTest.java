@@ -34,6 +34,12 @@ class DeadlockTest {
   }
 
   @Test
+  void aHangIsHealedAtTheLimitOfFilesToo() {
+    cluster.n1.progress = new Vitals.Progress(9, 30_000, 30_000, true, true, -1, -1, 1024);
+    assertEquals(RESTART, cluster.stepWithin(1));
+  }
+
+  @Test
   void aLeaderThatIsFarBehindGivesUp() {
     cluster.elect(cluster.n1);
     cluster.n1.progress = new Vitals.Progress(9, 0, 0, true, true, 10_000, 500);

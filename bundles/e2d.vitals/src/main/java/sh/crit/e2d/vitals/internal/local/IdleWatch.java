@@ -26,15 +26,23 @@ final class IdleWatch {
   /** More processor time than a member needs for each read or write of a socket or of its log. */
   private static final long NANOS_PER_CALL = 150_000;
 
+  /**
+   * On starved cores clients can make an etcd look busy for some seconds, which is not yet work.
+   */
+  private static final long LONG_WORK_MILLIS = 10_000;
+
   private final long pid;
   private final ProcessInfo process;
   private final ControlGroups groups;
   private final ProcessWork work;
+  private final Path log;
+  private long logStamp;
   private ProcessorUse use;
   private long calls;
   private Set<String> busy;
   private long measuredAt;
-  private long workedAt;
+  private long idleMillis;
+  private long busyMillis;
 
   /** Begins to watch a process that keeps its database and its snapshots in a directory. */
   IdleWatch(ProcessHandle handle, Path snapshots, long now) {
@@ -42,11 +50,12 @@ final class IdleWatch {
     this.process = ProcessInfo.of(handle);
     this.groups = ControlGroups.of(pid);
     this.work = new ProcessWork(handle, info -> info.bytesReadFromDisk() + stamp(snapshots));
+    this.log = snapshots.resolveSibling("wal");
+    this.logStamp = stamp(log);
     this.use = new ProcessorUse(pid, groups);
     this.calls = process.readsAndWrites();
     this.busy = process.busyThreads();
     this.measuredAt = now;
-    this.workedAt = now;
   }
 
   /** A number that changes with each write to the files. */
@@ -57,19 +66,32 @@ final class IdleWatch {
         .sum();
   }
 
-  /** Measures the work since the last call, and returns the time since there was any. */
-  long idleMillis(long now) {
+  /**
+   * Measures the work since the last call, and returns for how long there was none.
+   *
+   * @param asked whether a request has reached etcd. If not, it had something to do only while its
+   *     log grew
+   */
+  long idleMillis(long now, boolean asked) {
+    long logBefore = logStamp;
+    logStamp = stamp(log);
     ProcessWork.Amount done = work.sinceLastCall();
     boolean computes =
         100 * computedMillis(done.processor().toNanos()) > BUSY_PERCENT * (now - measuredAt);
     Set<String> before = busy;
     busy = process.busyThreads();
     boolean hidden = process.state() == '?';
-    measuredAt = now;
-    if (computes || done.bytes() != 0 || hidden || !Collections.disjoint(before, busy)) {
-      workedAt = now;
+    if (computes || !Collections.disjoint(before, busy)) {
+      busyMillis += now - measuredAt;
+    } else {
+      busyMillis = 0;
+      idleMillis += asked || logStamp != logBefore ? now - measuredAt : 0;
     }
-    return hidden ? Vitals.UNKNOWN : now - workedAt;
+    measuredAt = now;
+    if (done.bytes() != 0 || hidden || busyMillis >= LONG_WORK_MILLIS) {
+      idleMillis = 0;
+    }
+    return hidden ? Vitals.UNKNOWN : idleMillis;
   }
 
   /** The time in which it ran or waited for a processor, without the share of the traffic. */

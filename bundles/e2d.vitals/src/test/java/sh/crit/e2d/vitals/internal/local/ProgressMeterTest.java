@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   private void watch(String script) throws IOException {
     process = new ProcessBuilder("sh", "-c", "echo; " + script).start();
     assertEquals('\n', process.getInputStream().read());
-    meter = new ProgressMeter(process.toHandle(), dir, this, () -> now);
+    meter = new ProgressMeter(process.toHandle(), dir.resolve("snap"), this, () -> now);
   }
 
   private Progress measure() {
@@ -75,7 +76,7 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   void aSnapshotThatArrivesSlowlyIsWork() throws IOException {
     watch("read line");
     awaitIdle();
-    Files.writeString(dir.resolve("tmp1"), "a few bytes");
+    Files.writeString(Files.createDirectory(dir.resolve("snap")).resolve("tmp1"), "a few bytes");
     assertEquals(0, measure().idleMillis());
   }
 
@@ -113,6 +114,23 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   }
 
   @Test
+  void atTheLimitOfFilesOnlyALogThatIsNotAppliedShowsAHang() throws IOException {
+    Path log = Files.createDirectory(dir.resolve("wal")).resolve("log");
+    watch("ulimit -n 100; echo; read line");
+    assertEquals('\n', process.getInputStream().read());
+    for (int i = 0; i < 9; i++) {
+      assertEquals(Vitals.UNKNOWN, measure().silentMillis());
+    }
+    await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              Files.writeString(log, "an entry");
+              return measure().idleMillis() >= 10_000;
+            });
+  }
+
+  @Test
   void theLimitOfFilesExplainsOnlyThatNoRequestIsTaken() throws IOException {
     watch("ulimit -n 100; echo; read line");
     assertEquals('\n', process.getInputStream().read());
@@ -120,6 +138,17 @@ class ProgressMeterTest implements ProgressMeter.Asker {
     assertEquals(Vitals.UNKNOWN, meter.progress().silentMillis());
     reaction = Reaction.STUCK;
     awaitIdle();
+  }
+
+  @Test
+  void computingHoldsTheIdleTimeAndEndsItOnlyWhenItLasts() throws IOException {
+    watch("read line; echo; while :; do :; done");
+    awaitIdle();
+    process.getOutputStream().close();
+    assertEquals('\n', process.getInputStream().read());
+    measure();
+    assertTrue(measure().idleMillis() >= 6000);
+    await().pollInSameThread().until(() -> measure().idleMillis() == 0);
   }
 
   @Test
@@ -134,8 +163,8 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   void aProcessThatComputesIsIdleOnlyWhenItIsSuspended() throws Exception {
     watch("while :; do :; done");
     measure();
-    assertEquals(0, measure().idleMillis());
-
+    long idle = measure().idleMillis();
+    assertTrue(measure().idleMillis() <= idle);
     assertEquals(
         0, new ProcessBuilder("kill", "-STOP", Long.toString(process.pid())).start().waitFor());
     reaction = Reaction.UNKNOWN;
