@@ -1,10 +1,13 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -41,6 +44,10 @@ final class HealingSteps {
 
   private void giveUp(Step.GiveUpLeadership give) throws E2dException {
     Member successor = successor(give);
+    // After one long request to all members, a follower may merely have finished a moment sooner.
+    if (reading(List.of(give.clientUrl()), HURRIED).isPresent()) {
+      throw outdated("etcd serves again");
+    }
     try {
       parts.cluster().handOver(give.clientUrl(), successor.id(), HURRIED);
     } catch (E2dException e) {
@@ -65,16 +72,22 @@ final class HealingSteps {
   /** A member that serves a read has applied the whole log, so it is not stuck alike. */
   private Member successor(Step.GiveUpLeadership give) throws E2dException {
     for (Member member : give.successors()) {
-      try {
-        if (parts.cluster().read(member.clientUrls(), STATUS_DEADLINE).leaderId()
-            == give.memberId()) {
-          return member;
-        }
-      } catch (E2dException e) {
-        LOG.debug("{} cannot take the leadership now", member.name(), e);
+      if (reading(member.clientUrls(), STATUS_DEADLINE)
+          .filter(r -> r.leaderId() == give.memberId())
+          .isPresent()) {
+        return member;
       }
     }
     throw outdated("no other voter serves and follows this member");
+  }
+
+  private Optional<ClusterReading> reading(List<String> urls, Duration deadline) {
+    try {
+      return Optional.of(parts.cluster().read(urls, deadline));
+    } catch (E2dException e) {
+      LOG.debug("{} does not serve", urls, e);
+      return Optional.empty();
+    }
   }
 
   private void abort(Step.AbortEtcd abort) throws E2dException {

@@ -59,10 +59,16 @@ class HealingStepsTest {
   }
 
   @Test
-  void aStuckLeaderHandsOverOnlyToAMemberThatServes() {
-    bench.etcds.blocked = Set.of(2L, 3L);
+  void aLeaderThatServesAgainStays() {
     giveUp(Duration.ofSeconds(3));
-    bench.etcds.blocked = Set.of(2L);
+    assertEquals(List.of(), bench.etcds.led);
+  }
+
+  @Test
+  void aStuckLeaderHandsOverOnlyToAMemberThatServes() {
+    bench.etcds.blocked = Set.of(1L, 2L, 3L);
+    giveUp(Duration.ofSeconds(3));
+    bench.etcds.blocked = Set.of(1L, 2L);
     giveUp(Duration.ofSeconds(3));
     assertEquals(List.of(3L), bench.etcds.led);
     assertEquals(List.of(), bench.suspensions);
@@ -70,6 +76,7 @@ class HealingStepsTest {
 
   @Test
   void aLeaderThatCannotBeAskedIsSuspendedIfItStillLeadsAndTheQuorumAllows() {
+    bench.etcds.blocked = Set.of(1L);
     bench.etcds.keepsLeadership = true;
     bench.etcds.leaderId = 2;
     giveUp(Duration.ofSeconds(4));
