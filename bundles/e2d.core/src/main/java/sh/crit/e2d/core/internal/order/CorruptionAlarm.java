@@ -54,7 +54,11 @@ public final class CorruptionAlarm {
       CurrentCluster cluster = control.cluster();
       List<Member> voters = answering(cluster);
       boolean due = !voters.equals(compared) || control.isOver(comparedNanos, PAUSE);
-      if (due && voters.size() >= ClusterSpec.quorum(cluster.reading().voters())) {
+      if (cluster.reading().voters() == 1) {
+        warning =
+            Optional.of(
+                "the alarm CORRUPT stays, because no other member can be compared: check the disk and the memory, restore a backup if in doubt, and run etcdctl alarm disarm");
+      } else if (due && voters.size() >= ClusterSpec.quorum(cluster.reading().voters())) {
         compare(cluster, voters);
       }
     } catch (E2dException e) {

@@ -59,6 +59,12 @@ class CorruptionAlarmTest {
   }
 
   @Test
+  void aSingleMemberCannotAgreeWithItself() {
+    bench.etcds.reading = Optional.of(cluster(voter(1)));
+    assertFalse(disarms());
+  }
+
+  @Test
   void aFollowerLeavesItAlone() {
     bench.etcds.leaderId = 2;
     assertFalse(disarms());
