@@ -18,8 +18,9 @@ import sh.crit.e2d.brain.Step;
  */
 final class CorruptData {
   private static final String WAY_ON =
-      "the operator: stop e2d, rename the directory member in dataDir, and start e2d again. It"
-          + " then restores the newest backup; without backups, e2d bootstrap --new starts empty";
+      "the operator: stop e2d, rename the directory member in dataDir, and start e2d again, which"
+          + " restores the last of e2d snapshot list. Its file snap/db may have later writes; to"
+          + " restore those, first copy it to a new place and set snapshot.file to that";
 
   private CorruptData() {}
 

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
@@ -102,11 +103,7 @@ final class EtcdRunningRules {
 
   /** The reason names the cause without its figures, because each new one is logged. */
   private static Decision notServing(RuleContext context) {
-    Checkup checkup = context.checkup();
-    Optional<String> cause =
-        checkup.self().vitals().progress().reachedFileLimit() > 0
-            ? Optional.of("is at its limit of open files")
-            : Optional.of("does not serve").filter(any -> checkup.self().onlyVotes());
+    Optional<String> cause = whyNotServing(context.checkup().self());
     return new DecisionBuilder(context, Situation.NO_QUORUM)
         .wait(
             NodeStatus.DEGRADED,
@@ -116,6 +113,20 @@ final class EtcdRunningRules {
                 cause.isPresent()
                     ? "the local etcd to answer again"
                     : "the local etcd to catch up or to reach its peers"));
+  }
+
+  private static Optional<String> whyNotServing(MeasuredNode self) {
+    Vitals.Progress progress = self.vitals().progress();
+    if (progress.reachedFileLimit() > 0) {
+      return Optional.of("is at its limit of open files");
+    }
+    // One that waits for its peers at its start does no work meanwhile.
+    if (!progress.served()
+        && progress.silentMillis() > 2 * progress.idleMillis()
+        && progress.idleMillis() >= 0) {
+      return Optional.of("is still loading its data");
+    }
+    return Optional.of("does not serve").filter(any -> self.onlyVotes());
   }
 
   /** Nodes configured for this cluster that hold data of another one. */
