@@ -36,7 +36,7 @@ public final class StatusText {
     page.field("gossip", gossip(view));
     page.field("present", present(view));
     page.field("certificates", certificates(view));
-    page.field("last snapshot", view.lastSnapshot().map(StatusText::snapshot).orElse("none"));
+    page.field("last snapshot", view.lastSnapshot().map(StatusText::snapshot).orElse("none known"));
     view.lastSnapshot()
         .filter(last -> last.changesRevision() > 0)
         .ifPresent(

@@ -55,7 +55,7 @@ class TextTest {
             etcd           3.5.30, not running
             """),
         text);
-    assertTrue(text.endsWith("last snapshot  none"), text);
+    assertTrue(text.endsWith("last snapshot  none known"), text);
   }
 
   @Test
