@@ -26,6 +26,9 @@ final class DiskProbe {
       Pattern.compile(
           "No space|[Qq]uota|Read-only|Input/output|I/O error|needs cleaning|Stale|not connected");
 
+  /** With fewer free bytes etcd is not started, although a small write still succeeds. */
+  private static final long LEAST_TO_START = 8 << 20;
+
   private static final long NOT_WRITING = Long.MAX_VALUE;
 
   private final NodeFiles files;
@@ -56,6 +59,9 @@ final class DiskProbe {
       Path wal = files.member().resolve("wal");
       Duration own = sync(files.home());
       syncs.add(serving && isOnAnotherDisk(wal) ? sync(wal) : own);
+      if (!serving && files.home().toFile().getUsableSpace() < LEAST_TO_START) {
+        reason = "No space left for etcd";
+      }
     } catch (IOException e) {
       syncs.clear();
       reason = OF_DISK.matcher(FileErrors.reason(e)).find() ? FileErrors.reason(e) : "";
