@@ -65,7 +65,7 @@ final class HealthReport {
     checks.add(gossip(status));
     standing.ifPresent(s -> checks.addAll(of(s, status.members().isEmpty())));
     checks.add(files());
-    checks.add(alarms());
+    checks.add(alarms(status.alarms()));
     checks.add(loops());
     checks.add(ailments(status));
     certificates(status.certificates().stream().filter(each -> !each.isForClient()).toList())
@@ -144,8 +144,7 @@ final class HealthReport {
         problems.isEmpty() ? "all go on" : String.join("; ", problems));
   }
 
-  private HealthView.Check alarms() {
-    List<String> raised = new Alarms(parts, clientUrl.get()).raised();
+  private static HealthView.Check alarms(List<String> raised) {
     return new HealthView.Check(
         "alarms", raised.isEmpty(), raised.isEmpty() ? "none" : String.join("; ", raised));
   }
