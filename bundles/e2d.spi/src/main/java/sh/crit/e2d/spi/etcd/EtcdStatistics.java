@@ -39,6 +39,14 @@ public interface EtcdStatistics {
     return Reaction.UNKNOWN;
   }
 
+  /**
+   * The same over the connection of the last such call, if that is still open. A member at its
+   * limit of open files accepts no other. A broken network looks like {@link Reaction#STUCK} here.
+   */
+  default Reaction lastingReaction(String endpoint, Duration deadline) {
+    return reaction(endpoint, deadline);
+  }
+
   /** What became of a request for a member's status. */
   enum Reaction {
     /** It has answered from its database. A refusal alone does not count. */

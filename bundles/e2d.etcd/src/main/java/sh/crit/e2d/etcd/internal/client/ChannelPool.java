@@ -174,9 +174,14 @@ public final class ChannelPool implements AutoCloseable {
    *     UNREACHABLE for a name without an address, FAILED after {@link #close}
    */
   public MemberClient open(String url, Deadline deadline) throws E2dException {
+    return open(url, deadline, false);
+  }
+
+  MemberClient open(String url, Deadline deadline, boolean lasting) throws E2dException {
     try {
       MemberClient client =
-          new MemberClient(transport(url), endpoint(url), route(url).pem(), userAt(url), deadline);
+          new MemberClient(
+              transport(url), endpoint(url), route(url).pem(), userAt(url), deadline, lasting);
       all.removeIf(MemberClient::hasEnded);
       all.add(client);
       if (closed) {

@@ -49,6 +49,9 @@ public final class MemberClient implements AutoCloseable {
   /** A process that is later than this may have missed an answer. */
   private static final Duration OWN_DELAY = Duration.ofMillis(500);
 
+  /** gRPC takes this for no limit. */
+  private static final long NEVER_IDLE_DAYS = 30;
+
   private final ManagedChannel connection;
   private final Channel channel;
   private final Client jetcd;
@@ -58,11 +61,22 @@ public final class MemberClient implements AutoCloseable {
   private volatile Optional<Deadline> deadline = Optional.empty();
   private volatile boolean answered;
 
-  /** Resolves the member's name; the first call connects. */
-  MemberClient(NettyTransport transport, Endpoint to, PemFiles pem, EtcdUser user, Deadline limit)
+  /**
+   * Resolves the member's name; the first call connects.
+   *
+   * @param lasting whether the connection stays open while it is not used
+   */
+  MemberClient(
+      NettyTransport transport,
+      Endpoint to,
+      PemFiles pem,
+      EtcdUser user,
+      Deadline limit,
+      boolean lasting)
       throws IOException, E2dException {
     tls = to.tls();
-    connection = transport.channel(to, pem, limit, opened -> socket = opened).build();
+    var builder = transport.channel(to, pem, limit, opened -> socket = opened);
+    connection = (lasting ? builder.idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS) : builder).build();
     channel = ClientInterceptors.intercept(connection, user, this::limited);
     route = channel;
     jetcd =
@@ -195,7 +209,7 @@ public final class MemberClient implements AutoCloseable {
     }
   }
 
-  /** Waits for the first answer. The watch ends with the connection. */
+  /** Waits for the first answer. The watch ends at the deadline. */
   private void askForWatch(CallOptions timed) {
     WatchRequest request =
         WatchRequest.newBuilder()

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
@@ -20,6 +22,9 @@ import sh.crit.e2d.spi.etcd.EtcdStatistics;
 final class StatisticsClient implements EtcdStatistics {
   /** More lines than any etcd has, with all its optional histograms. */
   private static final int MOST_LINES = 100_000;
+
+  /** The pool closes these at its end. */
+  private final Map<String, MemberClient> lasting = new HashMap<>();
 
   private final ChannelPool channels;
   private final Function<StatusResponse, EtcdCluster.MemberStatus> converter;
@@ -64,6 +69,20 @@ final class StatisticsClient implements EtcdStatistics {
   public Reaction reaction(String endpoint, Duration deadline) {
     try (MemberClient client = channels.open(endpoint, Deadline.after(deadline))) {
       return client.reaction(deadline);
+    } catch (E2dException e) {
+      return Reaction.UNKNOWN;
+    }
+  }
+
+  @Override
+  public synchronized Reaction lastingReaction(String endpoint, Duration deadline) {
+    try {
+      MemberClient kept = lasting.get(endpoint);
+      if (kept == null || !kept.isConnected()) {
+        Optional.ofNullable(kept).ifPresent(MemberClient::close);
+        lasting.put(endpoint, channels.open(endpoint, Deadline.after(deadline), true));
+      }
+      return lasting.get(endpoint).reaction(deadline);
     } catch (E2dException e) {
       return Reaction.UNKNOWN;
     }

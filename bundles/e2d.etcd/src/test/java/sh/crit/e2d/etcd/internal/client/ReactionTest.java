@@ -37,8 +37,12 @@ class ReactionTest {
       etcd.etcdctl("auth", "enable");
       assertEquals(Reaction.ANSWER, asker.reaction(etcd.clientUrl, LONG));
 
+      assertEquals(Reaction.ANSWER, asker.lastingReaction(etcd.clientUrl, LONG));
       etcd.freeze();
       await().atMost(LONG).until(() -> asker.reaction(etcd.clientUrl, SHORT) == Reaction.SILENCE);
+      await()
+          .atMost(LONG)
+          .until(() -> asker.lastingReaction(etcd.clientUrl, SHORT) == Reaction.STUCK);
     }
   }
 

@@ -30,6 +30,11 @@ public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String c
     return statistics.reaction(clientUrl, USUAL);
   }
 
+  @Override
+  public Reaction lastingReaction() {
+    return statistics.lastingReaction(clientUrl, USUAL);
+  }
+
   /** Whether etcd has reported that its members differ when it was last asked. Asks nobody. */
   public boolean reportsCorruption() {
     return statistics.lastStatus(clientUrl).filter(MemberStatus::reportsCorruption).isPresent();

@@ -35,8 +35,7 @@ final class IdleWatch {
   private final ProcessInfo process;
   private final ControlGroups groups;
   private final ProcessWork work;
-  private final Path log;
-  private long logStamp;
+
   private ProcessorUse use;
   private long calls;
   private Set<String> busy;
@@ -50,8 +49,7 @@ final class IdleWatch {
     this.process = ProcessInfo.of(handle);
     this.groups = ControlGroups.of(pid);
     this.work = new ProcessWork(handle, info -> info.bytesReadFromDisk() + stamp(snapshots));
-    this.log = snapshots.resolveSibling("wal");
-    this.logStamp = stamp(log);
+
     this.use = new ProcessorUse(pid, groups);
     this.calls = process.readsAndWrites();
     this.busy = process.busyThreads();
@@ -66,15 +64,8 @@ final class IdleWatch {
         .sum();
   }
 
-  /**
-   * Measures the work since the last call, and returns for how long there was none.
-   *
-   * @param asked whether a request has reached etcd. If not, it had something to do only while its
-   *     log grew
-   */
-  long idleMillis(long now, boolean asked) {
-    long logBefore = logStamp;
-    logStamp = stamp(log);
+  /** Measures the work since the last call, and returns for how long there was none. */
+  long idleMillis(long now) {
     ProcessWork.Amount done = work.sinceLastCall();
     boolean computes =
         100 * computedMillis(done.processor().toNanos()) > BUSY_PERCENT * (now - measuredAt);
@@ -85,7 +76,7 @@ final class IdleWatch {
       busyMillis += now - measuredAt;
     } else {
       busyMillis = 0;
-      idleMillis += asked || logStamp != logBefore ? now - measuredAt : 0;
+      idleMillis += now - measuredAt;
     }
     measuredAt = now;
     if (done.bytes() != 0 || hidden || busyMillis >= LONG_WORK_MILLIS) {

@@ -22,17 +22,14 @@ final class ProgressMeter {
   /** etcd accepts no more clients when fewer files than these are left for its own use. */
   private static final long RESERVED_FILES = 150;
 
-  /**
-   * At the limit of open files, silence says nothing. A log that has grown for so long beside an
-   * unchanged database does, and an election or two cannot add up to it.
-   */
-  private static final long UNAPPLIED_MILLIS = 10_000;
-
   /** The questions to the process. Each blocks for a few seconds at most. */
   interface Asker {
     Optional<MemberStatus> status();
 
     Reaction reaction();
+
+    /** The same over a connection that is kept, for the time when etcd accepts no new one. */
+    Reaction lastingReaction();
   }
 
   private final ProcessHandle handle;
@@ -42,6 +39,7 @@ final class ProgressMeter {
   private final RevisionLag lag = new RevisionLag();
   private Optional<IdleWatch> silence = Optional.empty();
   private long silentSince;
+  private boolean connected;
   private Optional<MemberStatus> status = Optional.empty();
   private volatile long fileLimit;
   private volatile boolean served;
@@ -66,11 +64,7 @@ final class ProgressMeter {
     if (watch.isEmpty()) {
       silentSince = clock.getAsLong();
     }
-    // At the limit, only the connection that carries the status may still work.
-    progress =
-        watch.isPresent() && status.isEmpty() && fileLimit == 0
-            ? listen(watch.get())
-            : ask(watch, others);
+    progress = watch.isPresent() && status.isEmpty() ? listen(watch.get()) : ask(watch, others);
     measuredAt = clock.getAsLong();
   }
 
@@ -83,6 +77,10 @@ final class ProgressMeter {
     MemberStatus now = status.get();
     index = now.index();
     served = true;
+    if (!connected) {
+      var unused = asker.lastingReaction();
+      connected = true;
+    }
     RevisionLag.Behind behind = lag.next(clock.getAsLong(), now, others);
     boolean stands =
         now.applied() < now.index() && before.filter(b -> b.applied() == now.applied()).isPresent();
@@ -95,30 +93,24 @@ final class ProgressMeter {
 
   private Progress listen(IdleWatch watch) {
     ProcessInfo process = ProcessInfo.of(handle);
-    Reaction reaction = asker.reaction();
+    Reaction reaction = fileLimit > 0 ? asker.lastingReaction() : asker.reaction();
     served |= reaction == Reaction.ANSWER || reaction == Reaction.STUCK;
     if (reaction == Reaction.ANSWER) {
       return answered(RevisionLag.Behind.UNKNOWN);
     }
     // Clients fill the backlog of a suspended process, and then no connection is made any more.
     boolean suspended = process.isSuspended();
-    if (reaction == Reaction.UNKNOWN && !suspended) {
+    boolean explained = reaction == Reaction.SILENCE && fileLimit > 0;
+    if ((reaction == Reaction.UNKNOWN || explained) && !suspended) {
       return unknown();
     }
     boolean answersPeers = !suspended && !OwnPeerPort.isSilent(process.commandLine());
-    if (reaction == Reaction.SILENCE && fileLimit > 0 && !suspended) {
-      long idle = watch.idleMillis(clock.getAsLong(), false);
-      silence = Optional.of(watch);
-      return idle < UNAPPLIED_MILLIS
-          ? unknown()
-          : figures(idle, idle, answersPeers, RevisionLag.Behind.UNKNOWN);
-    }
     return silent(watch, answersPeers, RevisionLag.Behind.UNKNOWN);
   }
 
   private Progress silent(IdleWatch watch, boolean answersPeers, RevisionLag.Behind behind) {
     long now = clock.getAsLong();
-    long idle = watch.idleMillis(now, true);
+    long idle = watch.idleMillis(now);
     silence = Optional.of(watch);
     return figures(now - silentSince, idle, answersPeers, behind);
   }

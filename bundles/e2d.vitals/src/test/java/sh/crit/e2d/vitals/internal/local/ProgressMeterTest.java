@@ -25,6 +25,7 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   private Process process;
   private ProgressMeter meter;
   private Reaction reaction = Reaction.SILENCE;
+  private Reaction lasting = Reaction.SILENCE;
   private long now;
   private Optional<MemberStatus> status = Optional.empty();
 
@@ -38,6 +39,12 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   public Reaction reaction() {
     now += 3000;
     return reaction;
+  }
+
+  @Override
+  public Reaction lastingReaction() {
+    now += 3000;
+    return lasting;
   }
 
   @AfterEach
@@ -114,29 +121,12 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   }
 
   @Test
-  void atTheLimitOfFilesOnlyALogThatIsNotAppliedShowsAHang() throws IOException {
-    Path log = Files.createDirectory(dir.resolve("wal")).resolve("log");
-    watch("ulimit -n 100; echo; read line");
-    assertEquals('\n', process.getInputStream().read());
-    for (int i = 0; i < 9; i++) {
-      assertEquals(Vitals.UNKNOWN, measure().silentMillis());
-    }
-    await()
-        .pollInSameThread()
-        .until(
-            () -> {
-              Files.writeString(log, "an entry");
-              return measure().idleMillis() >= 10_000;
-            });
-  }
-
-  @Test
   void theLimitOfFilesExplainsOnlyThatNoRequestIsTaken() throws IOException {
     watch("ulimit -n 100; echo; read line");
     assertEquals('\n', process.getInputStream().read());
     assertEquals(100, measure().reachedFileLimit());
     assertEquals(Vitals.UNKNOWN, meter.progress().silentMillis());
-    reaction = Reaction.STUCK;
+    lasting = Reaction.STUCK;
     awaitIdle();
   }
 
