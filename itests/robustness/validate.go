@@ -1,0 +1,97 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+	"go.etcd.io/etcd/tests/v3/robustness/model"
+	"go.etcd.io/etcd/tests/v3/robustness/report"
+	"go.etcd.io/etcd/tests/v3/robustness/validate"
+	"go.uber.org/zap"
+)
+
+// judge succeeds only if each of etcd's validations has run and has passed.
+func judge(log *zap.Logger, history string, dataDirs []string) error {
+	reports, err := report.LoadClientReports(history)
+	if err != nil {
+		return err
+	}
+	detail, err := report.LoadTrafficDetail(history)
+	if err != nil {
+		return err
+	}
+	persisted, err := persistedRequests(log, dataDirs)
+	if err != nil {
+		return err
+	}
+	own := ownWrites(persisted)
+	answered, failed, events := count(reports)
+	fmt.Printf("  %d requests answered, %d failed, %d events of watches, %d writes of e2d\n", answered, failed, events, len(own.KeyValue))
+	if events == 0 {
+		return errors.New("the watches have got no event, so there is nothing to check")
+	}
+
+	config := validate.Config{ExpectRevisionUnique: detail.ExpectUniqueRevision}
+	result := validate.ValidateAndReturnVisualize(log, config, append(reports, own), persisted, 5*time.Minute)
+	return errors.Join(
+		verdict("assumptions", result.Assumptions),
+		verdict("linearizability", result.Linearization.Result),
+		verdict("watches", result.Watch),
+		verdict("reads at old revisions", result.Serializable))
+}
+
+// verdict is stricter than etcd's own, which counts a validation that was skipped as passed.
+func verdict(name string, result validate.Result) error {
+	switch result.Status {
+	case validate.Success:
+		fmt.Printf("  %s: passed\n", name)
+		return nil
+	case validate.Unknown:
+		return fmt.Errorf("%s: skipped", name)
+	default:
+		return fmt.Errorf("%s: %v", name, result)
+	}
+}
+
+// ownWrites reports e2d's writes as those of one more client, because the model counts revisions.
+// Their times are unknown, but the revision in the log leaves only one place for each.
+func ownWrites(persisted []model.EtcdRequest) (own report.ClientReport) {
+	for _, event := range model.NewReplay(persisted).Events {
+		if !strings.HasPrefix(event.Key, ownPrefix) {
+			continue
+		}
+		operation := model.EtcdOperation{Type: event.Type}
+		if event.Type == model.PutOperation {
+			operation.Put = model.PutOptions{Key: event.Key, Value: event.Value}
+		} else {
+			operation.Delete = model.DeleteOptions{Key: event.Key}
+		}
+		own.KeyValue = append(own.KeyValue, porcupine.Operation{
+			ClientId: -1 - len(own.KeyValue),
+			Input:    write(operation),
+			Output:   model.MaybeEtcdResponse{Persisted: true, PersistedRevision: event.Revision},
+			Call:     1,
+			Return:   math.MaxInt64,
+		})
+	}
+	return own
+}
+
+// count leaves out the streamed reads of the traffic that an etcd before 3.7 does not know.
+func count(reports []report.ClientReport) (answered, failed, events int) {
+	for _, client := range reports {
+		events += client.WatchEventCount()
+		for _, operation := range client.KeyValue {
+			if problem := operation.Output.(model.MaybeEtcdResponse).Error; problem == "" {
+				answered++
+			} else if !strings.Contains(problem, "Unimplemented") {
+				failed++
+			}
+		}
+	}
+	return answered, failed, events
+}
