@@ -74,7 +74,9 @@ func simulate(ctx context.Context, log *zap.Logger, kind traffic.Traffic, client
 	load := traffic.KeyValueVeryLow
 	watches := traffic.WatchDefault
 	watches.MemberClientCount, watches.ClusterClientCount = len(endpoints), 1
-	limiter := rate.NewLimiter(rate.Limit(load.MaximalQPS), load.BurstableQPS)
+	// Each step of the model copies all keys that ever existed, and Kubernetes keeps creating keys. So the
+	// time and memory of the validation grow with the square of the number of requests.
+	limiter := rate.NewLimiter(rate.Limit(load.MinimalQPS), load.BurstableQPS)
 	keys, storage := traffic.NewKeyStore(10, "key"), traffic.NewKubernetesStorage()
 
 	var running sync.WaitGroup

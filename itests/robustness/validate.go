@@ -14,6 +14,9 @@ import (
 	"go.uber.org/zap"
 )
 
+// searchLimit is how long the search for a linearization may take.
+const searchLimit = 5 * time.Minute
+
 // judge succeeds only if each of etcd's validations has run and has passed.
 func judge(log *zap.Logger, history string, dataDirs []string) error {
 	reports, err := report.LoadClientReports(history)
@@ -28,7 +31,7 @@ func judge(log *zap.Logger, history string, dataDirs []string) error {
 	if err != nil {
 		return err
 	}
-	own := ownWrites(persisted)
+	own := ownWrites(persisted, reports)
 	answered, failed, events := count(reports)
 	fmt.Printf("  %d requests answered, %d failed, %d events of watches, %d writes of e2d\n", answered, failed, events, len(own.KeyValue))
 	if events == 0 {
@@ -36,7 +39,7 @@ func judge(log *zap.Logger, history string, dataDirs []string) error {
 	}
 
 	config := validate.Config{ExpectRevisionUnique: detail.ExpectUniqueRevision}
-	result := validate.ValidateAndReturnVisualize(log, config, append(reports, own), persisted, 5*time.Minute)
+	result := validate.ValidateAndReturnVisualize(log, config, append(reports, own), persisted, searchLimit)
 	return errors.Join(
 		verdict("assumptions", result.Assumptions),
 		verdict("linearizability", result.Linearization.Result),
@@ -52,14 +55,16 @@ func verdict(name string, result validate.Result) error {
 		return nil
 	case validate.Unknown:
 		return fmt.Errorf("%s: skipped", name)
+	case validate.Timeout, validate.DeadlineExceeded:
+		return fmt.Errorf("%s: no verdict within %v; play fewer faults in a round", name, searchLimit)
 	default:
 		return fmt.Errorf("%s: %v", name, result)
 	}
 }
 
 // ownWrites reports e2d's writes as those of one more client, because the model counts revisions.
-// Their times are unknown, but the revision in the log leaves only one place for each.
-func ownWrites(persisted []model.EtcdRequest) (own report.ClientReport) {
+// The revision in the log leaves only one place for each.
+func ownWrites(persisted []model.EtcdRequest, reports []report.ClientReport) (own report.ClientReport) {
 	for _, event := range model.NewReplay(persisted).Events {
 		if !strings.HasPrefix(event.Key, ownPrefix) {
 			continue
@@ -70,15 +75,34 @@ func ownWrites(persisted []model.EtcdRequest) (own report.ClientReport) {
 		} else {
 			operation.Delete = model.DeleteOptions{Key: event.Key}
 		}
+		after, before := period(event.Revision, reports)
 		own.KeyValue = append(own.KeyValue, porcupine.Operation{
 			ClientId: -1 - len(own.KeyValue),
 			Input:    write(operation),
 			Output:   model.MaybeEtcdResponse{Persisted: true, PersistedRevision: event.Revision},
-			Call:     1,
-			Return:   math.MaxInt64,
+			Call:     after,
+			Return:   before,
 		})
 	}
 	return own
+}
+
+// period tells when a revision was written: after each transaction that saw an earlier one began, and
+// before any other was answered. Without these limits, the search tries each write of e2d at each step.
+func period(revision int64, reports []report.ClientReport) (after, before int64) {
+	after, before = 1, math.MaxInt64
+	for _, client := range reports {
+		for _, operation := range client.KeyValue {
+			switch response := operation.Output.(model.MaybeEtcdResponse); {
+			case response.Txn == nil:
+			case response.Revision < revision:
+				after = max(after, operation.Call)
+			default:
+				before = min(before, operation.Return)
+			}
+		}
+	}
+	return after, before
 }
 
 // count leaves out the streamed reads of the traffic that an etcd before 3.7 does not know.
