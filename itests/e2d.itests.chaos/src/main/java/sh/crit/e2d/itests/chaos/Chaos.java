@@ -4,18 +4,22 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
+import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
+import sh.crit.e2d.itests.chaos.plan.Covering;
+import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.chaos.plan.PairLedger;
+import sh.crit.e2d.itests.chaos.trial.Abilities;
 import sh.crit.e2d.itests.chaos.trial.TrialRun;
 
 /**
- * Runs whole appliances, injects faults, and reports what their clients saw. It must run in its own
- * user, network, mount and process namespaces.
+ * The test of crossings. It runs whole appliances in set-ups that it draws, plays faults on them,
+ * and judges what their clients saw. It must run in its own network, mount and process namespaces.
  *
- * <p>Exit codes: 0 no violation; 1 a write was lost, answers contradict each other, a node acted
- * against a member without cause, or the cluster did not recover; 2 wrong usage.
+ * <p>Exit codes: 0 no violation; 1 a violation; 2 wrong usage.
  */
 public final class Chaos {
   /**
@@ -26,60 +30,74 @@ public final class Chaos {
 
   private Chaos() {}
 
-  /** See {@link Options#USAGE}. */
+  /** The head of {@code itests/chaos} describes the options. */
   public static void main(String[] words) throws IOException {
     GRPC.setLevel(Level.OFF);
     PrintStream out = System.out;
     Options options;
+    Abilities abilities;
+    Programme programme;
+    PairLedger ledger;
     try {
       options = Options.parse(words);
-      requireKnown(options.play());
+      abilities = Abilities.find(options.home());
+      programme = Programme.of(options, abilities);
+      ledger = new PairLedger(options.ledger());
     } catch (IllegalArgumentException e) {
       out.println("chaos: " + e.getMessage());
       System.exit(2);
       return;
     }
-    System.exit(run(options, out) ? 0 : 1);
+    out.println("seed " + options.seed());
+    List<String> replays = run(options, abilities, programme, ledger, out);
+    if (options.play().isEmpty() || options.ledger().isPresent()) {
+      printPairs(abilities, ledger, out);
+    }
+    out.println("rounds with violations: " + replays.size());
+    replays.forEach(replay -> out.println("  " + replay));
+    System.exit(replays.isEmpty() ? 0 : 1);
   }
 
-  private static void requireKnown(List<String> names) {
-    for (String name : names) {
-      if (!TrialRun.names().contains(name)) {
-        throw new IllegalArgumentException(
-            "--play: no fault or scenario '" + name + "'; there are " + TrialRun.names());
-      }
+  private static List<String> run(
+      Options options, Abilities abilities, Programme programme, PairLedger ledger, PrintStream out)
+      throws IOException {
+    Path dir = Files.createTempDirectory("e2d-chaos");
+    // Nodes leave notes in the appliance's directory, and libfaketime leaves shared memory.
+    for (Path place : List.of(Trees.make(options.home().resolve("run")), Path.of("/dev/shm"))) {
+      Commands.run(List.of(), "mount -t tmpfs e2d-chaos " + place);
     }
+    overload(options.overload());
+    TrialRun run =
+        new TrialRun(options.home(), dir, abilities, ledger, options.seed(), options.slack(), out);
+    if (options.time().isZero()) {
+      run.inOrder(programme.setUps().get(0), programme.rounds());
+    } else {
+      run.covering(
+          new Covering(programme.setUps(), programme.rounds(), ledger, options.seed()),
+          options.time());
+    }
+    if (run.replays().isEmpty()) {
+      Trees.delete(dir);
+    }
+    return run.replays();
   }
 
   /**
    * Starts busy processes, which end with the process namespace. Each has a session of its own, as
    * each etcd has, because the kernel may share the cores out by session.
    */
-  private static void overload(int perCore) throws IOException {
+  private static void overload(int perCore) {
     for (int i = 0; i < perCore * Runtime.getRuntime().availableProcessors(); i++) {
-      new ProcessBuilder("setsid", "sh", "-c", "while :; do :; done").start();
+      Commands.start(List.of("setsid", "sh", "-c", "while :; do :; done"));
     }
   }
 
-  private static boolean run(Options options, PrintStream out) throws IOException {
-    Path dir = Files.createTempDirectory("e2d-chaos");
-    out.println("seed " + options.seed() + ", files in " + dir + " until the end");
-    overload(options.overload());
-    TrialRun play = new TrialRun(options.home(), dir, options.longest(), options.family(), out);
-    List<String> names = options.play().isEmpty() ? TrialRun.anyTime() : options.play();
-    try {
-      boolean unharmed =
-          options.seconds() == 0
-              ? play.inOrder(options.machines(), options.nodes(), options.seed(), names)
-              : play.atRandom(
-                  options.nodes(), options.seed(), names, Duration.ofSeconds(options.seconds()));
-      if (unharmed) {
-        Trees.delete(dir);
-      }
-      return unharmed;
-    } catch (IllegalStateException e) {
-      out.println("chaos: " + e.getMessage());
-      return false;
-    }
+  private static void printPairs(Abilities abilities, PairLedger ledger, PrintStream out) {
+    out.println();
+    out.println(ledger.table(FaultCatalog.drawn()));
+    Stream.concat(
+            FaultCatalog.drawn().stream().flatMap(fault -> abilities.obstacle(fault).stream()),
+            Factor.ETCD.drawn().stream().flatMap(etcd -> abilities.obstacle(etcd).stream()))
+        .forEach(obstacle -> out.println("not played on this machine: " + obstacle));
   }
 }

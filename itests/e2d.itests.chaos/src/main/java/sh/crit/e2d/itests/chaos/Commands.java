@@ -38,6 +38,15 @@ public final class Commands {
     return result.output();
   }
 
+  /** Starts a command whose output nobody reads, so that it blocks once it has printed much. */
+  public static Process start(List<String> line) {
+    try {
+      return new ProcessBuilder(line).start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Runs a command that may fail. */
   public static Result attempt(List<String> line) {
     try {

@@ -7,9 +7,27 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Deletes directories with their content. */
+/** Makes and deletes files and directories, without checked exceptions. */
 public final class Trees {
   private Trees() {}
+
+  /** Makes a directory and those above it. */
+  public static Path make(Path directory) {
+    try {
+      return Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Writes a text to a file. */
+  public static Path write(Path file, String text) {
+    try {
+      return Files.writeString(file, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   /** Deletes a directory, if it exists. */
   public static void delete(Path tree) {

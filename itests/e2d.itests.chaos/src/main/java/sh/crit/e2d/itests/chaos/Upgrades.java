@@ -69,7 +69,7 @@ public final class Upgrades {
   }
 
   private List<String> run(List<Path> etcds) {
-    cluster.etcd(etcds.get(0), SIZE);
+    cluster.set("etcd.binary", etcds.get(0));
     cluster.nodes().forEach(ChaosNode::run);
     cluster.awaitWhole(cluster.nodes());
     History history = new History();
@@ -95,7 +95,7 @@ public final class Upgrades {
     history.longestGap();
     long unanswered = history.withoutAnswer();
     long acknowledged = history.acknowledged();
-    cluster.etcd(next, SIZE);
+    cluster.set("etcd.binary", next);
     Duration took =
         Waits.until(
             "all to run " + next,

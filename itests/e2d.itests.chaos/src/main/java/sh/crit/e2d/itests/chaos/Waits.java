@@ -1,6 +1,7 @@
 package sh.crit.e2d.itests.chaos;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -20,14 +21,33 @@ public final class Waits {
    */
   public static Duration until(String what, BooleanSupplier condition) {
     long start = System.nanoTime();
+    if (!within(LONGEST, condition)) {
+      throw new IllegalStateException(
+          "still waiting after " + LONGEST.toSeconds() + " s for " + what);
+    }
+    return since(start);
+  }
+
+  /** Waits for a condition, which is tested at least once, and returns whether it came true. */
+  public static boolean within(Duration time, BooleanSupplier condition) {
+    long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > LONGEST.toNanos()) {
-        throw new IllegalStateException(
-            "still waiting after " + LONGEST.toSeconds() + " s for " + what);
+      if (since(start).compareTo(time) > 0) {
+        return false;
       }
       pass(LOOK);
     }
-    return Duration.ofNanos(System.nanoTime() - start);
+    return true;
+  }
+
+  /** Returns the time since a value of {@link System#nanoTime}. */
+  public static Duration since(long nanos) {
+    return Duration.ofNanos(System.nanoTime() - nanos);
+  }
+
+  /** Returns a time as the report shows it. */
+  public static String seconds(Duration time) {
+    return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
   }
 
   /** Waits while a fault lasts. */

@@ -4,9 +4,6 @@ import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import sh.crit.e2d.itests.chaos.Waits;
@@ -24,59 +22,71 @@ import sh.crit.e2d.itests.chaos.net.Network;
 /** Appliances that know each other's addresses, and their state as seen from outside. */
 public final class ChaosCluster implements AutoCloseable {
   private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final String OWN_NAME = "<own name>";
 
   private final Network network;
   private final List<ChaosNode> all = new ArrayList<>();
-  private final Duration memberTimeout;
+  private final Map<String, String> settings = new TreeMap<>();
 
   /**
    * How many of the nodes discovery names; nodes wait for each named one, because it may have data.
    */
   private int known;
 
-  /** The etcd that they run; empty for the appliance's own. */
-  private String etcd = "";
+  private int size;
 
   /**
-   * Creates the machines; nothing runs yet.
+   * Creates plain machines; nothing runs yet.
    *
    * @param home the unpacked appliance
    * @param dir for the nodes' files
    * @param nodes their number; not all need to run
-   * @param size requiredClusterSize
+   * @param size the number of members
    * @param memberTimeout healthCheckTimeout
    */
   public ChaosCluster(
       Network network, Path home, Path dir, int nodes, int size, Duration memberTimeout) {
-    this.network = network;
-    this.memberTimeout = memberTimeout;
-    List<Host> hosts = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      hosts.add(network.join());
-    }
-    this.known = size;
-    String settings = settings(hosts, size);
-    for (Host host : hosts) {
-      Path own = dir.resolve(host.address().replace(':', '-'));
-      try {
-        Files.createDirectories(own);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      all.add(new ChaosNode(home, own, host, settings));
-    }
+    this(network, home, dir, nodes, size, memberTimeout, Equipment.PLAIN);
   }
 
-  private String settings(List<Host> hosts, int size) {
-    return etcd
-        + "requiredClusterSize: %d%nhealthCheckInterval: 5s%nhealthCheckTimeout: %ds%ndiscovery:%n  initialPeers: [\"%s\"]%n"
-            .formatted(
-                size,
-                memberTimeout.toSeconds(),
-                hosts.stream()
-                    .limit(known)
-                    .map(h -> h.inUrl() + ":7980")
-                    .collect(Collectors.joining("\", \"")));
+  /** Creates machines with this equipment. */
+  public ChaosCluster(
+      Network network,
+      Path home,
+      Path dir,
+      int nodes,
+      int size,
+      Duration memberTimeout,
+      Equipment equipment) {
+    this.network = network;
+    for (int i = 0; i < nodes; i++) {
+      Host host = network.join();
+      all.add(new ChaosNode(home, dir.resolve("n" + host.number()), host, equipment));
+    }
+    settings.put("cluster.healthCheckInterval", "5s");
+    settings.put("cluster.healthCheckTimeout", memberTimeout.toSeconds() + "s");
+    resize(size);
+  }
+
+  /** Sets a key, such as {@code cluster.healing}, in the configuration of all nodes. */
+  public final void set(String key, Object value) {
+    settings.put(key, value.toString());
+    StringBuilder text = new StringBuilder();
+    settings.forEach((k, v) -> text.append(k).append(": ").append(v).append('\n'));
+    all.forEach(node -> node.configure(text.toString().replace(OWN_NAME, node.name())));
+  }
+
+  /** Gives the members the names that their nodes have in reports. */
+  public void nameNodes() {
+    set("name", OWN_NAME);
+  }
+
+  /** Lets discovery name at least so many of the first nodes. */
+  public final void discover(int count) {
+    known = Math.max(known, count);
+    set(
+        "discovery.initialPeers",
+        first(known).stream().map(node -> "\"" + node.host().inUrl() + ":7980\"").toList());
   }
 
   public Network network() {
@@ -89,15 +99,24 @@ public final class ChaosCluster implements AutoCloseable {
   }
 
   /** Returns the first nodes. */
-  public List<ChaosNode> first(int count) {
+  public final List<ChaosNode> first(int count) {
     return all.subList(0, count);
   }
 
+  /** Returns the nodes that discovery names, which are the members and the spares. */
+  public List<ChaosNode> known() {
+    return first(known);
+  }
+
+  public int size() {
+    return size;
+  }
+
   /** Sets the cluster size in the configuration of all nodes. */
-  public void resize(int size) {
-    known = Math.max(known, size);
-    List<Host> hosts = all.stream().map(ChaosNode::host).toList();
-    all.forEach(a -> a.configure(settings(hosts, size)));
+  public final void resize(int newSize) {
+    size = newSize;
+    settings.put("cluster.size", Integer.toString(size));
+    discover(size);
   }
 
   /** Gives nodes other addresses at the same time, and tells all nodes the addresses of all. */
@@ -106,18 +125,12 @@ public final class ChaosCluster implements AutoCloseable {
     addresses.forEach((node, address) -> byHost.put(node.host(), address));
     network.readdress(byHost);
     addresses.keySet().forEach(ChaosNode::follow);
-    resize(known);
+    discover(known);
   }
 
-  /** Configures the etcd to run on the first nodes, as many as the cluster has members. */
-  public void etcd(Path binary, int size) {
-    etcd = "etcd: {binary: %s}%n".formatted(binary);
-    resize(size);
-  }
-
-  /** Returns the node whose etcd reports that it is the leader. */
-  public Optional<ChaosNode> leader() {
-    return all.stream().filter(a -> status(a).filter(ChaosCluster::leads).isPresent()).findFirst();
+  /** Returns the one of these nodes whose etcd reports that it is the leader. */
+  public static Optional<ChaosNode> leader(List<ChaosNode> nodes) {
+    return nodes.stream().filter(a -> status(a).filter(ChaosCluster::leads).isPresent()).findAny();
   }
 
   private static boolean leads(StatusResponse status) {
@@ -151,12 +164,32 @@ public final class ChaosCluster implements AutoCloseable {
         .collect(Collectors.joining(", "));
   }
 
-  /**
-   * Returns the nodes that serve and are all voters of one cluster; empty when it is incomplete.
-   */
-  public List<ChaosNode> voting() {
-    List<ChaosNode> serving = all.stream().filter(a -> status(a).isPresent()).toList();
-    return isWhole(serving) ? serving : List.of();
+  /** Waits until as many nodes as the cluster needs are its voters and serve, and returns them. */
+  public List<ChaosNode> awaitMembers() {
+    List<ChaosNode> serving = new ArrayList<>();
+    Waits.until(
+        size + " voters that serve",
+        () -> {
+          serving.clear();
+          all.stream().filter(a -> status(a).isPresent()).forEach(serving::add);
+          return serving.size() == size && isWhole(serving);
+        });
+    return List.copyOf(serving);
+  }
+
+  /** Whether another node lists the members, and this one is not among them. */
+  public boolean isRemoved(ChaosNode node) {
+    for (ChaosNode other : all) {
+      if (other != node && status(other).isPresent()) {
+        try {
+          return other.endpoint().members(LOOK).getMembersList().stream()
+              .noneMatch(member -> member.getPeerURLsList().contains(node.peerUrl()));
+        } catch (StatusRuntimeException e) {
+          return false;
+        }
+      }
+    }
+    return false;
   }
 
   /** Whether exactly these nodes are the voters of one cluster, and each serves. */

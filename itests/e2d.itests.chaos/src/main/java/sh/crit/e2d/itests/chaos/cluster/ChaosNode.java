@@ -1,10 +1,16 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,38 +29,43 @@ public final class ChaosNode implements AutoCloseable {
   /** After the header of the file, where the first records are. */
   private static final long WITHIN_THE_RECORDS = 400;
 
-  private static final Pattern CONFIRMATION = Pattern.compile("--confirm ([0-9a-f]+)");
+  private static final Pattern CONFIRMATION =
+      Pattern.compile("to confirm: e2d (.*?--confirm \\w+)");
 
   private final Path home;
   private final Path dir;
   private final Host host;
+  private final Equipment equipment;
   private final Disk disk;
   private final EtcdConnection endpoint;
-  private List<String> wrapper = List.of();
-  private Process process;
+  private final List<EtcdConnection> connections = new ArrayList<>();
+  private volatile List<String> wrapper = List.of();
+  private volatile Process process;
+  private volatile long startedNanos;
 
   /**
-   * Creates its disk and writes its configuration.
+   * Creates its disk.
    *
    * @param home the unpacked appliance
    * @param dir for this node's configuration, output and disk
-   * @param settings further lines of its configuration
    */
-  public ChaosNode(Path home, Path dir, Host host, String settings) {
+  ChaosNode(Path home, Path dir, Host host, Equipment equipment) {
     this.home = home;
-    this.dir = dir;
+    this.dir = Trees.make(dir);
     this.host = host;
-    this.disk = new Disk(dir.resolve("disk"));
-    this.endpoint = new EtcdConnection(host.address(), 2379);
-    configure(settings);
+    this.equipment = equipment;
+    this.disk = new Disk(dir.resolve("disk"), equipment.megabytes(), equipment.isLimitable());
+    this.endpoint = connect(equipment.root());
   }
 
   /**
    * Writes its configuration; a running appliance applies the settings that can change at run time.
    */
   public void configure(String settings) {
+    Path next = dir.resolve("next.yaml");
+    Trees.write(next, "dataDir: %s%n%s".formatted(disk.data(), settings));
     try {
-      Files.writeString(config(), "dataDir: %s%n%s".formatted(disk.data(), settings));
+      Files.move(next, config(), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -66,28 +77,44 @@ public final class ChaosNode implements AutoCloseable {
 
   /** Returns its name in reports. */
   public String name() {
-    return "node " + host.address();
+    return "n" + host.number();
   }
 
   public Host host() {
     return host;
   }
 
+  public Disk disk() {
+    return disk;
+  }
+
+  public MachineLimits limits() {
+    return new MachineLimits(equipment.groups(), name());
+  }
+
+  /** Returns the connection of an operator. */
   public EtcdConnection endpoint() {
     return endpoint;
   }
 
+  /** Opens a further connection, which follows the node's address and ends with the node. */
+  public EtcdConnection connect(Access access) {
+    EtcdConnection connection = new EtcdConnection(host.address(), 2379, access);
+    connections.add(connection);
+    return connection;
+  }
+
   /** Uses the present address of its host. */
   void follow() {
-    endpoint.moveTo(host.address());
+    connections.forEach(connection -> connection.moveTo(host.address()));
   }
 
   /** Returns the URL that identifies its member. */
   public String peerUrl() {
-    return "http://" + host.inUrl() + ":2380";
+    return (equipment.root().tls().isPresent() ? "https://" : "http://") + host.inUrl() + ":2380";
   }
 
-  private NodeFiles files() {
+  public NodeFiles files() {
     return new NodeFiles(disk.data());
   }
 
@@ -113,18 +140,29 @@ public final class ChaosNode implements AutoCloseable {
 
   /** Starts it, unless it is running. */
   public void run() {
-    if (process != null && process.isAlive()) {
+    if (isOn()) {
       return;
     }
     try {
       ProcessBuilder builder =
-          new ProcessBuilder(command(List.of("run"))).redirectErrorStream(true);
+          new ProcessBuilder(limits().confine(command(List.of("run")))).redirectErrorStream(true);
       builder.environment().keySet().removeIf(k -> k.startsWith("E2D_"));
       builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()));
+      startedNanos = System.nanoTime();
       process = builder.start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Whether its appliance has been started, and has not ended. */
+  public boolean isOn() {
+    return process != null && process.isAlive();
+  }
+
+  /** Returns the time since its appliance was last started. */
+  public Duration sinceStart() {
+    return Waits.since(startedNanos);
   }
 
   /** Whether the appliance has ended, and its last lines contain this text. */
@@ -143,6 +181,7 @@ public final class ChaosNode implements AutoCloseable {
   /** Runs {@code bin/stop}, which stops etcd and the appliance. */
   public void stop() {
     Commands.run(host.prefix(), home.resolve("bin/stop") + " -c " + config());
+    Waits.until("the end of the appliance of " + name(), () -> !isOn());
   }
 
   /**
@@ -156,14 +195,19 @@ public final class ChaosNode implements AutoCloseable {
     if (result.exit() != 0 || !plan.find()) {
       return result.exit() == 0;
     }
-    List<String> confirmed = new ArrayList<>(List.of(words));
-    confirmed.addAll(List.of("--confirm", plan.group(1)));
-    return Commands.attempt(command(confirmed)).exit() == 0;
+    return e2d(plan.group(1).split(" ", -1)).exit() == 0;
   }
 
-  /** Runs a command to its end. */
+  /** Runs a command to its end, and keeps its answer beside the node's output. */
   public Commands.Result e2d(String... words) {
-    return Commands.attempt(command(List.of(words)));
+    Commands.Result result = Commands.attempt(command(List.of(words)));
+    String entry = "%s e2d %s%n%s%n".formatted(Instant.now(), List.of(words), result.output());
+    try {
+      Files.writeString(dir.resolve("commands.log"), entry, CREATE, APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return result;
   }
 
   private List<String> command(List<String> words) {
@@ -217,14 +261,16 @@ public final class ChaosNode implements AutoCloseable {
     Waits.until("process " + handle.pid() + " to be gone", () -> !handle.isAlive());
   }
 
-  /** Sends a signal, such as STOP, to a process of this node. */
-  public void signal(ProcessHandle handle, String signal) {
-    Commands.run(List.of(), "kill -" + signal + " " + handle.pid());
+  /** Sends a signal, such as STOP, to a process of a node, unless that has ended. */
+  public static void signal(ProcessHandle handle, String signal) {
+    if (handle.isAlive()) {
+      Commands.attempt(List.of("kill", "-" + signal, Long.toString(handle.pid())));
+    }
   }
 
   /** Deletes all data. Nothing may be running. */
   public void wipe() {
-    disk.wipe();
+    Trees.delete(disk.data());
   }
 
   /** Inverts a byte of the log. Nothing may be running. */
@@ -248,20 +294,11 @@ public final class ChaosNode implements AutoCloseable {
     Trees.delete(files().aside());
   }
 
-  /** Fills its disk. */
-  public void fillDisk() {
-    disk.fill();
-  }
-
-  /** Frees the space again. */
-  public void makeRoom() {
-    disk.makeRoom();
-  }
-
   @Override
   public void close() {
     powerOff();
-    disk.unmount();
-    endpoint.close();
+    Commands.attempt(List.of("cp", "-r", files().logs().toString(), dir.toString()));
+    disk.remove();
+    connections.forEach(EtcdConnection::close);
   }
 }

@@ -1,84 +1,82 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.chaos.Waits;
 
 /**
- * The data disk of one node: its own file system in memory, small enough to be filled. Only this
- * mount namespace has it.
+ * The data disk of one node: a file system of its own, small enough to be filled. It is ext4 on a
+ * loop device if the machine allows that, and in memory otherwise. Only this mount namespace has
+ * it.
  */
-final class Disk {
-  /**
-   * Two segments of etcd's log and a prepared one, the database, and as much for data that is moved
-   * aside.
-   */
-  private static final int MEGABYTES = 700;
-
-  private static final byte[] BLOCK = new byte[1 << 20];
-
+public final class Disk {
   private final Path root;
+  private final Path image;
 
-  Disk(Path root) {
-    this.root = root;
-    try {
-      Files.createDirectories(root);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  Disk(Path root, int megabytes, boolean onDevice) {
+    this.root = Trees.make(root);
+    this.image = root.resolveSibling("image");
+    if (onDevice) {
+      run("truncate -s " + megabytes + "M " + image);
+      run("mkfs.ext4 -q -m 0 -E lazy_journal_init " + image);
+      mountDevice();
+    } else {
+      run("mount -t tmpfs -o size=" + megabytes + "m e2d-chaos " + root);
     }
-    Commands.run(List.of(), "mount -t tmpfs -o size=" + MEGABYTES + "m e2d-chaos " + root);
+  }
+
+  private void mountDevice() {
+    run("mount -o loop,noatime,noinit_itable,errors=remount-ro " + image + " " + root);
   }
 
   Path data() {
     return root.resolve("data");
   }
 
-  /** Fills it completely. */
-  void fill() {
-    byte[] block = BLOCK;
-    try (OutputStream ballast = Files.newOutputStream(ballast())) {
-      while (true) {
-        ballast.write(block);
-      }
-    } catch (IOException full) {
-      if (freeBytes() > BLOCK.length) {
-        throw new UncheckedIOException(full);
-      }
-    }
+  /** Returns the major and minor number of its device. */
+  public String device() {
+    return run("mountpoint -d " + root).strip();
   }
 
-  private long freeBytes() {
-    try {
-      return Files.getFileStore(root).getUsableSpace();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Fills it completely. Both commands may fail, and the second one has to. */
+  public void fill() {
+    String free = Long.toString(root.toFile().getUsableSpace());
+    Path ballast = Trees.make(root.resolve("ballast"));
+    Commands.attempt(List.of("fallocate", "-l", free, ballast.resolve("most").toString()));
+    Commands.attempt(List.of("dd", "if=/dev/zero", "bs=64k", "of=" + ballast.resolve("rest")));
   }
 
-  void makeRoom() {
-    try {
-      Files.deleteIfExists(ballast());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Undoes {@link #fill}. */
+  public void makeRoom() {
+    Trees.delete(root.resolve("ballast"));
   }
 
-  private Path ballast() {
-    return root.resolve("ballast");
+  /** Makes the file system react as it does to an error of its device. */
+  public void fail() {
+    run("mount -o remount,abort " + root);
   }
 
-  /** Formats it. Nothing may use it. */
-  void wipe() {
-    Trees.delete(data());
+  /** Undoes {@link #fail}. Nothing may use it. */
+  public void repair() {
+    unmount();
+    mountDevice();
   }
 
-  /** Unmounts it. Nothing may use it. */
-  void unmount() {
-    Commands.run(List.of(), "umount " + root);
+  /** Removes it. Nothing may use it. */
+  void remove() {
+    unmount();
+    Trees.delete(image);
+  }
+
+  /** A command or a helper of the node may hold a file for a moment longer than the node. */
+  private void unmount() {
+    List<String> command = List.of("umount", root.toString());
+    Waits.until(root + " to be unused", () -> Commands.attempt(command).exit() == 0);
+  }
+
+  private static String run(String command) {
+    return Commands.run(List.of(), command);
   }
 }

@@ -1,6 +1,8 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.HashKVRequest;
 import io.etcd.jetcd.api.HashKVResponse;
@@ -14,10 +16,14 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.AbstractBlockingStub;
+import io.grpc.stub.AbstractStub;
+import io.grpc.stub.MetadataUtils;
 import io.netty.channel.ChannelOption;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -31,24 +37,39 @@ import java.util.function.Function;
 public final class EtcdConnection implements AutoCloseable {
   private static final int CONNECT_MILLIS = 1000;
 
-  private String address;
-  private final int port;
-  private ManagedChannel channel;
+  private static final Duration LOGIN = Duration.ofSeconds(2);
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Connects at the first call. */
+  /** It does not grow, so that a stream which nobody reads soon stands still. */
+  private static final int WINDOW_BYTES = 256 * 1024;
+
+  private final int port;
+  private final Access access;
+  private String address;
+  private ManagedChannel channel;
+  private volatile String token = "";
+
+  /** Connects at the first call, without TLS and without a login. */
   public EtcdConnection(String address, int port) {
+    this(address, port, Access.OPEN);
+  }
+
+  EtcdConnection(String address, int port, Access access) {
     this.address = address;
     this.port = port;
+    this.access = access;
     this.channel = open();
   }
 
   private ManagedChannel open() {
-    return NettyChannelBuilder.forAddress(address, port)
-        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-        .proxyDetector(target -> null)
-        .disableRetry()
-        .usePlaintext()
-        .build();
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(address, port)
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+            .flowControlWindow(WINDOW_BYTES)
+            .proxyDetector(target -> null)
+            .disableRetry();
+    return access.tls().map(builder::sslContext).orElseGet(builder::usePlaintext).build();
   }
 
   /** Writes a key; the response has the revision of the write. */
@@ -89,14 +110,58 @@ public final class EtcdConnection implements AutoCloseable {
     return call(c -> timed(MaintenanceGrpc.newBlockingStub(c), deadline).hashKV(request));
   }
 
-  private <T> T call(Function<ManagedChannel, T> rpc) {
+  /** Whether this member answers a read through the quorum within a second. */
+  public boolean serves() {
+    try {
+      get(Access.PREFIX, Duration.ofSeconds(1));
+      return true;
+    } catch (StatusRuntimeException e) {
+      return false;
+    }
+  }
+
+  /** Makes any call, which has to set its own deadline. It logs in first if that is needed. */
+  public <T> T call(Function<Channel, T> rpc) {
     ManagedChannel used = current();
     try {
-      return rpc.apply(used);
+      try {
+        return rpc.apply(loggedIn(used));
+      } catch (StatusRuntimeException e) {
+        if (!forgetsTokenAfter(e.getMessage())) {
+          throw e;
+        }
+        return rpc.apply(loggedIn(used));
+      }
     } catch (StatusRuntimeException e) {
       renew(used);
       throw e;
     }
+  }
+
+  /** Returns whether an error says that the token is void. The next call then logs in again. */
+  public boolean forgetsTokenAfter(String error) {
+    boolean isVoid = error.contains("invalid auth token") || error.contains("auth store is old");
+    if (isVoid) {
+      token = "";
+    }
+    return isVoid;
+  }
+
+  private Channel loggedIn(Channel plain) {
+    if (access.user().isEmpty()) {
+      return plain;
+    }
+    if (token.isEmpty()) {
+      AuthenticateRequest login =
+          AuthenticateRequest.newBuilder()
+              .setName(access.user())
+              .setPassword(access.password())
+              .build();
+      token = timed(AuthGrpc.newBlockingStub(plain), LOGIN).authenticate(login).getToken();
+    }
+    Metadata headers = new Metadata();
+    headers.put(TOKEN, token);
+    return ClientInterceptors.intercept(plain, MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   /** Uses another address from the next call on. */
@@ -116,7 +181,8 @@ public final class EtcdConnection implements AutoCloseable {
     }
   }
 
-  private static <S extends AbstractBlockingStub<S>> S timed(S stub, Duration deadline) {
+  /** Gives a stub a deadline. */
+  public static <S extends AbstractStub<S>> S timed(S stub, Duration deadline) {
     return stub.withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
   }
 

@@ -1,37 +1,58 @@
 package sh.crit.e2d.itests.chaos.fault;
 
-import java.util.List;
-import java.util.Random;
-import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
-import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * A temporary fault.
+ * A kind of fault.
  *
- * <p>Each instance is used once; {@link #end} undoes what {@link #begin} did, as far as possible.
+ * @param name on the command line and in the report
+ * @param script causes it, and says what has to happen then
  */
-public interface Fault {
-  /** Begins the fault; returns a short description. */
-  String begin();
+public record Fault(String name, Role role, Consumer<Scene> script, Set<Trait> traits) {
+  /** How it can be combined with another fault. */
+  enum Role {
+    /** It has one victim for a few seconds, and can be the first or the second. */
+    BRIEF,
+    /** It is over when its command returns, and so can only be the second. */
+    ORDER,
+    /** It lasts until its verdict. It can be the second if the cluster bears two sick members. */
+    SICKNESS,
+    /** It can only be the first. */
+    FIRST,
+    ALONE
+  }
 
-  /** Ends the fault; called once. */
-  void end();
+  /** What else is to be known before it is played. */
+  public enum Trait {
+    /** Its victim has to join anew. */
+    TAKES_DATA,
+    /** It takes so long that it is played only when it is named. */
+    ON_REQUEST,
+    /** It needs control groups and loop devices. */
+    ROOT,
+    NFT,
+    LIBFAKETIME
+  }
 
-  /** Selects the target of a fault. */
-  record Scene(ChaosCluster cluster, List<ChaosNode> nodes, Random random, boolean delays) {
-    /** Returns one node, the leader every other time. */
-    ChaosNode victim() {
-      return random.nextBoolean()
-          ? cluster.leader().filter(nodes::contains).orElseGet(this::any)
-          : any();
+  /** Whether the outcome can be judged if another fault strikes while this one lasts. */
+  public boolean admits(Fault second, int size) {
+    if (size == 1 || role == Role.ORDER || role == Role.ALONE) {
+      return false;
     }
+    boolean bearsTwo = size >= 5;
+    return switch (second.role) {
+      case BRIEF, ORDER -> bearsTwo || !has(Trait.TAKES_DATA) || !second.has(Trait.TAKES_DATA);
+      case SICKNESS -> bearsTwo && role == Role.SICKNESS;
+      case FIRST, ALONE -> false;
+    };
+  }
 
-    private ChaosNode any() {
-      return nodes.get(random.nextInt(nodes.size()));
-    }
+  public boolean isBrief() {
+    return role == Role.BRIEF;
+  }
 
-    List<ChaosNode> without(List<ChaosNode> some) {
-      return nodes.stream().filter(n -> !some.contains(n)).toList();
-    }
+  public boolean has(Trait trait) {
+    return traits.contains(trait);
   }
 }

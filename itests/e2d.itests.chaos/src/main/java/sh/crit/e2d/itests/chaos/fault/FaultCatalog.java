@@ -1,167 +1,114 @@
 package sh.crit.e2d.itests.chaos.fault;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Role.ALONE;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Role.BRIEF;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Role.FIRST;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Role.ORDER;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Role.SICKNESS;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.LIBFAKETIME;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.NFT;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.ON_REQUEST;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.ROOT;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.TAKES_DATA;
+
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.chaos.net.Host;
-import sh.crit.e2d.itests.chaos.net.Network;
 
 /** All faults, by their names on the command line and in the report. */
 public final class FaultCatalog {
-  private static final Map<String, Function<Fault.Scene, Fault>> BY_NAME = new LinkedHashMap<>();
-
-  static {
-    BY_NAME.put("kill-etcd", s -> killed(s, ChaosNode::killEtcd, "etcd killed"));
-    BY_NAME.put("kill-appliance", s -> killed(s, ChaosNode::killJvm, "appliance killed"));
-    BY_NAME.put("kill-both", s -> killed(s, ChaosNode::powerOff, "appliance and etcd killed"));
-    BY_NAME.put("power-cycle", FaultCatalog::powerCycle);
-    BY_NAME.put("wipe", s -> killed(s, FaultCatalog::wipe, "killed and wiped"));
-    BY_NAME.put("corrupt", s -> killed(s, FaultCatalog::corrupt, "killed, its log damaged"));
-    BY_NAME.put("freeze-etcd", s -> frozen(s, true, false));
-    BY_NAME.put("freeze-appliance", s -> frozen(s, false, true));
-    BY_NAME.put("freeze-both", s -> frozen(s, true, true));
-    BY_NAME.put("isolate", s -> parted(s, 1, false));
-    BY_NAME.put("split", s -> parted(s, s.nodes().size() / 2, false));
-    BY_NAME.put("one-way", s -> parted(s, 1, true));
-    BY_NAME.put("flap", Flapping::new);
-    BY_NAME.put("slow", FaultCatalog::slow);
-    BY_NAME.put("full-disk", FaultCatalog::fullDisk);
-    BY_NAME.put("majority-dies", Combined::majorityDies);
-    BY_NAME.put("isolate-and-kill", Combined::isolatedAndKilled);
-    BY_NAME.put("slow-and-wipe", Combined::slowAndWiped);
-    BY_NAME.put("order-pause", Ordered::pause);
-    BY_NAME.put("order-leave", Ordered::leave);
-    BY_NAME.put("order-remove", Ordered::remove);
-    BY_NAME.put("order-move-leader", Ordered::moveLeader);
-    BY_NAME.put("order-defrag", Ordered::defrag);
-  }
+  /** In the order of the report. */
+  public static final List<Fault> ALL =
+      List.of(
+          fault("kill-etcd", BRIEF, ProcessFaults::killEtcd),
+          fault("kill-appliance", BRIEF, ProcessFaults::killAppliance),
+          fault("kill-both", BRIEF, ProcessFaults::killBoth),
+          fault("wipe", BRIEF, ProcessFaults::wipe, TAKES_DATA),
+          fault("corrupt", BRIEF, ProcessFaults::corrupt, TAKES_DATA),
+          fault("full-disk", BRIEF, ProcessFaults::fullDisk),
+          fault("freeze-etcd", BRIEF, ProcessFaults::freezeEtcd),
+          fault("freeze-appliance", BRIEF, ProcessFaults::freezeAppliance),
+          fault("freeze-both", BRIEF, ProcessFaults::freezeBoth),
+          fault("power-cycle", ALONE, ProcessFaults::powerCycle),
+          fault("majority-dies", ALONE, ProcessFaults::majorityDies),
+          fault("isolate", BRIEF, LinkFaults::isolate),
+          fault("one-way", BRIEF, LinkFaults::oneWay),
+          fault("flap", BRIEF, LinkFaults::flap),
+          fault("split", ALONE, LinkFaults::split),
+          fault("slow", FIRST, LinkFaults::slow),
+          fault("peer-port", SICKNESS, LinkFaults::peerPort, NFT),
+          fault("client-port", SICKNESS, LinkFaults::clientPort, NFT),
+          fault("congested-link", SICKNESS, LinkFaults::congested),
+          fault("order-pause", BRIEF, Ordered::pause),
+          fault("order-leave", BRIEF, Ordered::leave, TAKES_DATA),
+          fault("order-remove", ORDER, Ordered::remove, TAKES_DATA),
+          fault("order-move-leader", ORDER, Ordered::moveLeader),
+          fault("order-defrag", ORDER, Ordered::defrag),
+          fault("order-restart", ORDER, Ordered::restart),
+          fault("rolling-restart", ALONE, Scenarios::rollingRestart),
+          fault("reset-each", ALONE, Scenarios::resetEach),
+          fault("majority-returns", ALONE, Scenarios::majorityReturns),
+          fault("minority-dies", ALONE, Scenarios::minorityDies),
+          fault("new-addresses", ALONE, Scenarios::newAddresses),
+          fault("grow-and-shrink", ALONE, Scenarios::growAndShrink),
+          fault("majority-loses-data", ALONE, Losses::majorityLosesData),
+          fault("total-loss", ALONE, Losses::totalLoss),
+          fault("order-restore", ALONE, Losses::orderedRestore),
+          fault("slow-disk", FIRST, SickDisks::slowLeader, ROOT),
+          fault("all-slow", ALONE, SickDisks::allSlow, ROOT),
+          fault("stalled-disk", SICKNESS, SickDisks::stalled, ROOT),
+          fault("disk-stays-full", SICKNESS, SickDisks::staysFull),
+          fault("read-only-disk", SICKNESS, SickDisks::readOnly, ROOT),
+          fault("crashes", SICKNESS, SickMachines::crashes),
+          fault("killed-for-memory", SICKNESS, SickMachines::killedForMemory, ROOT),
+          fault("little-memory", SICKNESS, SickMachines::littleMemory, ROOT),
+          fault("processor-limit", SICKNESS, SickMachines::processorLimit, ROOT),
+          fault("busy-neighbours", FIRST, SickMachines::busyNeighbours, ROOT),
+          fault("wrong-clock", SICKNESS, SickMachines::wrongClock, LIBFAKETIME),
+          fault("few-files", SICKNESS, SickMachines::fewFiles),
+          fault("stopped-etcd", SICKNESS, Hangs::stopped),
+          fault("hung-follower", SICKNESS, Hangs::follower),
+          fault("hung-leader", FIRST, Hangs::leader),
+          fault("hung-followers", ALONE, Hangs::twoFollowers),
+          fault("hung-and-dead", ALONE, Hangs::withOthersDead),
+          fault("hung-and-adopted", ALONE, Hangs::adopted),
+          fault("hung-and-held", ALONE, Hangs::held),
+          fault("changed-follower", FIRST, ChangedValues::follower, TAKES_DATA),
+          fault("changed-leader", ALONE, ChangedValues::leader),
+          fault("changed-running", ALONE, ChangedValues::running),
+          fault("changed-unnoticed", ALONE, ChangedValues::unnoticed, ON_REQUEST),
+          fault("corruption-alarm", ALONE, ChangedValues::alarm),
+          fault("full-load", ALONE, HardWork::fullLoad),
+          fault("slow-start", ALONE, HardWork::slowStart, ROOT),
+          fault("slow-defrag", ALONE, HardWork::slowDefragmentation, ROOT));
 
   private FaultCatalog() {}
 
-  public static List<String> names() {
-    return List.copyOf(BY_NAME.keySet());
+  private static Fault fault(
+      String name, Fault.Role role, Consumer<Scene> script, Fault.Trait... traits) {
+    return new Fault(name, role, script, Set.of(traits));
   }
 
   /**
-   * Creates a fault.
+   * Returns a fault.
    *
    * @throws IllegalArgumentException for an unknown name, with the known ones
    */
-  public static Fault make(String name, Fault.Scene scene) {
-    Function<Fault.Scene, Fault> maker = BY_NAME.get(name);
-    if (maker == null) {
-      throw new IllegalArgumentException("no fault '" + name + "'; there are " + names());
-    }
-    return maker.apply(scene);
+  public static Fault named(String name) {
+    return ALL.stream()
+        .filter(fault -> fault.name().equals(name))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "no fault '"
+                        + name
+                        + "'; there are "
+                        + ALL.stream().map(Fault::name).toList()));
   }
 
-  private static Fault killed(Fault.Scene scene, Consumer<ChaosNode> how, String what) {
-    ChaosNode victim = scene.victim();
-    return new Simple(victim.name() + " " + what, () -> how.accept(victim), victim::run);
-  }
-
-  private static void wipe(ChaosNode victim) {
-    victim.powerOff();
-    victim.wipe();
-  }
-
-  private static void corrupt(ChaosNode victim) {
-    victim.powerOff();
-    victim.corrupt();
-  }
-
-  private static Fault powerCycle(Fault.Scene scene) {
-    return new Simple(
-        "all killed at once",
-        () -> scene.nodes().forEach(ChaosNode::powerOff),
-        () -> scene.nodes().forEach(ChaosNode::run));
-  }
-
-  private static Fault frozen(Fault.Scene scene, boolean etcd, boolean jvm) {
-    ChaosNode victim = scene.victim();
-    List<ProcessHandle> processes =
-        Stream.concat(
-                etcd ? victim.etcd().stream() : Stream.empty(),
-                jvm ? victim.jvm().stream() : Stream.empty())
-            .toList();
-    String which = etcd && jvm ? "appliance and etcd" : etcd ? "etcd" : "appliance";
-    return new Simple(
-        victim.name() + " " + which + " frozen",
-        () -> processes.forEach(p -> victim.signal(p, "STOP")),
-        () ->
-            processes.stream()
-                .filter(ProcessHandle::isAlive)
-                .forEach(p -> victim.signal(p, "CONT")));
-  }
-
-  private static Fault parted(Fault.Scene scene, int count, boolean oneWay) {
-    List<ChaosNode> some = new ArrayList<>(List.of(scene.victim()));
-    List<ChaosNode> others = new ArrayList<>(scene.without(some));
-    Collections.shuffle(others, scene.random());
-    while (some.size() < count) {
-      some.add(others.remove(0));
-    }
-    boolean mute = oneWay && scene.random().nextBoolean();
-    String what = oneWay ? (mute ? " not heard" : " deaf") : " cut off";
-    return new Simple(
-        String.join(", ", some.stream().map(ChaosNode::name).toList()) + what,
-        () -> {
-          if (!oneWay) {
-            Network.part(hosts(some), hosts(others));
-          } else if (mute) {
-            Network.deafen(hosts(some), hosts(others));
-          } else {
-            Network.deafen(hosts(others), hosts(some));
-          }
-        },
-        scene.cluster().network()::heal);
-  }
-
-  static List<Host> hosts(List<ChaosNode> nodes) {
-    return nodes.stream().map(ChaosNode::host).toList();
-  }
-
-  private static Fault slow(Fault.Scene scene) {
-    return new Simple(
-        scene.delays() ? "all links late and lossy" : "all links narrow",
-        () -> scene.nodes().forEach(n -> n.host().slow(scene.delays())),
-        scene.cluster().network()::heal);
-  }
-
-  private static Fault fullDisk(Fault.Scene scene) {
-    ChaosNode victim = scene.victim();
-    return new Simple(
-        victim.name() + " disk full, etcd killed",
-        () -> {
-          victim.fillDisk();
-          victim.killEtcd();
-        },
-        () -> {
-          victim.makeRoom();
-          restartIfStartFailed(victim);
-        });
-  }
-
-  /**
-   * An appliance that is still starting when its disk runs full exits with that message. This does
-   * what systemd or the kubelet would do then. Any other exit makes the run fail.
-   */
-  private static void restartIfStartFailed(ChaosNode node) {
-    Waits.until(
-        "the appliance of " + node.name(),
-        () -> {
-          if (node.hasExitedWith("No space left on device")
-              || node.hasExitedWith("free some space")) {
-            node.run();
-          }
-          return node.order("explain");
-        });
+  /** Returns those that are played without being named. */
+  public static List<Fault> drawn() {
+    return ALL.stream().filter(fault -> !fault.has(ON_REQUEST)).toList();
   }
 }

@@ -1,93 +1,92 @@
 package sh.crit.e2d.itests.chaos.fault;
 
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.time.Duration;
+import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.plan.Factor;
 
 /**
- * Orders of an operator at bad moments, through the commands of the package. A refused order is
- * reported as such, because a node may refuse.
+ * Orders of an operator, through the commands of the package. A node may refuse one during another
+ * fault, but not for long in a healthy cluster.
  */
 final class Ordered {
+  /** The only member serves nobody while it restarts or is defragmented. */
+  private static final Duration PAUSE_OF_ONE = Duration.ofSeconds(15);
+
+  private static final Duration BETWEEN_ATTEMPTS = Duration.ofSeconds(2);
+
   private Ordered() {}
 
-  /** An order after a fault, with the repair of both. */
-  private record Order(String what, Supplier<Boolean> given, Runnable after) implements Fault {
-    @Override
-    public String begin() {
-      return what + (given.get() ? "" : ", refused");
-    }
-
-    @Override
-    public void end() {
-      after.run();
-    }
-  }
-
   /** Its etcd is killed while the node is paused, so that it is not restarted. */
-  static Fault pause(Fault.Scene scene) {
+  static void pause(Scene scene) {
     ChaosNode victim = scene.victim();
-    return new Order(
-        victim.name() + " paused, then etcd killed",
-        () -> {
-          boolean done = victim.order("pause");
-          victim.killEtcd();
-          return done;
-        },
-        () -> victim.order("resume"));
+    give(scene, victim, "pause");
+    scene.atEnd(() -> insist(victim, "resume"));
+    scene.silence(victim);
+    victim.killEtcd();
+    scene.last();
   }
 
-  /** It returns as another member, while a further one is killed. */
-  static Fault leave(Fault.Scene scene) {
+  /** The victim returns as another member, or as a spare. */
+  static void leave(Scene scene) {
     ChaosNode victim = scene.victim();
-    ChaosNode killed = Combined.another(scene, victim);
-    return new Order(
-        victim.name() + " leaves, " + killed.name() + " etcd killed",
-        () -> {
-          boolean done = victim.order("leave");
-          killed.killEtcd();
-          return done;
-        },
-        () -> victim.order("resume"));
+    give(scene, victim, "leave");
+    scene.atEnd(() -> insist(victim, "resume"));
+    scene.last();
   }
 
   /** The removed node is suspended, and must find out later. */
-  static Fault remove(Fault.Scene scene) {
+  static void remove(Scene scene) {
     ChaosNode victim = scene.victim();
-    ChaosNode other = Combined.another(scene, victim);
-    Optional<ProcessHandle> sleeper = victim.jvm();
-    return new Order(
-        victim.name() + " frozen and removed",
-        () -> {
-          sleeper.ifPresent(p -> victim.signal(p, "STOP"));
-          return other.order("remove", victim.peerUrl());
-        },
-        () -> sleeper.filter(ProcessHandle::isAlive).ifPresent(p -> victim.signal(p, "CONT")));
+    ProcessFaults.freezeApplianceOf(scene, victim);
+    give(scene, scene.others().get(0), "remove", victim.name());
   }
 
-  /** One of the voters that could take over has just been killed. */
-  static Fault moveLeader(Fault.Scene scene) {
-    ChaosNode leader = scene.cluster().leader().orElseGet(scene::victim);
-    ChaosNode killed = Combined.another(scene, leader);
-    return new Order(
-        leader.name() + " not to lead, " + killed.name() + " killed",
-        () -> {
-          killed.powerOff();
-          return leader.order("move-leader");
-        },
-        killed::run);
+  static void moveLeader(Scene scene) {
+    give(scene, scene.victim(), "move-leader");
   }
 
-  /** Defragments all remaining members, while one is missing. */
-  static Fault defrag(Fault.Scene scene) {
-    ChaosNode killed = scene.victim();
-    ChaosNode other = Combined.another(scene, killed);
-    return new Order(
-        killed.name() + " killed, others defragmented",
+  static void defrag(Scene scene) {
+    inTurn(scene, "defrag");
+  }
+
+  /** A node can have others restart only if the gossip is authenticated. */
+  static void restart(Scene scene) {
+    if (scene.stage().setUp().has(Factor.TLS)) {
+      inTurn(scene, "restart");
+    } else {
+      allowPauseOfOne(scene);
+      give(scene, scene.victim(), "restart");
+    }
+  }
+
+  private static void inTurn(Scene scene, String order) {
+    allowPauseOfOne(scene);
+    give(scene, scene.victim(), order, "--all");
+  }
+
+  private static void allowPauseOfOne(Scene scene) {
+    if (scene.members().size() == 1) {
+      scene.excuses().allowOutage(PAUSE_OF_ONE);
+    }
+  }
+
+  private static void give(Scene scene, ChaosNode node, String... words) {
+    if (scene.isAlone()) {
+      insist(node, words);
+    } else if (!node.order(words)) {
+      scene.say(node.name() + " has refused " + words[0]);
+    }
+  }
+
+  /** Repeats an order until it is carried out. */
+  static void insist(ChaosNode node, String... words) {
+    Waits.until(
+        node.name() + " to carry out " + String.join(" ", words),
         () -> {
-          killed.powerOff();
-          return other.order("defrag", "--all");
-        },
-        killed::run);
+          boolean done = node.order(words);
+          Waits.pass(done ? Duration.ZERO : BETWEEN_ATTEMPTS);
+          return done;
+        });
   }
 }

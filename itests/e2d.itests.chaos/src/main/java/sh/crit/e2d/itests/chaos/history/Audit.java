@@ -9,14 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import sh.crit.e2d.itests.chaos.cluster.Access;
 import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 
 /** Checks after all faults that every member has all acknowledged writes. */
 public final class Audit {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
   private static final int PAGE = 5000;
-  private static final ByteString FIRST = ByteString.copyFromUtf8("chaos/");
-  private static final ByteString BEHIND = ByteString.copyFromUtf8("chaos0");
   private static final ByteString NEXT = ByteString.copyFrom(new byte[1]);
 
   private Audit() {}
@@ -51,7 +50,7 @@ public final class Audit {
   }
 
   /**
-   * Finds the end of the copy with which the cluster continued, after a majority's data was lost.
+   * Finds the end of the copy with which the cluster continued, after data was lost or restored.
    *
    * @param safe how many of the first acknowledged writes that copy certainly had
    */
@@ -62,12 +61,12 @@ public final class Audit {
 
   private static Map<String, Long> read(EtcdConnection member, long revision) {
     Map<String, Long> held = new HashMap<>();
-    ByteString from = FIRST;
+    ByteString from = Access.FIRST;
     while (true) {
       RangeRequest request =
           RangeRequest.newBuilder()
               .setKey(from)
-              .setRangeEnd(BEHIND)
+              .setRangeEnd(Access.BEHIND)
               .setRevision(revision)
               .setLimit(PAGE)
               .setKeysOnly(true)

@@ -22,6 +22,9 @@ public final class History {
   private final List<Ack> before = new ArrayList<>();
   private final Set<Long> revisions = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
+  private boolean restoreExpected;
+  private long keys;
+  private long written;
   private long clusterId;
   private long highest;
   private long unknown;
@@ -35,8 +38,14 @@ public final class History {
     return highest;
   }
 
+  /** Returns a number that no key has had. */
+  synchronized long nextKey() {
+    return keys++;
+  }
+
   /** Records an acknowledged write. */
   synchronized void written(String key, ResponseHeader header, long highestBefore) {
+    noticeRestore(header);
     if (header.getRevision() <= highestBefore) {
       violate(key + " got revision " + header.getRevision() + " after one of " + highestBefore);
     } else if (revisions.contains(header.getRevision())) {
@@ -45,6 +54,7 @@ public final class History {
     revisions.add(header.getRevision());
     take(header);
     acks.add(new Ack(key, header.getRevision()));
+    written++;
     long now = System.nanoTime();
     longestGapNanos = Math.max(longestGapNanos, now - lastAckNanos);
     lastAckNanos = now;
@@ -59,16 +69,34 @@ public final class History {
   synchronized void read(
       Ack expected, Optional<Long> found, ResponseHeader header, long highestBefore) {
     reads++;
+    noticeRestore(header);
     if (header.getRevision() < highestBefore) {
       violate("a read saw revision " + header.getRevision() + " after one of " + highestBefore);
     }
-    if (found.filter(r -> r == expected.revision()).isEmpty()) {
+    if (found.filter(r -> r == expected.revision()).isEmpty() && !before.contains(expected)) {
       violate(
           "%s was acknowledged at revision %d, but a later read found %s"
               .formatted(
                   expected.key(), expected.revision(), found.map(r -> "" + r).orElse("nothing")));
     }
     take(header);
+  }
+
+  /**
+   * Allows one other cluster to take the place of this one, with higher revisions. Earlier writes
+   * are then not checked until {@link #resume}.
+   */
+  public synchronized void expectRestore() {
+    restoreExpected = true;
+  }
+
+  private void noticeRestore(ResponseHeader header) {
+    if (restoreExpected && header.getClusterId() != clusterId) {
+      restoreExpected = false;
+      clusterId = header.getClusterId();
+      before.addAll(acks);
+      acks.clear();
+    }
   }
 
   private void take(ResponseHeader header) {
@@ -123,6 +151,7 @@ public final class History {
       }
     }
     before.clear();
+    restoreExpected = false;
   }
 
   private static boolean isIn(Map<String, Long> held, Ack ack) {
@@ -144,14 +173,16 @@ public final class History {
     return Duration.ofNanos(gap);
   }
 
+  /** Returns the number of all acknowledged writes, including those that a loss has taken. */
+  public synchronized long written() {
+    return written;
+  }
+
   public synchronized long acknowledged() {
     return acks.size();
   }
 
-  /**
-   * Returns how many acknowledged writes only existed on lost disks, over all losses of a
-   * majority's data.
-   */
+  /** Returns how many acknowledged writes only existed on lost disks, over all losses of data. */
   public synchronized long givenUp() {
     return givenUp;
   }
@@ -162,6 +193,11 @@ public final class History {
 
   public synchronized long readsChecked() {
     return reads;
+  }
+
+  /** Returns the revision of the write that was acknowledged last, or 0. */
+  public synchronized long lastWritten() {
+    return acks.isEmpty() ? 0 : acks.get(acks.size() - 1).revision();
   }
 
   /** Returns the violations; empty if there are none. */

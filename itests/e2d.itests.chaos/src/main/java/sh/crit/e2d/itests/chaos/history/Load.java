@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.itests.chaos.cluster.Access;
 import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 
 /** Clients that write and read continuously. Each switches to the next member when one fails. */
@@ -60,17 +61,14 @@ public final class Load implements AutoCloseable {
   }
 
   private final class Writer {
-    private final int id;
     private int at;
-    private long count;
 
     Writer(int id) {
-      this.id = id;
       this.at = id;
     }
 
     void write() {
-      String key = "chaos/%d/%08d".formatted(id, count++);
+      String key = Access.PREFIX + history.nextKey();
       long before = history.highest();
       try {
         PutResponse answer = endpoint(at).put(key, key, deadline);

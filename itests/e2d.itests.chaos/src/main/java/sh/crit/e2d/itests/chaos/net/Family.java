@@ -1,7 +1,5 @@
 package sh.crit.e2d.itests.chaos.net;
 
-import java.util.Locale;
-
 /** The kind of addresses that all hosts of a network have, and nothing else but loopback. */
 public enum Family {
   IPV4("10.77.0.", "/24", ""),
@@ -15,19 +13,6 @@ public enum Family {
     this.prefix = prefix;
     this.mask = mask;
     this.flags = flags;
-  }
-
-  /**
-   * Returns the family of that name, in any letter case.
-   *
-   * @throws IllegalArgumentException for any other name
-   */
-  public static Family of(String name) {
-    return switch (name.toLowerCase(Locale.ROOT)) {
-      case "ipv4" -> IPV4;
-      case "ipv6" -> IPV6;
-      default -> throw new IllegalArgumentException("'" + name + "' is neither ipv4 nor ipv6");
-    };
   }
 
   String address(int number) {

@@ -17,20 +17,22 @@ public final class Host implements AutoCloseable {
   /** An unused address: the bridge sends such a frame to all hosts, and none accepts it. */
   private static final String NOWHERE = "02:00:00:00:de:ad";
 
+  private final int number;
   private final Process holder;
   private final Family family;
   private volatile String address;
 
-  private Host(Process holder, Family family, String address) {
+  private Host(int number, Process holder, Family family) {
+    this.number = number;
     this.holder = holder;
     this.family = family;
-    this.address = address;
+    this.address = family.address(number);
   }
 
   static Host create(int number, Family family) {
     try {
       Process holder = new ProcessBuilder("unshare", "-n", "cat").start();
-      Host host = new Host(holder, family, family.address(number));
+      Host host = new Host(number, holder, family);
       Waits.until("a network namespace", host::isApart);
       String end = "v" + number;
       Commands.run(
@@ -53,6 +55,11 @@ public final class Host implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns its place in the network, from 1 on. */
+  public int number() {
+    return number;
   }
 
   public String address() {
@@ -102,7 +109,26 @@ public final class Host implements AutoCloseable {
                 : "tbf rate 1mbit burst 8kb latency 300ms"));
   }
 
-  void fullSpeed() {
+  /** Limits its bandwidth, with a queue that is long enough to lose no packet. */
+  public void narrow() {
+    run("tc qdisc replace dev eth0 root tbf rate 4mbit burst 4kb limit 4mb");
+  }
+
+  /** Drops all packets that other hosts send to a port. */
+  public void block(int port) {
+    run(
+        ("nft table inet port%1$d { chain input { type filter hook input priority 0;"
+                + " iif eth0 tcp dport %1$d drop; }; }")
+            .formatted(port));
+  }
+
+  /** Undoes {@link #block}. */
+  public void unblock(int port) {
+    run("nft delete table inet port" + port);
+  }
+
+  /** Undoes {@link #slow} and {@link #narrow}. */
+  public void fullSpeed() {
     Commands.attempt(line("tc qdisc del dev eth0 root"));
   }
 
@@ -114,6 +140,7 @@ public final class Host implements AutoCloseable {
 
   @Override
   public void close() {
+    Commands.attempt(List.of("ip", "link", "del", "v" + number));
     holder.destroy();
   }
 }

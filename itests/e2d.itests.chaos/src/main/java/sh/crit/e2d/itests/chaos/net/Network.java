@@ -53,11 +53,8 @@ public final class Network implements AutoCloseable {
 
   /** Whether the kernel can delay packets; otherwise the bandwidth is limited. */
   public static boolean delays() {
-    Commands.attempt(List.of("tc", "qdisc", "del", "dev", "lo", "root"));
-    return Commands.attempt(
-                List.of("tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "0ms"))
-            .exit()
-        == 0;
+    String probe = "unshare -n tc qdisc add dev lo root netem delay 0ms";
+    return Commands.attempt(List.of(probe.split(" ", -1))).exit() == 0;
   }
 
   /** Blocks traffic from one group to the other, but not in the opposite direction. */
@@ -73,16 +70,24 @@ public final class Network implements AutoCloseable {
     deafen(others, some);
   }
 
-  /** Removes all disturbances. */
-  public void heal() {
-    for (Host host : hosts) {
-      hosts.stream().filter(h -> h != host).forEach(host::reach);
-      host.fullSpeed();
+  /** Lets all traffic pass again between two groups. */
+  public static void unite(List<Host> some, List<Host> others) {
+    for (Host one : some) {
+      for (Host other : others) {
+        one.reach(other);
+        other.reach(one);
+      }
     }
+  }
+
+  /** Returns the address at which the hosts reach this process. */
+  public String here() {
+    return family.address(HERE);
   }
 
   @Override
   public void close() {
     hosts.forEach(Host::close);
+    Commands.attempt(List.of("ip", "link", "del", "br0"));
   }
 }

@@ -1,186 +1,157 @@
 package sh.crit.e2d.itests.chaos.trial;
 
-import java.io.PrintStream;
-import java.nio.file.Path;
+import io.grpc.StatusRuntimeException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.chaos.fault.Fault;
-import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
+import sh.crit.e2d.itests.chaos.fault.ChangedValues;
+import sh.crit.e2d.itests.chaos.fault.Excuses;
+import sh.crit.e2d.itests.chaos.fault.Scene;
+import sh.crit.e2d.itests.chaos.fault.Stage;
 import sh.crit.e2d.itests.chaos.history.Audit;
+import sh.crit.e2d.itests.chaos.history.Clientele;
 import sh.crit.e2d.itests.chaos.history.History;
-import sh.crit.e2d.itests.chaos.history.Load;
-import sh.crit.e2d.itests.chaos.net.Network;
+import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.chaos.plan.Round;
+import sh.crit.e2d.itests.chaos.plan.SetUp;
 
-/** A cluster and its clients during faults. */
+/** The cluster and the clients of one set-up, and the verdict on each round. */
 final class Trial implements AutoCloseable {
-  private static final Duration PAUSE = Duration.ofMillis(50);
-  private static final Duration DEADLINE = Duration.ofSeconds(1);
-  private static final Duration CALM = Duration.ofSeconds(1);
-  private static final Duration BRIEF = Duration.ofSeconds(2);
+  private static final int LEASE_SECONDS = 15;
+  private static final int WELL_SECONDS = 90;
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(1);
 
-  /** Longer than most faults, so that a member is only sometimes removed for its absence. */
-  private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(10);
-
-  private final boolean delays = Network.delays();
-  private final Random random;
-  private final int longest;
-  private final PrintStream out;
+  private final Stage stage;
   private final ChaosCluster cluster;
-  private final History history = new History();
-  private final Load load;
+  private final Clientele clients;
+  private final History history;
   private final HealingAudit healing;
-  private final List<ReportLine> entries = new ArrayList<>();
-  private int size;
 
-  /**
-   * Starts the cluster and its clients.
-   *
-   * @param longest the maximum duration of a fault in seconds
-   */
-  Trial(
-      Network network,
-      Path home,
-      Path dir,
-      int machines,
-      int size,
-      long seed,
-      int longest,
-      PrintStream out) {
-    this.random = new Random(seed);
-    this.longest = longest;
-    this.out = out;
-    this.size = size;
-    this.cluster = new ChaosCluster(network, home, dir, machines, size, MEMBER_TIMEOUT);
+  /** Starts the clients of a cluster that serves. */
+  Trial(SetUp setUp, Founding founding, ChaosCluster cluster, int slack, Consumer<String> report) {
+    this.cluster = cluster;
     this.healing = new HealingAudit(cluster.nodes().stream().map(ChaosNode::output).toList());
-    Load clients = null;
+    this.clients =
+        new Clientele(
+            cluster.nodes().stream().map(node -> node.connect(founding.application())).toList(),
+            setUp.has(Factor.CLIENTS),
+            Duration.ofSeconds((long) LEASE_SECONDS * slack));
+    this.history = clients.history();
+    this.stage = new Stage(setUp, cluster, founding.root(), clients, slack, report);
+  }
+
+  /** Plays a round, and returns the violations. After any, this set-up is of no further use. */
+  List<String> play(Round round, long seed) {
+    Excuses excuses = new Excuses();
     try {
-      active().forEach(ChaosNode::run);
-      Duration formed = cluster.awaitWhole(active());
-      out.printf("%d nodes, whole after %.1f s%n", size, seconds(formed));
-      clients =
-          new Load(
-              history, cluster.nodes().stream().map(ChaosNode::endpoint).toList(), PAUSE, DEADLINE);
-      Waits.until("the first write", () -> history.acknowledged() > 0);
-    } catch (IllegalStateException e) {
-      if (clients != null) {
-        clients.close();
+      Scene scene = new Scene(stage, round.faults(), excuses, seed);
+      clients.settle(cluster.awaitMembers().get(0).endpoint());
+      clients.awaitWrite();
+      clients.longestGap();
+      StatusPoller poller = new StatusPoller(stage, excuses);
+      try (poller) {
+        scene.play();
+        judgeRecovery(excuses);
       }
-      cluster.close();
-      throw e;
+      // Over many faults it would fill the small disks.
+      cluster.nodes().forEach(ChaosNode::deleteAside);
+    } catch (IllegalStateException | StatusRuntimeException | UncheckedIOException e) {
+      history.violate(e.toString());
     }
-    this.load = clients;
-    out.printf("%-20s %-52s %9s %9s%n", "fault", "what", "whole s", "gap s");
+    healing.judge(excuses, stage.report(), history::violate);
+    return history.violations();
   }
 
-  ChaosCluster cluster() {
-    return cluster;
-  }
-
-  /** Returns the nodes that should currently be members. */
-  List<ChaosNode> active() {
-    return cluster.first(size);
-  }
-
-  void resize(int newSize) {
-    this.size = newSize;
-    cluster.resize(newSize);
-  }
-
-  /** Injects one fault for a random time, and ends it. */
-  void suffer(String name) {
-    Fault fault = FaultCatalog.make(name, new Fault.Scene(cluster, active(), random, delays));
-    String what;
-    Duration lasts = BRIEF.plusSeconds(random.nextInt(longest - (int) BRIEF.toSeconds() + 1));
-    history.longestGap();
-    try {
-      what = fault.begin();
-      Waits.pass(lasts);
-    } finally {
-      fault.end();
+  private void judgeRecovery(Excuses excuses) {
+    long end = System.nanoTime();
+    if (!history.violations().isEmpty() && !Waits.within(PATIENCE, this::anyServes)) {
+      return;
     }
-    measured(name, what + " for " + lasts.toSeconds() + " s");
-    judgeActions(name, what, lasts);
+    cluster.awaitMembers();
+    Duration whole = Waits.since(end);
+    clients.awaitWrite();
+    awaitWell();
+    Duration gap = clients.longestGap();
+    stage
+        .report()
+        .accept(
+            "whole after %s, well after %s; at most %s without a write"
+                .formatted(
+                    Waits.seconds(whole), Waits.seconds(Waits.since(end)), Waits.seconds(gap)));
+    List<ChaosNode> members = cluster.awaitMembers();
+    boolean lostLock = clients.hasLostLock(members.get(0).endpoint());
+    if (lostLock && !excuses.isOutageExplained()) {
+      history.violate("the client has lost its lock");
+    }
+    if (gap.compareTo(excuses.outage().multipliedBy(stage.slack())) > 0
+        && !excuses.isOutageExplained()) {
+      history.violate("the fault does not explain " + Waits.seconds(gap) + " without a write");
+    }
+    clients.checkWatch();
+    Audit.of(history, members.stream().map(ChaosNode::endpoint).toList());
+    members.forEach(this::checkData);
   }
 
-  /** The victims of a fault are the nodes that its description names. */
-  private void judgeActions(String name, String what, Duration lasted) {
-    List<Path> victims =
-        active().stream()
-            .filter(node -> what.contains(node.name() + " ") || what.contains(node.name() + ","))
-            .map(ChaosNode::output)
+  private boolean anyServes() {
+    return cluster.known().stream().anyMatch(node -> node.endpoint().serves());
+  }
+
+  private void awaitWell() {
+    AtomicReference<StatusAnswer> last = new AtomicReference<>();
+    ChaosNode asked = cluster.awaitMembers().get(0);
+    BooleanSupplier isWell =
+        () -> {
+          last.set(StatusAnswer.of(asked, PATIENCE));
+          boolean well = last.get().answered() && last.get().significant().isEmpty();
+          Waits.pass(well ? Duration.ZERO : BETWEEN_QUESTIONS);
+          return well;
+        };
+    if (!Waits.within(stage.bound(WELL_SECONDS), isWell)) {
+      history.violate("long after the fault, " + asked.name() + " says " + last.get());
+    }
+  }
+
+  /** The members might agree on a wrong value, or have forgotten their users. */
+  private void checkData(ChaosNode member) {
+    List<String> values =
+        member.endpoint().get(ChangedValues.KEY, PATIENCE).getKvsList().stream()
+            .map(key -> key.getValue().toStringUtf8())
             .toList();
-    healing.judge(name, victims, lasted).forEach(line -> out.println("  " + line));
+    if (!values.equals(List.of(ChangedValues.RIGHT))) {
+      history.violate(member.name() + " has " + values + " instead of " + ChangedValues.RIGHT);
+    }
+    if (stage.setUp().has(Factor.PASSWORDS)) {
+      try (EtcdConnection stranger = member.connect(stage.root().as(""))) {
+        if (stranger.serves()) {
+          history.violate(member.name() + " serves a client that has not logged in");
+        }
+      }
+    }
   }
 
-  /** Runs a step of a scenario, after which the active nodes must recover. */
-  void step(String name, String what, Runnable action) {
-    history.longestGap();
-    action.run();
-    measured(name, what);
-    judgeActions(name, what, Duration.ZERO);
+  /** Whether it still has the spares of its set-up; a cluster that has shrunk has more. */
+  boolean isAsSetUp() {
+    return cluster.known().size() == cluster.size() + stage.setUp().number(Factor.SPARES);
   }
 
-  /** Reduces the number of members; the nodes choose which ones leave. */
-  void shrink(int newSize) {
-    history.longestGap();
-    cluster.resize(newSize);
-    Duration time =
-        Waits.until("only " + newSize + " voters", () -> cluster.voting().size() == newSize);
-    note(new ReportLine("shrink", "requiredClusterSize " + newSize, time, history.longestGap()));
-  }
-
-  private void measured(String name, String what) {
-    Duration whole = cluster.awaitWhole(active());
-    long before = history.acknowledged();
-    Waits.until("a write", () -> history.acknowledged() > before);
-    note(new ReportLine(name, what, whole, history.longestGap()));
-    Waits.pass(CALM);
-  }
-
-  private void note(ReportLine entry) {
-    entries.add(entry);
-    out.printf(
-        "%-20s %-52s %9.1f %9.1f%n",
-        entry.name(), entry.what(), seconds(entry.whole()), seconds(entry.gap()));
-  }
-
-  /**
-   * Ends the clients and checks their answers.
-   *
-   * @return whether there was no violation
-   */
-  boolean verdict() {
-    load.close();
-    List<ChaosNode> voters = cluster.voting();
-    long lost = Audit.of(history, voters.stream().map(ChaosNode::endpoint).toList());
-    judgeActions("the audit", "", Duration.ZERO);
-    healing.falseActions().forEach(history::violate);
-    Summary.print(out, entries, history, lost, healing);
-    return history.violations().isEmpty();
-  }
-
-  /** Returns the only source of random numbers. */
-  Random random() {
-    return random;
-  }
-
-  /** Returns the clients' history. */
-  History history() {
-    return history;
-  }
-
-  static double seconds(Duration time) {
-    return time.toMillis() / 1000.0;
+  /** Returns the totals of its clients. */
+  String totals() {
+    return "writes acknowledged %d, without an answer %d, only on lost disks or undone by an order %d; reads checked %d"
+        .formatted(
+            history.written(), history.withoutAnswer(), history.givenUp(), history.readsChecked());
   }
 
   @Override
   public void close() {
-    load.close();
-    cluster.close();
+    clients.close();
   }
 }

@@ -1,85 +1,154 @@
 package sh.crit.e2d.itests.chaos.trial;
 
+import io.grpc.StatusRuntimeException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Random;
-import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
-import sh.crit.e2d.itests.chaos.net.Family;
-import sh.crit.e2d.itests.chaos.net.Network;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.plan.Covering;
+import sh.crit.e2d.itests.chaos.plan.PairLedger;
+import sh.crit.e2d.itests.chaos.plan.Round;
+import sh.crit.e2d.itests.chaos.plan.SetUp;
 
-/** One run of the tool: the named faults and scenarios in order, or random ones for a time. */
+/** One run of the tool: it goes through set-ups and their rounds, and writes the report. */
 public final class TrialRun {
+  private static final int SHOWN = 8;
+
   private final Path home;
   private final Path dir;
+  private final Abilities abilities;
+  private final PairLedger ledger;
+  private final int slack;
   private final PrintStream out;
-  private final int longest;
-  private final Family family;
+  private final List<String> replays = new ArrayList<>();
+  private long seed;
+  private int setUps;
 
   /**
    * Creates it; nothing runs yet.
    *
    * @param home the unpacked appliance
-   * @param dir for the nodes' files; kept after a violation
-   * @param longest the maximum duration of a fault in seconds
-   * @param family the addresses of the hosts
+   * @param dir for the nodes' files; those of a set-up with a violation are kept
+   * @param seed of the first round; each further one has the next number
+   * @param slack the factor for all bounds of time
    */
-  public TrialRun(Path home, Path dir, int longest, Family family, PrintStream out) {
-    this.longest = longest;
-    this.family = family;
+  public TrialRun(
+      Path home,
+      Path dir,
+      Abilities abilities,
+      PairLedger ledger,
+      long seed,
+      int slack,
+      PrintStream out) {
     this.home = home;
     this.dir = dir;
+    this.abilities = abilities;
+    this.ledger = ledger;
+    this.seed = seed;
+    this.slack = slack;
     this.out = out;
   }
 
-  /** Returns the names that {@link #inOrder} accepts. */
-  public static List<String> names() {
-    List<String> names = new ArrayList<>(FaultCatalog.names());
-    names.addAll(Scenarios.names());
-    return names;
-  }
-
-  /** The faults for random choices: those that one node or all can have at any time. */
-  public static List<String> anyTime() {
-    List<String> names = new ArrayList<>(FaultCatalog.names());
-    names.add(Scenarios.MAJORITY_LOSES_DATA);
-    return names;
-  }
-
-  private static void play(String name, Trial trial) {
-    if (Scenarios.knows(name)) {
-      Scenarios.play(name, trial);
-    } else {
-      trial.suffer(name);
+  /** Plays each round once. After a violation, it goes on with a new cluster. */
+  public void inOrder(SetUp setUp, List<Round> rounds) {
+    Deque<Round> left = new ArrayDeque<>(rounds);
+    while (!left.isEmpty()) {
+      play(setUp, () -> Optional.ofNullable(left.poll()));
     }
   }
 
-  private Trial trial(int machines, int nodes, long seed) {
-    return new Trial(new Network(family), home, dir, machines, nodes, seed, longest, out);
-  }
-
-  /** Runs each of these once; returns whether there was no violation. */
-  public boolean inOrder(int machines, int nodes, long seed, List<String> names) {
-    try (Trial trial = trial(machines, nodes, seed)) {
-      names.forEach(name -> play(name, trial));
-      return trial.verdict();
+  /** Begins the rounds that bring most for a time, of which no set-up gets more than half. */
+  public void covering(Covering covering, Duration time) {
+    long start = System.nanoTime();
+    BooleanSupplier goesOn = () -> Waits.since(start).compareTo(time) < 0;
+    while (goesOn.getAsBoolean()) {
+      SetUp setUp = covering.nextSetUp();
+      long founded = System.nanoTime();
+      play(
+          setUp,
+          () ->
+              goesOn.getAsBoolean() && Waits.since(founded).compareTo(time.dividedBy(2)) < 0
+                  ? covering.nextRound(setUp)
+                  : Optional.empty());
     }
   }
 
-  /** Runs random ones of these for a time; returns whether there was no violation. */
-  public boolean atRandom(int nodes, long seed, List<String> names, Duration time) {
-    Random choice = new Random(seed);
-    try (Trial trial = trial(nodes, nodes, seed)) {
-      long end = System.nanoTime() + time.toNanos();
-      while (System.nanoTime() < end) {
-        play(names.get(choice.nextInt(names.size())), trial);
-        // Over many faults it would fill the small disks.
-        trial.active().forEach(ChaosNode::deleteAside);
+  private void play(SetUp setUp, Supplier<Optional<Round>> rounds) {
+    Optional<Round> first = rounds.get();
+    if (first.isEmpty()) {
+      return;
+    }
+    out.println("== " + setUp);
+    int failures = replays.size();
+    Path files = dir.resolve(Integer.toString(++setUps));
+    Founding founding = new Founding(setUp, home, files, abilities);
+    long start = System.nanoTime();
+    try (ChaosCluster cluster = founding.machines()) {
+      founding.start(cluster);
+      out.println("    ready after " + Waits.seconds(Waits.since(start)));
+      try (Trial trial =
+          new Trial(setUp, founding, cluster, slack, line -> out.println("    " + line))) {
+        Optional<Round> next = first;
+        while (next.isPresent()) {
+          next =
+              passes(trial, setUp, next.get()) && trial.isAsSetUp()
+                  ? rounds.get()
+                  : Optional.empty();
+        }
+        out.println("  " + trial.totals());
       }
-      return trial.verdict();
+    } catch (IllegalStateException | StatusRuntimeException | UncheckedIOException e) {
+      fail(setUp, first.get(), List.of("outside of a round: " + e));
     }
+    Trees.delete(replays.size() == failures ? files : files.resolve("store"));
+    if (replays.size() > failures) {
+      out.println("  the logs are in " + files);
+    }
+  }
+
+  private boolean passes(Trial trial, SetUp setUp, Round round) {
+    out.printf("  %s, at %tT%n", round, LocalTime.now(ZoneOffset.UTC));
+    long start = System.nanoTime();
+    List<String> violations = trial.play(round, seed);
+    if (violations.isEmpty()) {
+      ledger.add(round, setUp, Waits.since(start));
+    } else {
+      fail(setUp, round, violations);
+    }
+    seed++;
+    return violations.isEmpty();
+  }
+
+  private void fail(SetUp setUp, Round round, List<String> violations) {
+    violations.stream()
+        .distinct()
+        .limit(SHOWN)
+        .forEach(line -> out.println("    VIOLATION: " + line));
+    String replay =
+        "itests/chaos 0 --seed "
+            + seed
+            + " --play "
+            + round
+            + (setUp.special().isEmpty() ? "" : " --set " + String.join(",", setUp.special()))
+            + (slack == 1 ? "" : " --slack " + slack);
+    out.println("    replay: " + replay);
+    replays.add(replay);
+  }
+
+  /** Returns a command for each round that had a violation. */
+  public List<String> replays() {
+    return List.copyOf(replays);
   }
 }

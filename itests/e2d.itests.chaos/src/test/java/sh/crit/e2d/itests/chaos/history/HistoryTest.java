@@ -39,6 +39,24 @@ class HistoryTest {
   }
 
   @Test
+  void anExpectedRestoreMayUndoTheLatestWrites() {
+    history.expectRestore();
+    history.read(new Ack("b", 3), Optional.empty(), header(2, 1000), history.highest());
+    history.resume(Map.of("a", 2L), 1);
+
+    assertEquals(List.of(), history.violations());
+    assertEquals(1, history.givenUp());
+  }
+
+  @Test
+  void aRestoreMustNotTakeTheRevisionBack() {
+    history.expectRestore();
+    history.written("c", header(2, 3), history.highest());
+
+    assertViolation("c got revision 3 after one of 3");
+  }
+
+  @Test
   void concurrentAnswersMayArriveInAnyOrder() {
     long before = history.highest();
     history.written("d", header(1, 5), before);

@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.chaos.trial;
 
+import sh.crit.e2d.itests.chaos.fault.Excuses;
+import java.util.ArrayList;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HealingAuditTest {
   @TempDir Path dir;
+  private final List<String> justified = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
 
   private static String decision(String member, int situation, String blamed, String step) {
     return "%s is sick member=\"%s\" round=\"7\" situation=\"%d\" status=\"RUNNING\" step=\"%s\"\n"
@@ -28,35 +32,36 @@ class HealingAuditTest {
 
   @ParameterizedTest
   @CsvSource({
-    "one-way, 20, other, 23, victim, 1, 0",
-    "one-way, 20, other, 23, third, 0, 1",
-    "one-way, 20, victim, 23, victim, 0, 1",
-    "kill-appliance, 20, other, 23, victim, 0, 1",
-    "freeze-etcd, 40, victim, 24, victim, 1, 0",
-    "freeze-etcd, 11, victim, 24, victim, 0, 1",
-    "freeze-etcd, 40, other, 24, other, 0, 1",
-    "freeze-both, 40, victim, 24, victim, 0, 1",
-    "isolate, 40, other, 25, victim, 0, 1",
-    "corrupt, 40, victim, 26, victim, 0, 1",
-    "isolate, 40, other, 16, victim, 0, 0"
+    "23, n2, 23, n1, 1, 0",
+    "23, n1, 23, n1, 1, 0",
+    "23, n2, 23, n3, 0, 1",
+    "23, n2, 23, n11, 0, 1",
+    "24, n1, 24, n1, 1, 0",
+    "24, n2, 24, n1, 0, 1",
+    "23, n1, 24, n1, 0, 1",
+    "23, n2, 25, n1, 0, 1",
+    "24, n1, 26, n1, 0, 1",
+    "23, n2, 16, n1, 0, 0"
   })
   void anActionIsJudgedOnceByTheFault(
-      String fault, int seconds, String actor, int situation, String blamed, int right, int wrong)
+      int excused, String actor, int situation, String blamed, int right, int wrong)
       throws IOException {
-    Path victim = log("victim");
-    HealingAudit audit = new HealingAudit(List.of(log("other"), victim, dir.resolve("unstarted")));
+    Excuses excuses = new Excuses();
+    excuses.justify("n1", excused);
+    HealingAudit audit = new HealingAudit(List.of(log("n1"), log("n2"), dir.resolve("unstarted")));
     String line = decision(actor, situation, blamed, "act");
     for (String part : List.of(line.substring(0, 40), line.substring(40), "")) {
       Files.writeString(dir.resolve(actor), part, APPEND);
-      audit.judge(fault, List.of(victim), Duration.ofSeconds(seconds));
+      audit.judge(excuses, justified::add, violations::add);
     }
-    assertEquals(right, audit.justified());
-    assertEquals(wrong, audit.falseActions().size());
+    assertEquals(right, justified.size());
+    assertEquals(wrong, violations.size());
   }
 
   @Test
   void aLogInAnotherFormatDoesNotPass() throws IOException {
     HealingAudit audit = new HealingAudit(List.of(Files.writeString(dir.resolve("log"), "{}\n")));
-    assertThrows(IllegalStateException.class, () -> audit.judge("slow", List.of(), Duration.ZERO));
+    audit.judge(new Excuses(), justified::add, violations::add);
+    assertEquals(1, violations.size());
   }
 }

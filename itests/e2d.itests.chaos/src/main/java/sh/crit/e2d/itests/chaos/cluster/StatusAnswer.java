@@ -1,0 +1,40 @@
+package sh.crit.e2d.itests.chaos.cluster;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What {@code e2d status} has answered on one node.
+ *
+ * @param answered whether the node has answered at all
+ * @param ailments each as "MEMBER/CAUSE: SUMMARY"; the member is empty if none is blamed
+ */
+public record StatusAnswer(boolean answered, List<String> ailments) {
+  /** Asks a node, and waits at most so long for its answer. */
+  public static StatusAnswer of(ChaosNode node, Duration patience) {
+    String text = node.e2d("status", "-o", "json", "-t", "" + patience.toSeconds()).output();
+    int begin = text.indexOf('{');
+    if (begin < 0 || !text.contains("\"ailments\"")) {
+      return new StatusAnswer(false, List.of());
+    }
+    JsonArray listed =
+        new JsonObject(text.substring(begin, text.lastIndexOf('}') + 1)).getJsonArray("ailments");
+    List<String> ailments = new ArrayList<>();
+    for (int i = 0; i < listed.size(); i++) {
+      JsonObject one = listed.getJsonObject(i);
+      ailments.add(
+          "%s/%s: %s"
+              .formatted(
+                  one.getString("member"), one.getString("cause"), one.getString("summary")));
+    }
+    return new StatusAnswer(true, ailments);
+  }
+
+  /** Returns the ailments without those that need no fault, as all machines share the cores. */
+  public List<String> significant() {
+    return ailments.stream().filter(ailment -> !ailment.contains("/lacks_processor: ")).toList();
+  }
+}

@@ -1,0 +1,126 @@
+package sh.crit.e2d.itests.chaos.fault;
+
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.history.Audit;
+import sh.crit.e2d.itests.chaos.history.History;
+
+/** Faults that may lose the latest writes. All earlier ones must still exist afterwards. */
+final class Losses {
+  private static final Duration ON_ALL_DISKS = Duration.ofSeconds(1);
+  private static final Duration WITHOUT_THEM = Duration.ofSeconds(3);
+
+  /** Longer than a client waits for an answer. */
+  private static final Duration UNTIL_ALL_HEARD = Duration.ofSeconds(2);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Pattern STORED = Pattern.compile("stored up to revision (\\d+)");
+  private static final Pattern BACKUP = Pattern.compile("\\d{8}T\\d{6}Z-\\d+-\\p{XDigit}+");
+
+  private Losses() {}
+
+  /**
+   * The minority goes down first, so that the others continue to write; then those lose their data.
+   * Writes that only they had are lost.
+   */
+  static void majorityLosesData(Scene scene) {
+    List<ChaosNode> left =
+        Stream.generate(scene::victim).limit(scene.members().size() / 2).toList();
+    List<ChaosNode> dead = scene.others();
+    long safe = expectLoss(scene);
+    scene.step(
+        "all others wiped",
+        () -> {
+          Waits.pass(ON_ALL_DISKS);
+          left.forEach(ChaosNode::powerOff);
+          Waits.pass(WITHOUT_THEM);
+          dead.forEach(ChaosNode::powerOff);
+          Waits.pass(UNTIL_ALL_HEARD);
+          history(scene).interrupt();
+          dead.forEach(ChaosNode::wipe);
+          scene.members().forEach(ChaosNode::run);
+        });
+    resume(scene, safe);
+  }
+
+  /** All disks are lost. What a node has called stored comes back. */
+  static void totalLoss(Scene scene) {
+    List<ChaosNode> all = scene.cluster().known();
+    long safe = expectLoss(scene);
+    long revision = history(scene).lastWritten();
+    scene.stage().clients().awaitWrite();
+    scene.begun();
+    if (scene.within(60, "the writes are stored", () -> isStored(scene, revision))) {
+      scene.step(
+          "all wiped",
+          () -> {
+            all.forEach(ChaosNode::powerOff);
+            all.forEach(ChaosNode::wipe);
+            all.forEach(ChaosNode::run);
+          });
+      resume(scene, safe);
+    }
+  }
+
+  private static boolean isStored(Scene scene, long revision) {
+    return scene.members().stream()
+        .flatMap(node -> STORED.matcher(node.e2d("snapshot", "status").output()).results())
+        .anyMatch(stored -> Long.parseLong(stored.group(1)) >= revision);
+  }
+
+  /** The operator takes the running cluster back to a backup, and then makes the next one. */
+  static void orderedRestore(Scene scene) {
+    ChaosNode node = scene.victim();
+    long safe = expectLoss(scene);
+    long former = node.endpoint().status(PATIENCE).getHeader().getClusterId();
+    Ordered.insist(node, "snapshot");
+    String newest =
+        BACKUP
+            .matcher(node.e2d("snapshot", "list").output())
+            .results()
+            .map(MatchResult::group)
+            .max(Comparator.naturalOrder())
+            .orElseThrow(() -> new IllegalStateException(node.name() + " lists no backup"));
+    scene.stage().clients().awaitWrite();
+    scene.step(
+        "restored from " + newest,
+        () -> {
+          Ordered.insist(node, "restore", newest);
+          Waits.until("another cluster", () -> !Set.of(0L, former).contains(clusterId(node)));
+        });
+    resume(scene, safe);
+    Ordered.insist(scene.members().get(0), "snapshot");
+  }
+
+  private static long clusterId(ChaosNode node) {
+    try {
+      return node.endpoint().status(PATIENCE).getHeader().getClusterId();
+    } catch (StatusRuntimeException e) {
+      return 0;
+    }
+  }
+
+  /** Returns how many writes have been acknowledged so far. */
+  private static long expectLoss(Scene scene) {
+    scene.excuses().explainOutage();
+    scene.stage().clients().expectLoss();
+    return history(scene).acknowledged();
+  }
+
+  private static void resume(Scene scene, long safe) {
+    scene.stage().clients().awaitWrite();
+    Audit.afterLoss(history(scene), scene.members().get(0).endpoint(), safe);
+  }
+
+  private static History history(Scene scene) {
+    return scene.stage().clients().history();
+  }
+}

@@ -1,0 +1,28 @@
+package sh.crit.e2d.itests.chaos.fault;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import sh.crit.e2d.itests.chaos.cluster.Access;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.history.Clientele;
+import sh.crit.e2d.itests.chaos.plan.SetUp;
+
+/**
+ * A running set-up, on which faults are played.
+ *
+ * @param root how an operator gets into etcd
+ * @param slack the factor for all bounds of time
+ * @param report takes the lines of the report
+ */
+public record Stage(
+    SetUp setUp,
+    ChaosCluster cluster,
+    Access root,
+    Clientele clients,
+    int slack,
+    Consumer<String> report) {
+  /** Returns a bound for quiet cores, stretched by the slack. */
+  public Duration bound(int seconds) {
+    return Duration.ofSeconds((long) seconds * slack);
+  }
+}

@@ -1,0 +1,83 @@
+package sh.crit.e2d.itests.chaos.trial;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.chaos.fault.Fault;
+import sh.crit.e2d.itests.chaos.fault.SickMachines;
+
+/**
+ * What this machine has at hand.
+ *
+ * @param groups the control groups that {@code itests/chaos} has made; empty without root
+ * @param etcds the newest program of each minor version
+ * @param lacking what is missing for the faults with a trait
+ */
+public record Abilities(
+    List<Path> groups, Map<String, Path> etcds, Map<Fault.Trait, String> lacking) {
+  private static final Pattern VERSION = Pattern.compile("etcd Version: (\\d+\\.\\d+)\\.");
+
+  /** Looks at the machine. The appliance's own etcd is preferred to one of the cache. */
+  public static Abilities find(Path home) {
+    List<Path> groups =
+        variable("CHAOS_GROUPS").stream()
+            .flatMap(text -> Stream.of(text.split(" ", -1)))
+            .map(Path::of)
+            .toList();
+    Map<Fault.Trait, String> lacking = new EnumMap<>(Fault.Trait.class);
+    if (groups.isEmpty()) {
+      lacking.put(Fault.Trait.ROOT, "root, loop devices and control groups of version 1");
+    }
+    if (Commands.attempt(List.of("sh", "-c", "nft list tables")).exit() != 0) {
+      lacking.put(Fault.Trait.NFT, "nft");
+    }
+    if (SickMachines.clockLibrary().isEmpty()) {
+      lacking.put(Fault.Trait.LIBFAKETIME, "libfaketime");
+    }
+    Map<String, Path> etcds = new TreeMap<>();
+    for (Path etcd :
+        Stream.concat(cached().stream(), Stream.of(home.resolve("etcd/etcd"))).toList()) {
+      String version = Commands.attempt(List.of(etcd.toString(), "--version")).output();
+      VERSION.matcher(version).results().forEach(minor -> etcds.put(minor.group(1), etcd));
+    }
+    return new Abilities(groups, etcds, lacking);
+  }
+
+  /** Returns the programs that {@code distribution/fetch-etcd} has kept, the newest last. */
+  private static List<Path> cached() {
+    String cache = variable("XDG_CACHE_HOME").orElse(variable("HOME").orElse("") + "/.cache");
+    return Commands.attempt(List.of("ls", "-v", cache + "/e2d/etcd"))
+        .output()
+        .lines()
+        .map(version -> Path.of(cache, "e2d", "etcd", version, "etcd"))
+        .filter(Files::isExecutable)
+        .toList();
+  }
+
+  private static Optional<String> variable(String name) {
+    return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
+  }
+
+  /** Returns why a fault cannot be played here; empty if it can. */
+  public Optional<String> obstacle(Fault fault) {
+    return lacking.keySet().stream()
+        .filter(fault::has)
+        .map(trait -> fault.name() + " needs " + lacking.get(trait))
+        .findFirst();
+  }
+
+  /** Returns why a version of etcd cannot be played here; empty if it can. */
+  public Optional<String> obstacle(String etcd) {
+    return etcds.containsKey(etcd)
+        ? Optional.empty()
+        : Optional.of(
+            "etcd=%1$s needs distribution/fetch-etcd --version %1$s.PATCH".formatted(etcd));
+  }
+}

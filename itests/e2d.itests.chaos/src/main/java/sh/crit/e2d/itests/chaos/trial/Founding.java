@@ -1,0 +1,159 @@
+package sh.crit.e2d.itests.chaos.trial;
+
+import static sh.crit.e2d.itests.chaos.cluster.EtcdConnection.timed;
+
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthRoleAddRequest;
+import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
+import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import io.etcd.jetcd.api.AuthUserGrantRoleResponse;
+import io.etcd.jetcd.api.Permission;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.chaos.cluster.Access;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.Equipment;
+import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.chaos.fault.ChangedValues;
+import sh.crit.e2d.itests.chaos.net.Family;
+import sh.crit.e2d.itests.chaos.net.Network;
+import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.chaos.plan.SetUp;
+
+/** Builds the cluster of a set-up, as its operator would. */
+final class Founding {
+  /** The user of the clients, who may use only their keys. */
+  private static final String APPLICATION = "application";
+
+  /** Longer than most brief faults, so that a member is only sometimes removed for its absence. */
+  private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int VALUES_IN_A_MEGABYTE = 10;
+
+  private final SetUp setUp;
+  private final Path home;
+  private final Path dir;
+  private final Abilities abilities;
+  private final Access root;
+
+  /** Makes the certificates. */
+  Founding(SetUp setUp, Path home, Path dir, Abilities abilities) {
+    this.setUp = setUp;
+    this.home = home;
+    this.dir = Trees.make(dir);
+    this.abilities = abilities;
+    Access access = Access.OPEN;
+    if (setUp.has(Factor.TLS)) {
+      Commands.run(List.of(), home.resolve("bin/e2d") + " certs init --dir " + dir.resolve("pki"));
+      access = Access.certified(dir.resolve("pki"));
+    }
+    this.root = setUp.has(Factor.PASSWORDS) ? access.as("root") : access;
+  }
+
+  Access root() {
+    return root;
+  }
+
+  /** Returns how the clients get in. */
+  Access application() {
+    return setUp.has(Factor.PASSWORDS) ? root.as(APPLICATION) : root;
+  }
+
+  /** Makes the machines, with two more for a cluster that grows. Nothing runs yet. */
+  ChaosCluster machines() {
+    int size = setUp.number(Factor.SIZE);
+    int nodes = size + setUp.number(Factor.SPARES);
+    int megabytes = 1000 + 10 * setUp.number(Factor.DATABASE);
+    ChaosCluster cluster =
+        new ChaosCluster(
+            new Network(setUp.has(Factor.FAMILY) ? Family.IPV6 : Family.IPV4),
+            home,
+            dir,
+            Math.max(nodes, Math.min(size + 2, 5)),
+            size,
+            MEMBER_TIMEOUT,
+            new Equipment(megabytes, abilities.groups(), root));
+    cluster.discover(nodes);
+    cluster.nameNodes();
+    configure(cluster);
+    return cluster;
+  }
+
+  private void configure(ChaosCluster cluster) {
+    cluster.set("etcd.binary", abilities.etcds().get(setUp.get(Factor.ETCD)));
+    cluster.set("etcd.flags", flags());
+    if (setUp.has(Factor.TLS)) {
+      cluster.set("tls.caCert", dir.resolve("pki/ca.crt"));
+      cluster.set("tls.caKey", dir.resolve("pki/ca.key"));
+    }
+    if (setUp.has(Factor.PASSWORDS)) {
+      Path file = Trees.write(dir.resolve("root-password"), root.password());
+      Commands.run(List.of(), "chmod 600 " + file);
+      cluster.set("etcd.rootPasswordFile", file);
+    }
+    if (setUp.has(Factor.BACKUPS)) {
+      cluster.set("snapshot.file", Trees.make(dir.resolve("store")).resolve("etcd").toUri());
+      cluster.set("snapshot.interval", "1h");
+      cluster.set("snapshot.deltaInterval", "1s");
+      cluster.set("snapshot.encryption", setUp.has(Factor.ENCRYPTION));
+    }
+  }
+
+  /** Frequent snapshots of the log spare a member that starts the replay of a large database. */
+  private String flags() {
+    List<String> flags = new ArrayList<>();
+    if (setUp.has(Factor.DATABASE)) {
+      flags.addAll(List.of("quota-backend-bytes: 8GB", "snapshot-count: 1000"));
+    }
+    if (setUp.has(Factor.CHECKS)) {
+      boolean old = List.of("3.4", "3.5").contains(setUp.get(Factor.ETCD));
+      flags.add((old ? "experimental-" : "") + "corrupt-check-time: 10s");
+    }
+    return "{" + String.join(", ", flags) + "}";
+  }
+
+  /** Starts the nodes, and gives the cluster its users, its data and a first backup. */
+  void start(ChaosCluster cluster) {
+    cluster.known().forEach(ChaosNode::run);
+    ChaosNode member = cluster.awaitMembers().get(0);
+    EtcdConnection etcd = member.endpoint();
+    if (setUp.has(Factor.PASSWORDS)) {
+      etcd.call(channel -> addApplication(timed(AuthGrpc.newBlockingStub(channel), PATIENCE)));
+    }
+    etcd.put(ChangedValues.KEY, ChangedValues.RIGHT, PATIENCE);
+    String value = "v".repeat(1_000_000 / VALUES_IN_A_MEGABYTE);
+    IntStream.range(0, setUp.number(Factor.DATABASE) * VALUES_IN_A_MEGABYTE)
+        .parallel()
+        .forEach(i -> etcd.put("large/" + i, value, PATIENCE));
+    if (setUp.has(Factor.BACKUPS)) {
+      Waits.until("the first backup", () -> member.order("snapshot"));
+    }
+  }
+
+  private AuthUserGrantRoleResponse addApplication(AuthGrpc.AuthBlockingStub auth) {
+    Permission.Builder keys =
+        Permission.newBuilder()
+            .setPermType(Permission.Type.READWRITE)
+            .setKey(Access.FIRST)
+            .setRangeEnd(Access.BEHIND);
+    auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(APPLICATION).build());
+    auth.roleGrantPermission(
+        AuthRoleGrantPermissionRequest.newBuilder().setName(APPLICATION).setPerm(keys).build());
+    auth.userAdd(
+        AuthUserAddRequest.newBuilder()
+            .setName(APPLICATION)
+            .setPassword(application().password())
+            .build());
+    return auth.userGrantRole(
+        AuthUserGrantRoleRequest.newBuilder().setUser(APPLICATION).setRole(APPLICATION).build());
+  }
+}

@@ -1,0 +1,69 @@
+package sh.crit.e2d.itests.chaos;
+
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import sh.crit.e2d.itests.chaos.trial.Abilities;
+import sh.crit.e2d.itests.chaos.fault.Fault;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.List;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import sh.crit.e2d.itests.chaos.plan.Round;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.Map;
+import sh.crit.e2d.itests.chaos.plan.Factor;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+class ProgrammeTest {
+  private static final Abilities WITHOUT_ROOT =
+      new Abilities(List.of(), Map.of("3.5", Path.of("etcd")), Map.of(Fault.Trait.ROOT, "root"));
+
+  @TempDir Path home;
+
+  private Programme of(String options) {
+    Path e2d = Trees.write(Trees.make(home.resolve("bin")).resolve("e2d"), "");
+    assertTrue(e2d.toFile().setExecutable(true));
+    return Programme.of(Options.parse((home + " " + options).split(" ", -1)), WITHOUT_ROOT);
+  }
+
+  @Test
+  void namedFaultsGetThePlainestSetUpThatFitsAll() {
+    Programme programme = of("--play total-loss,corruption-alarm --set size=5");
+
+    assertEquals(List.of("size=5", "backups=on", "checks=on"), programme.setUps().get(0).special());
+  }
+
+  @Test
+  void onlyWhatTheMachineHasIsDrawn() {
+    Programme programme = of("--seconds 60");
+
+    assertTrue(programme.setUps().stream().noneMatch(setUp -> setUp.has(Factor.ETCD)));
+    assertTrue(programme.rounds().contains(Round.parse("hung-leader")));
+    assertFalse(programme.rounds().contains(Round.parse("slow-disk")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "--nodes 3 | unknown option '--nodes'",
+        "--seed | --seed needs a value",
+        "--slack many | 'many' is not a number from 1 to 9",
+        "--seed 9999999999 | is not a number from 0 to",
+        "--play meteor | no fault 'meteor'; there are [kill-etcd,",
+        "--play wipe+flap+slow | more than two faults",
+        "--play wipe+corrupt --set size=3 | cannot be judged at a time with size=3",
+        "--play isolate --set size=1 | a single member has no links",
+        "--play slow-disk | slow-disk needs root",
+        "--set size=4 | no setting 'size=4'",
+        "--set etcd=3.7 | needs distribution/fetch-etcd",
+        "--set encryption=on,tls=off | encryption=on needs tls=on"
+      })
+  void wrongOptionsAreRefused(String options, String why) {
+    String message = assertThrows(IllegalArgumentException.class, () -> of(options)).getMessage();
+
+    assertTrue(message.contains(why), message);
+  }
+}

@@ -1,0 +1,78 @@
+package sh.crit.e2d.itests.chaos.plan;
+
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import java.time.Duration;
+import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.List;
+import java.util.ArrayList;
+import sh.crit.e2d.itests.chaos.Trees;
+import java.util.Optional;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.Map;
+import java.nio.file.Path;
+class CoveringTest {
+  private static final List<Round> SINGLES =
+      FaultCatalog.drawn().stream().map(fault -> new Round(List.of(fault))).toList();
+
+  /** At half a minute for each, these are about two hours. */
+  private static final int ENOUGH_ROUNDS = 260;
+
+  @TempDir Path dir;
+
+  private PairLedger ledger() {
+    return new PairLedger(Optional.of(dir.resolve("ledger")));
+  }
+
+  private List<Round> run(long seed, int count) {
+    PairLedger ledger = ledger();
+    Covering covering = new Covering(SetUp.all(Map.of()), SINGLES, ledger, seed);
+    List<Round> played = new ArrayList<>();
+    SetUp setUp = covering.nextSetUp();
+    while (played.size() < count) {
+      Optional<Round> round = covering.nextRound(setUp);
+      if (round.isEmpty()) {
+        setUp = covering.nextSetUp();
+      } else {
+        assertEquals(Optional.empty(), round.get().obstacle(setUp));
+        ledger.add(round.get(), setUp, Duration.ofSeconds(30));
+        played.add(round.get());
+      }
+    }
+    return played;
+  }
+
+  @Test
+  void twoRunsAddUpToAllPairs() {
+    List<Round> first = run(1, ENOUGH_ROUNDS / 2);
+    assertFalse(ledger().table(FaultCatalog.drawn()).contains(" 0 missing"));
+    run(2, ENOUGH_ROUNDS / 2);
+
+    String table = ledger().table(FaultCatalog.drawn());
+    assertTrue(table.contains(" 0 missing"), table);
+    assertTrue(first.stream().filter(r -> r.faults().size() == 2).count() > first.size() / 4);
+  }
+
+  @Test
+  void theSeedDecides() {
+    List<Round> first = run(7, 5);
+    Trees.delete(dir.resolve("ledger"));
+
+    assertEquals(first, run(7, 5));
+  }
+
+  @Test
+  void anotherFileIsNoLedger() {
+    Trees.write(dir.resolve("ledger"), "milk and bread, and some cheese\n");
+
+    assertThrows(IllegalArgumentException.class, this::ledger);
+  }
+
+  @Test
+  void senselessPairsNameFaultsThatExist() {
+    Senseless.mentioned().forEach(FaultCatalog::named);
+  }
+}
