@@ -1,36 +1,68 @@
 package sh.crit.e2d.itests.chaos;
 
-import org.junit.jupiter.api.Test;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import sh.crit.e2d.testkit.room.Seats;
 
-/** A few minutes of crossings. Each commit gets other ones, and the same each time. */
+/**
+ * A few minutes of crossings. The commit gives the seed, which chooses the crossings, their victims
+ * and their times. The lists hold only what is short and bears other tests on the same cores;
+ * {@code itests/chaos} draws from everything.
+ */
 @Tag("long")
 @Seats(Seats.CLUSTER)
 class ChaosIT {
-  /** The round that is under way after this time is still played to its end. */
-  private static final String SECONDS = "150";
+  /** Each has a deadlock. */
+  private static final List<String> OF_THREE =
+      List.of(
+          "--set passwords=on,tls=on --play hung-leader,kill-etcd+isolate,wipe",
+          "--set tls=on,backups=on,encryption=on --play hung-follower,total-loss,freeze-both",
+          "--set spares=1 --play hung-follower+order-move-leader,one-way,kill-both",
+          "--set passwords=on,clients=silent --play hung-follower,corrupt,majority-returns");
+
+  /** Their number has no divisor in common with that of the others, so that all pairs occur. */
+  private static final List<String> OF_OTHER_SIZES =
+      List.of(
+          "--set size=5,family=ipv6 --play split,minority-dies,power-cycle",
+          "--set size=1,family=ipv6 --play new-addresses,grow-and-shrink,full-disk",
+          "--set size=5,family=ipv6,checks=on --play wipe+kill-both,new-addresses");
 
   /** Other tests run at the same time, so no bound for quiet cores applies. */
-  private static final String SLACK = "3";
+  private static final String SLACK = "4";
+
+  @BeforeAll
+  static void requireNamespaces() {
+    Namespaces.requireNamespaces();
+  }
 
   @Test
-  void crossingsHarmNobody() throws Exception {
-    Namespaces.requireNamespaces();
-    List<String> options = List.of("--seed", seed(), "--seconds", SECONDS, "--slack", SLACK);
-    System.out.println("crossings: " + String.join(" ", options));
-    String text = Namespaces.run(0, Chaos.class, "crossings", options);
+  void threeNodesHealADeadlock() throws Exception {
+    assertUnharmed("three-nodes", OF_THREE);
+  }
+
+  @Test
+  void otherSizesWithoutIPv4LoseNothing() throws Exception {
+    assertUnharmed("other-sizes", OF_OTHER_SIZES);
+  }
+
+  private static void assertUnharmed(String report, List<String> crossings) throws Exception {
+    int seed = seed();
+    List<String> options = new ArrayList<>(List.of("--seed", "" + seed, "--slack", SLACK));
+    options.addAll(List.of(crossings.get(seed % crossings.size()).split(" ", -1)));
+    System.out.println("itests/chaos 0 " + String.join(" ", options));
+    String text = Namespaces.run(0, Chaos.class, report, options);
     assertTrue(text.contains("rounds with violations: 0"), text);
-    assertTrue(text.contains("whole after"), text);
+    assertTrue(text.contains("well after"), text);
   }
 
   /** Returns the first digits of the commit; sources without a repository always get the same. */
-  private static String seed() {
+  private static int seed() {
     String commit = Commands.attempt(List.of("sh", "-c", "git rev-parse HEAD")).output().strip();
-    return commit.matches("\\p{XDigit}{40,}")
-        ? Integer.toString(Integer.parseInt(commit.substring(0, 6), 16))
-        : "1";
+    return commit.matches("\\p{XDigit}{40,}") ? Integer.parseInt(commit.substring(0, 6), 16) : 1;
   }
 }

@@ -1,20 +1,22 @@
 package sh.crit.e2d.itests.chaos;
 
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import sh.crit.e2d.itests.chaos.trial.Abilities;
-import sh.crit.e2d.itests.chaos.fault.Fault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import sh.crit.e2d.itests.chaos.plan.Round;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import sh.crit.e2d.itests.chaos.plan.Factor;
-import org.junit.jupiter.params.ParameterizedTest;
+
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.itests.chaos.fault.Fault;
+import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.chaos.plan.Round;
+import sh.crit.e2d.itests.chaos.trial.Abilities;
+
 class ProgrammeTest {
   private static final Abilities WITHOUT_ROOT =
       new Abilities(List.of(), Map.of("3.5", Path.of("etcd")), Map.of(Fault.Trait.ROOT, "root"));

@@ -32,6 +32,7 @@ final class Deadlock {
     scene.excuses().justify(victim.name(), Excuses.HUNG_ETCD);
     EtcdConnection job = victim.connect(scene.stage().root());
     scene.atEnd(job::close);
+    Waits.until("the backup job to get into " + victim.name(), job::serves);
     job.call(
         c ->
             timed(MaintenanceGrpc.newBlockingStub(c), FOREVER)

@@ -72,7 +72,8 @@ final class Hangs {
   static void withOthersDead(Scene scene) {
     ChaosNode leader = scene.currentLeader();
     ChaosNode victim = scene.follower();
-    List<ChaosNode> dead = Stream.generate(scene::follower).limit(scene.members().size() / 2).toList();
+    List<ChaosNode> dead =
+        Stream.generate(scene::follower).limit(scene.members().size() / 2).toList();
     ProcessHandle etcd = Deadlock.cause(scene, victim);
     dead.forEach(ChaosNode::powerOff);
     AtomicLong served = new AtomicLong(System.nanoTime());

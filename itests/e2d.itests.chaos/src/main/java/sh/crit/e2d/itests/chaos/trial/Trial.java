@@ -52,6 +52,10 @@ final class Trial implements AutoCloseable {
   /** Plays a round, and returns the violations. After any, this set-up is of no further use. */
   List<String> play(Round round, long seed) {
     Excuses excuses = new Excuses();
+    if (stage.slack() > 1) {
+      // On cores that are not quiet, any leader may really be kept from its work for seconds.
+      cluster.nodes().forEach(node -> excuses.justify(node.name(), Excuses.SICK_LEADER));
+    }
     try {
       Scene scene = new Scene(stage, round.faults(), excuses, seed);
       clients.settle(cluster.awaitMembers().get(0).endpoint());

@@ -1,9 +1,11 @@
 package sh.crit.e2d.itests.chaos.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.etcd.jetcd.api.ResponseHeader;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class WatchedEventsTest {
   @ParameterizedTest
   @CsvSource({

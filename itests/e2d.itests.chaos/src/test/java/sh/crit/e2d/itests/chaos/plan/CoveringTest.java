@@ -1,19 +1,21 @@
 package sh.crit.e2d.itests.chaos.plan;
 
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.time.Duration;
-import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.List;
-import java.util.ArrayList;
-import sh.crit.e2d.itests.chaos.Trees;
-import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
+
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
+
 class CoveringTest {
   private static final List<Round> SINGLES =
       FaultCatalog.drawn().stream().map(fault -> new Round(List.of(fault))).toList();

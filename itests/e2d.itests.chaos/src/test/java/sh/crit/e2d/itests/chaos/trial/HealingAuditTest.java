@@ -1,20 +1,18 @@
 package sh.crit.e2d.itests.chaos.trial;
 
-import sh.crit.e2d.itests.chaos.fault.Excuses;
-import java.util.ArrayList;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.itests.chaos.fault.Excuses;
 
 class HealingAuditTest {
   @TempDir Path dir;
