@@ -39,9 +39,18 @@ public final class Repeater implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdown();
-    Waits.until("the end of a repeated action", thread::isTerminated);
+    Waits.until("the end of a repeated action", this::endsSoon);
     if (failure != null) {
       throw new IllegalStateException("a repeated action has failed: " + failure, failure);
+    }
+  }
+
+  private boolean endsSoon() {
+    try {
+      return thread.awaitTermination(1, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
     }
   }
 }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.chaos.Repeater;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
@@ -82,6 +83,8 @@ final class HardWork {
   private static void throttled(Scene scene, ChaosNode victim, String what, Runnable work) {
     long bytes = 1_000_000L * scene.stage().setUp().number(Factor.DATABASE);
     SickDisks.throttle(scene, victim, what, bytes / SILENCE.toSeconds());
+    // The work may go through the database several times, and that would prove nothing more.
+    scene.atEnd(new Repeater(SILENCE, LONGEST, () -> SickDisks.limit(victim, what, 0))::close);
     scene.begun();
     long start = System.nanoTime();
     work.run();

@@ -18,10 +18,13 @@ final class SickDisks {
    * Limits {@code write_iops}, {@code write_bps} or {@code read_bps} until the end of the fault.
    */
   static void throttle(Scene scene, ChaosNode node, String what, long limit) {
-    String file = "blkio.throttle." + what + "_device";
-    String device = node.disk().device();
-    node.limits().set(file, device + " " + limit);
-    scene.atEnd(() -> node.limits().set(file, device + " 0"));
+    limit(node, what, limit);
+    scene.atEnd(() -> limit(node, what, 0));
+  }
+
+  /** A limit of 0 is none. */
+  static void limit(ChaosNode node, String what, long limit) {
+    node.limits().set("blkio.throttle." + what + "_device", node.disk().device() + " " + limit);
   }
 
   /** A member that has led while it was sick relieves nobody, until its appliance restarts. */

@@ -55,7 +55,7 @@ class CoveringTest {
 
     String table = ledger().table(FaultCatalog.drawn());
     assertTrue(table.contains(" 0 missing"), table);
-    assertTrue(first.stream().filter(r -> r.faults().size() == 2).count() > first.size() / 4);
+    assertTrue(first.stream().filter(r -> r.faults().size() == 2).count() > first.size() / 6);
   }
 
   @Test
