@@ -41,7 +41,8 @@ final class Namespaces {
     Path reports = Files.createDirectories(Path.of(System.getProperty("e2d.chaos.reports")));
     Path output = reports.resolve(report + ".txt");
     List<String> line = new ArrayList<>(COMMAND);
-    line.addAll(List.of("\"$@\"; exit $?", "chaos"));
+    // A JVM that finds no address of IPv6 when it first reads a file never uses one.
+    line.addAll(List.of("ip link set lo up; \"$@\"; exit $?", "chaos"));
     line.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
     line.add("-Dslf4j.provider=org.slf4j.nop.NOPServiceProvider");
     line.addAll(List.of("-cp", System.getProperty("java.class.path")));
