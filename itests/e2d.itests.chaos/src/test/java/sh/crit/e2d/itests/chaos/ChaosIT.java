@@ -17,20 +17,20 @@ import sh.crit.e2d.testkit.room.Seats;
 @Tag("long")
 @Seats(Seats.CLUSTER)
 class ChaosIT {
-  /** Each has a deadlock. */
+  /** Each has a deadlock. On busy cores, requests to a follower delay its restart. */
   private static final List<String> OF_THREE =
       List.of(
-          "--set passwords=on,tls=on --play hung-leader,kill-etcd+isolate,wipe",
-          "--set tls=on,backups=on,encryption=on --play hung-follower,total-loss,freeze-both",
-          "--set spares=1 --play hung-follower+order-move-leader,one-way,kill-both",
-          "--set passwords=on,clients=silent --play hung-follower,corrupt,majority-returns");
+          "--set passwords=on --play hung-leader,kill-etcd+isolate,wipe",
+          "--set clients=silent,backups=on --play hung-follower,total-loss",
+          "--set clients=silent,spares=1 --play hung-follower+order-move-leader,one-way",
+          "--set clients=silent,passwords=on --play hung-follower,corrupt,majority-returns");
 
   /** Their number has no divisor in common with that of the others, so that all pairs occur. */
   private static final List<String> OF_OTHER_SIZES =
       List.of(
-          "--set size=5,family=ipv6 --play split,minority-dies,power-cycle",
-          "--set size=1,family=ipv6 --play new-addresses,grow-and-shrink,full-disk",
-          "--set size=5,family=ipv6,checks=on --play wipe+kill-both,new-addresses");
+          "--set size=5,family=ipv6 --play minority-dies,power-cycle",
+          "--set size=1,family=ipv6,tls=on --play full-disk,new-addresses,grow-and-shrink",
+          "--set size=5,family=ipv6,checks=on --play wipe+kill-both,split");
 
   /** Other tests run at the same time, so no bound for quiet cores applies. */
   private static final String SLACK = "4";

@@ -28,10 +28,11 @@ final class StatusPoller implements AutoCloseable {
     this.stage = stage;
     this.excuses = excuses;
     List<ChaosNode> nodes = stage.cluster().known();
-    Duration pause = PAUSE.multipliedBy(nodes.size());
+    Duration step = PAUSE.multipliedBy(stage.slack());
+    Duration pause = step.multipliedBy(nodes.size());
     for (int i = 0; i < nodes.size(); i++) {
       ChaosNode node = nodes.get(i);
-      askers.add(new Repeater(PAUSE.multipliedBy(i + 1), pause, () -> ask(node)));
+      askers.add(new Repeater(step.multipliedBy(i + 1), pause, () -> ask(node)));
     }
   }
 
