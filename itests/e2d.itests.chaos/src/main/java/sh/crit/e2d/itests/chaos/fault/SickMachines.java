@@ -41,7 +41,7 @@ public final class SickMachines {
     scene.excuses().mute(victim.name());
     long database = 1_000_000L * scene.stage().setUp().number(Factor.DATABASE);
     limitMemory(scene, victim, victim.limits().residentBytes() + HEADROOM_BYTES + 2 * database);
-    List<String> hog = victim.limits().confine(List.of("choom", "-n", "900", "tail", "/dev/zero"));
+    List<String> hog = victim.limits().confine(List.of("choom", "-n", "200", "tail", "/dev/zero"));
     scene.repeat(
         BETWEEN_CRASHES,
         () -> {
