@@ -17,8 +17,8 @@ import sh.crit.e2d.testkit.room.Seats;
 @Tag("long")
 @Seats(Seats.CLUSTER)
 class ChaosIT {
-  /** Each has a deadlock. On busy cores, requests to a follower delay its restart. */
-  private static final List<String> OF_THREE =
+  /** Most have silent clients, because on busy cores requests delay the restart. */
+  private static final List<String> DEADLOCKS =
       List.of(
           "--set passwords=on --play hung-leader,kill-etcd+isolate,wipe",
           "--set clients=silent,backups=on --play hung-follower,total-loss",
@@ -26,11 +26,11 @@ class ChaosIT {
           "--set clients=silent,passwords=on --play hung-follower,corrupt,majority-returns");
 
   /** Their number has no divisor in common with that of the others, so that all pairs occur. */
-  private static final List<String> OF_OTHER_SIZES =
+  private static final List<String> WITHOUT_IPV4 =
       List.of(
-          "--set size=5,family=ipv6 --play minority-dies,power-cycle",
+          "--set size=5,family=ipv6 --play split,power-cycle",
           "--set size=1,family=ipv6,tls=on --play full-disk,new-addresses,grow-and-shrink",
-          "--set size=5,family=ipv6,checks=on --play wipe+kill-both,split");
+          "--set family=ipv6,checks=on --play wipe,one-way,kill-both");
 
   /** Other tests run at the same time, so no bound for quiet cores applies. */
   private static final String SLACK = "4";
@@ -42,12 +42,12 @@ class ChaosIT {
 
   @Test
   void threeNodesHealADeadlock() throws Exception {
-    assertUnharmed("three-nodes", OF_THREE);
+    assertUnharmed("deadlock", DEADLOCKS);
   }
 
   @Test
-  void otherSizesWithoutIPv4LoseNothing() throws Exception {
-    assertUnharmed("other-sizes", OF_OTHER_SIZES);
+  void clustersWithoutIPv4LoseNothing() throws Exception {
+    assertUnharmed("without-ipv4", WITHOUT_IPV4);
   }
 
   private static void assertUnharmed(String report, List<String> crossings) throws Exception {
