@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.chaos.Trees;
 import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
 
+@Tag("long")
 class CoveringTest {
   private static final List<Round> SINGLES =
       FaultCatalog.drawn().stream().map(fault -> new Round(List.of(fault))).toList();
