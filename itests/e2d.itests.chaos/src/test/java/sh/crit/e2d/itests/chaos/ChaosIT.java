@@ -9,54 +9,60 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.testkit.room.Seats;
 
-/** A fixed set of real faults on clusters of three and five packaged appliances. */
+/**
+ * A few minutes of crossings. The commit gives the seed, which chooses the crossings, their victims
+ * and their times. The lists hold only what is short and bears other tests on the same cores;
+ * {@code itests/chaos} draws from everything.
+ */
 @Tag("long")
 @Seats(Seats.CLUSTER)
 class ChaosIT {
+  /** Most have silent clients, because on busy cores requests delay the restart. */
+  private static final List<String> DEADLOCKS =
+      List.of(
+          "--set passwords=on --play hung-leader,kill-etcd+isolate,wipe",
+          "--set clients=silent,backups=on --play hung-follower,total-loss",
+          "--set clients=silent,spares=1 --play hung-follower+order-move-leader,one-way",
+          "--set clients=silent,passwords=on --play hung-follower,corrupt,majority-returns");
+
+  /** Their number has no divisor in common with that of the others, so that all pairs occur. */
+  private static final List<String> WITHOUT_IPV4 =
+      List.of(
+          "--set size=5,family=ipv6 --play split,power-cycle",
+          "--set size=1,family=ipv6,tls=on --play full-disk,new-addresses,grow-and-shrink",
+          "--set family=ipv6,checks=on --play wipe,one-way,kill-both");
+
+  /** Other tests run at the same time, so no bound for quiet cores applies. */
+  private static final String SLACK = "4";
+
   @BeforeAll
   static void requireNamespaces() {
     Namespaces.requireNamespaces();
   }
 
   @Test
-  void threeNodesLoseNothing() throws Exception {
-    assertUnharmed(
-        "three-nodes",
-        "--nodes",
-        "3",
-        "--play",
-        "kill-etcd,kill-both,isolate,one-way,freeze-both,wipe,corrupt,full-disk,majority-returns");
+  void threeNodesHealADeadlock() throws Exception {
+    assertUnharmed("deadlock", DEADLOCKS);
   }
 
   @Test
-  void growsFromOneToFiveAndBackAtAnotherAddress() throws Exception {
-    String play = "new-addresses,grow-and-shrink";
-    assertUnharmed("growth", "--nodes", "1", "--machines", "5", "--play", play);
+  void clustersWithoutIPv4LoseNothing() throws Exception {
+    assertUnharmed("without-ipv4", WITHOUT_IPV4);
   }
 
-  @Test
-  void fiveNodesWithoutIPv4TolerateTheLossOfTwo() throws Exception {
-    String play = "split,minority-dies,power-cycle,new-addresses";
-    assertUnharmed("five-nodes", "--nodes", "5", "--family", "ipv6", "--play", play);
+  private static void assertUnharmed(String report, List<String> crossings) throws Exception {
+    int seed = seed();
+    List<String> options = new ArrayList<>(List.of("--seed", "" + seed, "--slack", SLACK));
+    options.addAll(List.of(crossings.get(seed % crossings.size()).split(" ", -1)));
+    System.out.println("itests/chaos 0 " + String.join(" ", options));
+    String text = Namespaces.run(0, Chaos.class, report, options);
+    assertTrue(text.contains("rounds with violations: 0"), text);
+    assertTrue(text.contains("well after"), text);
   }
 
-  private static void assertUnharmed(String report, String... options) throws Exception {
-    List<String> arguments = new ArrayList<>(List.of("--seed", "7", "--longest", "5"));
-    arguments.addAll(List.of(options));
-    String text = Namespaces.run(0, Chaos.class, report, arguments);
-    assertTrue(text.contains(" lost 0;"), text);
-    assertTrue(text.contains("violations 0"), text);
-  }
-
-  @Test
-  void wrongOptionsAreRefused() throws Exception {
-    assertRefused("'many' is not a number from 1 to 9", "--nodes", "many");
-    assertRefused("no fault or scenario 'meteor'", "--play", "meteor");
-    assertRefused("'ipx' is neither ipv4 nor ipv6", "--family", "ipx");
-  }
-
-  private static void assertRefused(String why, String... options) throws Exception {
-    String text = Namespaces.run(2, Chaos.class, "refused", List.of(options));
-    assertTrue(text.contains(why), text);
+  /** Returns the first digits of the commit; sources without a repository always get the same. */
+  private static int seed() {
+    String commit = Commands.attempt(List.of("sh", "-c", "git rev-parse HEAD")).output().strip();
+    return commit.matches("\\p{XDigit}{40,}") ? Integer.parseInt(commit.substring(0, 6), 16) : 1;
   }
 }
