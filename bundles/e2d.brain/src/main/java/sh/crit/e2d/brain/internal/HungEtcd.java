@@ -3,9 +3,7 @@ package sh.crit.e2d.brain.internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -113,11 +111,11 @@ final class HungEtcd {
    */
   private static boolean holdsUpAJoin(RuleContext context) {
     Checkup checkup = context.checkup();
-    Set<String> withoutData =
+    List<String> withoutData =
         context.clusterPeers().stream()
             .filter(p -> p.data().isAbsent() || p.data().state() == DataDescriptor.State.CORRUPT)
             .map(NodeInfo::name)
-            .collect(Collectors.toSet());
+            .toList();
     return checkup.self().vitals().progress().idleMillis()
             > context.spec().healthTimeout().toMillis()
         && checkup.nodes().stream()
