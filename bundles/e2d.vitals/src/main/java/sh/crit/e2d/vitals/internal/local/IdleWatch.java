@@ -36,6 +36,8 @@ final class IdleWatch {
   private final ControlGroups groups;
   private final ProcessWork work;
 
+  private final Path log;
+  private long logStamp;
   private ProcessorUse use;
   private long calls;
   private Set<String> busy;
@@ -50,6 +52,8 @@ final class IdleWatch {
     this.groups = ControlGroups.of(pid);
     this.work = new ProcessWork(handle, info -> info.bytesReadFromDisk() + stamp(snapshots));
 
+    this.log = snapshots.resolveSibling("wal");
+    this.logStamp = stamp(log);
     this.use = new ProcessorUse(pid, groups);
     this.calls = process.readsAndWrites();
     this.busy = process.busyThreads();
@@ -64,8 +68,15 @@ final class IdleWatch {
         .sum();
   }
 
-  /** Measures the work since the last call, and returns for how long there was none. */
-  long idleMillis(long now) {
+  /**
+   * Measures the work since the last call, and returns for how long there was none.
+   *
+   * @param asked whether a request has reached etcd. If not, it had something to do only while its
+   *     log grew
+   */
+  long idleMillis(long now, boolean asked) {
+    long logBefore = logStamp;
+    logStamp = stamp(log);
     ProcessWork.Amount done = work.sinceLastCall();
     boolean computes =
         100 * computedMillis(done.processor().toNanos()) > BUSY_PERCENT * (now - measuredAt);
@@ -76,7 +87,7 @@ final class IdleWatch {
       busyMillis += now - measuredAt;
     } else {
       busyMillis = 0;
-      idleMillis += now - measuredAt;
+      idleMillis += asked || logStamp != logBefore ? now - measuredAt : 0;
     }
     measuredAt = now;
     if (done.bytes() != 0 || hidden || busyMillis >= LONG_WORK_MILLIS) {

@@ -22,6 +22,12 @@ final class ProgressMeter {
   /** etcd accepts no more clients when fewer files than these are left for its own use. */
   private static final long RESERVED_FILES = 150;
 
+  /**
+   * If etcd had reached its limit of files before this node connected, its silence says nothing. A
+   * log that has grown for so long beside an unchanged database does, which no election adds up to.
+   */
+  private static final long UNAPPLIED_MILLIS = 10_000;
+
   /** The questions to the process. Each blocks for a few seconds at most. */
   interface Asker {
     Optional<MemberStatus> status();
@@ -100,17 +106,24 @@ final class ProgressMeter {
     }
     // Clients fill the backlog of a suspended process, and then no connection is made any more.
     boolean suspended = process.isSuspended();
-    boolean explained = reaction == Reaction.SILENCE && fileLimit > 0;
-    if ((reaction == Reaction.UNKNOWN || explained) && !suspended) {
+    if (reaction == Reaction.UNKNOWN && !suspended) {
       return unknown();
     }
     boolean answersPeers = !suspended && !OwnPeerPort.isSilent(process.commandLine());
+    if (reaction == Reaction.SILENCE && fileLimit > 0 && !suspended) {
+      long idle = watch.idleMillis(clock.getAsLong(), false);
+      silence = Optional.of(watch);
+      served |= idle >= UNAPPLIED_MILLIS;
+      return idle < UNAPPLIED_MILLIS
+          ? unknown()
+          : figures(idle, idle, answersPeers, RevisionLag.Behind.UNKNOWN);
+    }
     return silent(watch, answersPeers, RevisionLag.Behind.UNKNOWN);
   }
 
   private Progress silent(IdleWatch watch, boolean answersPeers, RevisionLag.Behind behind) {
     long now = clock.getAsLong();
-    long idle = watch.idleMillis(now);
+    long idle = watch.idleMillis(now, true);
     silence = Optional.of(watch);
     return figures(now - silentSince, idle, answersPeers, behind);
   }

@@ -121,6 +121,24 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   }
 
   @Test
+  void withoutAnyConnectionALogThatIsNotAppliedShowsAHang() throws IOException {
+    Path log = Files.createDirectory(dir.resolve("wal")).resolve("log");
+    watch("ulimit -n 100; echo; read line");
+    assertEquals('\n', process.getInputStream().read());
+    for (int i = 0; i < 9; i++) {
+      assertEquals(Vitals.UNKNOWN, measure().silentMillis());
+    }
+    await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              Files.writeString(log, "an entry");
+              return measure().idleMillis() >= 10_000;
+            });
+    assertTrue(meter.progress().served());
+  }
+
+  @Test
   void theLimitOfFilesExplainsOnlyThatNoRequestIsTaken() throws IOException {
     watch("ulimit -n 100; echo; read line");
     assertEquals('\n', process.getInputStream().read());
