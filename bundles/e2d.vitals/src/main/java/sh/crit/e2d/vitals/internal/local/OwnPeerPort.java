@@ -13,6 +13,10 @@ import sh.crit.e2d.client.MemberUrl;
 /** The port at which the local etcd listens for its peers. */
 final class OwnPeerPort {
   private static final String FLAG = "--listen-peer-urls=";
+
+  /** Needs no database. From etcd 3.6 on, the path /version does, and hangs with it. */
+  private static final String REQUEST = "GET /raft/probing HTTP/1.0\r\n\r\n";
+
   private static final int TIMEOUT_MILLIS = 1_000;
 
   private OwnPeerPort() {}
@@ -36,9 +40,7 @@ final class OwnPeerPort {
       socket.connect(new InetSocketAddress(host, url.port()), TIMEOUT_MILLIS);
       connected = true;
       socket.setSoTimeout(TIMEOUT_MILLIS);
-      socket
-          .getOutputStream()
-          .write("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      socket.getOutputStream().write(REQUEST.getBytes(StandardCharsets.US_ASCII));
       int unused = socket.getInputStream().read();
       return false;
     } catch (IOException e) {
