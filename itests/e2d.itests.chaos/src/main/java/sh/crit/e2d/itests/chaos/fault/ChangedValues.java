@@ -63,7 +63,7 @@ public final class ChangedValues {
   }
 
   /** e2d would not hand the leadership to a member that it knows to be sick. */
-  private static boolean takesLead(Scene scene, ChaosNode victim) {
+  static boolean takesLead(Scene scene, ChaosNode victim) {
     try {
       long id = victim.endpoint().status(DEADLINE).getHeader().getMemberId();
       MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(id).build();

@@ -27,12 +27,18 @@ final class Deadlock {
 
   /** Returns the process when its database answers no more. The end of the fault releases it. */
   static ProcessHandle cause(Scene scene, ChaosNode victim) {
+    return cause(scene, victim, () -> {});
+  }
+
+  /** Does something else first, for which the backup job has to be connected already. */
+  static ProcessHandle cause(Scene scene, ChaosNode victim, Runnable first) {
     ProcessHandle etcd = victim.etcd().orElseThrow();
     scene.sicken(victim);
     scene.excuses().justify(victim.name(), Excuses.HUNG_ETCD);
     EtcdConnection job = victim.connect(scene.stage().root());
     scene.atEnd(job::close);
     Waits.until("the backup job to get into " + victim.name(), job::serves);
+    first.run();
     job.call(
         c ->
             timed(MaintenanceGrpc.newBlockingStub(c), FOREVER)

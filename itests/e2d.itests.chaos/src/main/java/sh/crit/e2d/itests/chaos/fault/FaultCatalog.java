@@ -73,6 +73,7 @@ public final class FaultCatalog {
           fault("hung-and-dead", ALONE, Hangs::withOthersDead),
           fault("hung-and-adopted", ALONE, Hangs::adopted),
           fault("hung-and-held", ALONE, Hangs::held),
+          fault("hung-at-file-limit", ALONE, Hangs::atLimitOfFiles),
           fault("changed-follower", FIRST, ChangedValues::follower, TAKES_DATA),
           fault("changed-leader", ALONE, ChangedValues::leader),
           fault("changed-running", ALONE, ChangedValues::running),

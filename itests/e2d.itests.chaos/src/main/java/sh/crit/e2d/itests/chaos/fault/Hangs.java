@@ -21,6 +21,10 @@ final class Hangs {
   /** Longer than a node waits before it restarts a hung etcd. */
   private static final Duration BEYOND_PATIENCE = Duration.ofSeconds(45);
 
+  private static final Duration UNTIL_LIMIT_IS_KNOWN = Duration.ofSeconds(10);
+
+  private static final int UNTIL_CONNECTED_SECONDS = 5;
+
   private Hangs() {}
 
   /** SIGSTOP freezes the whole process, which is the easy case. */
@@ -45,12 +49,48 @@ final class Hangs {
     scene.silence(victim);
     ProcessHandle etcd = Deadlock.cause(scene, victim);
     scene.begun();
+    relieved(scene);
+    healed(scene, victim, etcd, HEALED_SECONDS);
+  }
+
+  private static void relieved(Scene scene) {
     if (scene.isAlone() && !scene.others().isEmpty()) {
       scene.within(
           RELIEVED_SECONDS,
           "another member leads",
           () -> ChaosCluster.leader(scene.others()).isPresent());
     }
+  }
+
+  /** The etcd also takes no new connections, which alone would be no reason to restart it. */
+  static void atLimitOfFiles(Scene scene) {
+    boolean leads = scene.random().nextBoolean();
+    boolean leaksFirst = scene.random().nextBoolean();
+    ChaosNode victim = scene.members().size() == 1 ? scene.leader() : scene.follower();
+    SickMachines.limitFiles(scene, victim);
+    // etcd starts before its node, which can ask it later only if it has connected by then.
+    Ordered.insist(victim, "members");
+    Waits.pass(scene.stage().bound(UNTIL_CONNECTED_SECONDS));
+    if (leads) {
+      Waits.until(victim.name() + " to lead", () -> ChangedValues.takesLead(scene, victim));
+      scene.say(victim.name() + " leads now");
+    }
+    scene.say(leaksFirst ? "the leak comes first" : "the deadlock comes first");
+    ProcessHandle etcd =
+        Deadlock.cause(
+            scene,
+            victim,
+            () -> {
+              if (leaksFirst) {
+                SickMachines.leakConnections(scene, victim);
+                Waits.pass(UNTIL_LIMIT_IS_KNOWN);
+              }
+            });
+    if (!leaksFirst) {
+      SickMachines.leakConnections(scene, victim);
+    }
+    scene.begun();
+    relieved(scene);
     healed(scene, victim, etcd, HEALED_SECONDS);
   }
 

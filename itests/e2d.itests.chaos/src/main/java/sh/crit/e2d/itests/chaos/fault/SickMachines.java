@@ -147,13 +147,22 @@ public final class SickMachines {
   /** A client leaks more connections than etcd may open files. A restart would not cure that. */
   static void fewFiles(Scene scene) {
     ChaosNode victim = scene.victim();
+    limitFiles(scene, victim);
+    leakConnections(scene, victim);
+    scene.begun();
+    scene.named(victim, "lacks_files: .*files");
+  }
+
+  static void limitFiles(Scene scene, ChaosNode victim) {
     restartWithin(scene, victim, List.of("prlimit", "--nofile=" + OPEN_FILES));
     scene.sicken(victim);
+  }
+
+  /** The client does not connect again when etcd has been restarted. */
+  static void leakConnections(Scene scene, ChaosNode victim) {
     String leak = "ulimit -Sn hard; for _ in $(seq %d); do exec {fd}<>/dev/tcp/%s/2379; done; read";
     String script = leak.formatted(OPEN_FILES + 100, victim.host().address());
     scene.atEnd(Commands.start(List.of("bash", "-c", script))::destroyForcibly);
-    scene.begun();
-    scene.named(victim, "lacks_files: .*files");
   }
 
   private static void restartWithin(Scene scene, ChaosNode victim, List<String> wrapper) {
