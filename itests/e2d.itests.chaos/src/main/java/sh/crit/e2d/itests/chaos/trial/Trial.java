@@ -37,16 +37,17 @@ final class Trial implements AutoCloseable {
   private final HealingAudit healing;
 
   /** Starts the clients of a cluster that serves. */
-  Trial(SetUp setUp, Founding founding, ChaosCluster cluster, int slack, Consumer<String> report) {
+  Trial(
+      SetUp setUp, Installer installer, ChaosCluster cluster, int slack, Consumer<String> report) {
     this.cluster = cluster;
     this.healing = new HealingAudit(cluster.nodes().stream().map(ChaosNode::output).toList());
     this.clients =
         new Clientele(
-            cluster.nodes().stream().map(node -> node.connect(founding.application())).toList(),
+            cluster.nodes().stream().map(node -> node.connect(installer.application())).toList(),
             setUp.has(Factor.CLIENTS),
             Duration.ofSeconds((long) LEASE_SECONDS * slack));
     this.history = clients.history();
-    this.stage = new Stage(setUp, cluster, founding.root(), clients, slack, report);
+    this.stage = new Stage(setUp, cluster, installer.root(), clients, slack, report);
   }
 
   /** Plays a round, and returns the violations. After any, this set-up is of no further use. */

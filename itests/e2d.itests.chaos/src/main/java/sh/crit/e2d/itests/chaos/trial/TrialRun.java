@@ -93,13 +93,13 @@ public final class TrialRun {
     out.println("== " + setUp);
     int failures = replays.size();
     Path files = dir.resolve(Integer.toString(++setUps));
-    Founding founding = new Founding(setUp, home, files, abilities);
+    Installer installer = new Installer(setUp, home, files, abilities);
     long start = System.nanoTime();
-    try (ChaosCluster cluster = founding.machines()) {
-      founding.start(cluster);
+    try (ChaosCluster cluster = installer.machines()) {
+      installer.start(cluster);
       out.println("    ready after " + Waits.seconds(Waits.since(start)));
       try (Trial trial =
-          new Trial(setUp, founding, cluster, slack, line -> out.println("    " + line))) {
+          new Trial(setUp, installer, cluster, slack, line -> out.println("    " + line))) {
         Optional<Round> next = first;
         while (next.isPresent()) {
           next =

@@ -29,7 +29,7 @@ import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.chaos.plan.SetUp;
 
 /** Builds the cluster of a set-up, as its operator would. */
-final class Founding {
+final class Installer {
   /** The user of the clients, who may use only their keys. */
   private static final String APPLICATION = "application";
 
@@ -46,7 +46,7 @@ final class Founding {
   private final Access root;
 
   /** Makes the certificates. */
-  Founding(SetUp setUp, Path home, Path dir, Abilities abilities) {
+  Installer(SetUp setUp, Path home, Path dir, Abilities abilities) {
     this.setUp = setUp;
     this.home = home;
     this.dir = Trees.make(dir);
