@@ -256,12 +256,37 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
   @Override
   public void promote(List<String> endpoints, long memberId, Duration deadline)
       throws E2dException {
+    Deadline end = Deadline.after(deadline);
     any.member(
         "etcd.member-promote",
-        endpoints,
-        deadline,
+        leaderOrAll(endpoints, deadline.dividedBy(2)),
+        Duration.ofNanos(end.leftNanos()),
         false,
         (url, calls, status) -> calls.promote(memberId));
+  }
+
+  /** A follower of etcd 3.4 passes a promotion on without the user, and the leader refuses it. */
+  private List<String> leaderOrAll(List<String> endpoints, Duration deadline) {
+    try {
+      String leader =
+          any.member(
+              "etcd.member-promote",
+              endpoints,
+              deadline,
+              true,
+              (url, calls, status) -> leading("etcd.member-promote", url, status));
+      return List.of(leader);
+    } catch (E2dException e) {
+      return endpoints;
+    }
+  }
+
+  private static String leading(String operation, String url, StatusResponse status)
+      throws E2dException {
+    if (status.getLeader() != status.getHeader().getMemberId()) {
+      throw new E2dException(ErrorCode.REFUSED_FOR_NOW, operation, url, url + " is not the leader");
+    }
+    return url;
   }
 
   @Override
@@ -273,10 +298,7 @@ public final class EtcdClient implements EtcdCluster, AutoCloseable {
         deadline,
         true,
         (url, calls, status) -> {
-          if (status.getLeader() != status.getHeader().getMemberId()) {
-            throw new E2dException(
-                ErrorCode.REFUSED_FOR_NOW, "etcd.move-leader", url, url + " is not the leader");
-          }
+          var unused = leading("etcd.move-leader", url, status);
           calls.moveLeader(memberId);
           return memberId;
         });
