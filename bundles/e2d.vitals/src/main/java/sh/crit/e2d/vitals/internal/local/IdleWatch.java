@@ -27,7 +27,7 @@ final class IdleWatch {
   private static final long NANOS_PER_CALL = 150_000;
 
   /**
-   * On starved cores clients can make an etcd look busy for some seconds, which is not yet work.
+   * Clients on starved cores, or a page of its program, make an etcd look busy for some seconds.
    */
   private static final long LONG_WORK_MILLIS = 10_000;
 
@@ -36,6 +36,8 @@ final class IdleWatch {
   private final ControlGroups groups;
   private final ProcessWork work;
 
+  private final Path snapshots;
+  private long dataStamp;
   private final Path log;
   private long logStamp;
   private ProcessorUse use;
@@ -50,7 +52,9 @@ final class IdleWatch {
     this.pid = handle.pid();
     this.process = ProcessInfo.of(handle);
     this.groups = ControlGroups.of(pid);
-    this.work = new ProcessWork(handle, info -> info.bytesReadFromDisk() + stamp(snapshots));
+    this.work = new ProcessWork(handle, ProcessInfo::bytesReadFromDisk);
+    this.snapshots = snapshots;
+    this.dataStamp = stamp(snapshots);
 
     this.log = snapshots.resolveSibling("wal");
     this.logStamp = stamp(log);
@@ -77,20 +81,22 @@ final class IdleWatch {
   long idleMillis(long now, boolean asked) {
     long logBefore = logStamp;
     logStamp = stamp(log);
+    long dataBefore = dataStamp;
+    dataStamp = stamp(snapshots);
     ProcessWork.Amount done = work.sinceLastCall();
     boolean computes =
         100 * computedMillis(done.processor().toNanos()) > BUSY_PERCENT * (now - measuredAt);
     Set<String> before = busy;
     busy = process.busyThreads();
     boolean hidden = process.state() == '?';
-    if (computes || !Collections.disjoint(before, busy)) {
+    if (computes || done.bytes() != 0 || !Collections.disjoint(before, busy)) {
       busyMillis += now - measuredAt;
     } else {
       busyMillis = 0;
       idleMillis += asked || logStamp != logBefore ? now - measuredAt : 0;
     }
     measuredAt = now;
-    if (done.bytes() != 0 || hidden || busyMillis >= LONG_WORK_MILLIS) {
+    if (dataStamp != dataBefore || hidden || busyMillis >= LONG_WORK_MILLIS) {
       idleMillis = 0;
     }
     return hidden ? Vitals.UNKNOWN : idleMillis;
