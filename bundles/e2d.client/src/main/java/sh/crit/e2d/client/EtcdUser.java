@@ -262,7 +262,10 @@ public final class EtcdUser implements ClientInterceptor {
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
     String now = token;
     ClientCall<Q, R> call = next.newCall(method, options);
-    return now.isEmpty()
+    // etcd 3.4 refuses even a login that carries an outdated token.
+    boolean login =
+        method.getFullMethodName().equals(AuthGrpc.getAuthenticateMethod().getFullMethodName());
+    return now.isEmpty() || login
         ? call
         : new SimpleForwardingClientCall<>(call) {
           @Override
