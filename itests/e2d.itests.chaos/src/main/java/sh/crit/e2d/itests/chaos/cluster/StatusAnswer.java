@@ -10,18 +10,19 @@ import java.util.List;
  * What {@code e2d status} has answered on one node.
  *
  * @param answered whether the node has answered at all
+ * @param state what the node says of itself, such as "running"; empty without an answer
  * @param ailments each as "MEMBER/CAUSE: SUMMARY"; the member is empty if none is blamed
  */
-public record StatusAnswer(boolean answered, List<String> ailments) {
+public record StatusAnswer(boolean answered, String state, List<String> ailments) {
   /** Asks a node, and waits at most so long for its answer. */
   public static StatusAnswer of(ChaosNode node, Duration patience) {
     String text = node.e2d("status", "-o", "json", "-t", "" + patience.toSeconds()).output();
     int begin = text.indexOf('{');
     if (begin < 0 || !text.contains("\"ailments\"")) {
-      return new StatusAnswer(false, List.of());
+      return new StatusAnswer(false, "", List.of());
     }
-    JsonArray listed =
-        new JsonObject(text.substring(begin, text.lastIndexOf('}') + 1)).getJsonArray("ailments");
+    JsonObject status = new JsonObject(text.substring(begin, text.lastIndexOf('}') + 1));
+    JsonArray listed = status.getJsonArray("ailments");
     List<String> ailments = new ArrayList<>();
     for (int i = 0; i < listed.size(); i++) {
       JsonObject one = listed.getJsonObject(i);
@@ -30,7 +31,7 @@ public record StatusAnswer(boolean answered, List<String> ailments) {
               .formatted(
                   one.getString("member"), one.getString("cause"), one.getString("summary")));
     }
-    return new StatusAnswer(true, ailments);
+    return new StatusAnswer(true, status.getString("state"), ailments);
   }
 
   /** Returns the ailments without those that need no fault, as all machines share the cores. */

@@ -84,7 +84,8 @@ final class Trial implements AutoCloseable {
     cluster.awaitMembers();
     Duration whole = Waits.since(end);
     clients.awaitWrite();
-    awaitWell();
+    // A node may have lost touch with an etcd that serves everybody else.
+    cluster.awaitMembers().forEach(this::awaitWell);
     Duration gap = clients.longestGap();
     stage
         .report()
@@ -110,13 +111,12 @@ final class Trial implements AutoCloseable {
     return cluster.known().stream().anyMatch(node -> node.endpoint().serves());
   }
 
-  private void awaitWell() {
+  private void awaitWell(ChaosNode asked) {
     AtomicReference<StatusAnswer> last = new AtomicReference<>();
-    ChaosNode asked = cluster.awaitMembers().get(0);
     BooleanSupplier isWell =
         () -> {
           last.set(StatusAnswer.of(asked, PATIENCE));
-          boolean well = last.get().answered() && last.get().significant().isEmpty();
+          boolean well = last.get().state().equals("running") && last.get().significant().isEmpty();
           Waits.pass(well ? Duration.ZERO : BETWEEN_QUESTIONS);
           return well;
         };
