@@ -59,7 +59,8 @@ final class PlayedContainer {
       done <<<"$4"
       mount -o remount,bind,ro "$root/usr/lib/e2d"
       # Other tests share the installation, which remembers their configurations.
-      [ ! -d "$1/run" ] || mount -t tmpfs -o ro none "$root/usr/lib/e2d/run"
+      mkdir -p "$1/run"
+      mount -t tmpfs -o ro none "$root/usr/lib/e2d/run"
       hostname "$3"
       cd "$root"
       pivot_root . .old
