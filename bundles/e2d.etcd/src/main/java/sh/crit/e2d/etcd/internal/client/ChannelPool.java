@@ -146,6 +146,10 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   private synchronized Optional<MemberClient> take(Route route) {
+    if (transport != null && transport.hasEnded()) {
+      // Its clients may still call themselves connected, because nobody is left to tell them.
+      return Optional.empty();
+    }
     Optional<Idle> found = idle.stream().filter(each -> each.route().equals(route)).findFirst();
     found.ifPresent(idle::remove);
     return found.map(Idle::client);
