@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Ailment.Cause;
@@ -127,6 +128,16 @@ final class SickLeader {
         .orElse("");
   }
 
+  /** Whether the last step was such an attempt, lately. One that was never sent does not count. */
+  static boolean hasTried(RuleContext context, Predicate<Step> attempt, long withinNanos) {
+    return context
+        .seen()
+        .lastStep()
+        .filter(r -> attempt.test(r.step()) && context.nowNanos() - r.atNanos() < withinNanos)
+        .filter(r -> !r.failure().equals(Optional.of(ErrorCode.PRECONDITION_FAILED)))
+        .isPresent();
+  }
+
   private static String obstacle(RuleContext context, MeasuredNode leader, long dueNanos) {
     Checkup checkup = context.checkup();
     long now = context.nowNanos();
@@ -141,20 +152,9 @@ final class SickLeader {
     if (now < context.memory().sickness().probation().untilNanos()) {
       return "this member to have been well for longer";
     }
-    boolean tried =
-        context
-            .seen()
-            .lastStep()
-            .filter(
-                r ->
-                    r.step() instanceof Step.TakeLeadership take
-                        && take.term() == context.data().term())
-            .filter(
-                r ->
-                    !r.failure().equals(Optional.of(ErrorCode.PRECONDITION_FAILED))
-                        && now - r.atNanos() < RETRY_NANOS)
-            .isPresent();
-    if (tried) {
+    long term = context.data().term();
+    if (hasTried(
+        context, s -> s instanceof Step.TakeLeadership t && t.term() == term, RETRY_NANOS)) {
       return "a minute to pass since the last attempt";
     }
     return now < dueNanos ? "some more seconds in which " + leader.name() + " stays sick" : "";

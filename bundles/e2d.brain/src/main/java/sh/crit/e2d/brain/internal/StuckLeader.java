@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
@@ -75,17 +74,7 @@ final class StuckLeader {
   }
 
   private static String obstacle(RuleContext context) {
-    boolean tried =
-        context
-            .seen()
-            .lastStep()
-            .filter(
-                r ->
-                    r.step() instanceof Step.GiveUpLeadership
-                        && context.nowNanos() - r.atNanos() < RETRY_NANOS)
-            .filter(r -> !r.failure().equals(Optional.of(ErrorCode.PRECONDITION_FAILED)))
-            .isPresent();
-    return tried
+    return SickLeader.hasTried(context, Step.GiveUpLeadership.class::isInstance, RETRY_NANOS)
         ? "some seconds to pass since the last attempt"
         : SickLeader.pausedVoter(context.checkup());
   }

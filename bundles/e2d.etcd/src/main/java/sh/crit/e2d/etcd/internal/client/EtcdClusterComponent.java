@@ -49,7 +49,7 @@ public final class EtcdClusterComponent {
             context.registerService(EtcdUsers.class, client.users(config.flags()), null),
             context.registerService(WarningSource.class, warnings, null),
             context.registerService(EtcdLock.class, client.lock(), null),
-            context.registerService(EtcdCluster.class, client, null));
+            context.registerService(EtcdCluster.class, client.cluster(), null));
   }
 
   @Deactivate

@@ -172,7 +172,7 @@ class StandbyCallsTest {
     }
     assertEquals("kept", etcdctl("get", "key", "--print-value-only"));
     assertInstanceOf(EtcdLock.Answer.Full.class, takeLock());
-    assertThrows(E2dException.class, () -> client.acceptWrites(List.of(url), DEADLINE));
+    assertThrows(E2dException.class, () -> client.cluster().acceptWrites(List.of(url), DEADLINE));
 
     standby.lift(url, EtcdStandby.HIGHEST_FENCE);
     assertEquals("1", etcdctl("del", "key"));

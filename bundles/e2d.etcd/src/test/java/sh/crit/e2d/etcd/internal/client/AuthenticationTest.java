@@ -56,7 +56,7 @@ class AuthenticationTest {
   void everythingIsDoneAsTheUserAlsoAfterARestart() throws Exception {
     List<String> endpoints = List.of(etcd.clientUrl);
     try (EtcdClient client = client("root", "secret")) {
-      assertEquals(1, client.read(endpoints, TIME).members().size());
+      assertEquals(1, client.cluster().read(endpoints, TIME).members().size());
 
       // A restarted etcd has forgotten all tokens.
       etcd.stop();
@@ -73,11 +73,11 @@ class AuthenticationTest {
       }
       etcd.stop();
       etcd.foundAlone().awaitServing();
-      client.defragment(etcd.clientUrl, TIME);
+      client.cluster().defragment(etcd.clientUrl, TIME);
       EtcdLock.Answer lock = client.lock().take(endpoints, "test", TIME, TIME);
       assertTrue(lock instanceof EtcdLock.Answer.Taken, lock.toString());
       String peer = "http://127.0.0.1:" + FreePorts.next();
-      assertTrue(client.addLearner(endpoints, peer, TIME).learner());
+      assertTrue(client.cluster().addLearner(endpoints, peer, TIME).learner());
     }
   }
 
@@ -100,13 +100,14 @@ class AuthenticationTest {
       List<String> endpoints = List.of(cutOff.clientUrl, etcd.clientUrl);
       await().atMost(TIME).until(() -> !answers(client, cutOff));
       // Less than the 15 s after which etcd itself would give up the login.
-      assertEquals(etcd.clientUrl, client.read(endpoints, Duration.ofSeconds(10)).endpoint());
+      assertEquals(
+          etcd.clientUrl, client.cluster().read(endpoints, Duration.ofSeconds(10)).endpoint());
     }
   }
 
   private static boolean answers(EtcdClient client, RealEtcd etcd) {
     try {
-      return client.status(etcd.clientUrl, Duration.ofSeconds(1)).term() > 0;
+      return client.cluster().status(etcd.clientUrl, Duration.ofSeconds(1)).term() > 0;
     } catch (E2dException e) {
       return false;
     }
@@ -131,8 +132,9 @@ class AuthenticationTest {
     for (String password : List.of("of an existing user", "of a new user ")) {
       try (EtcdClient client = rootClient(Files.writeString(dir.resolve("pw"), password + "\n"));
           EtcdClient stranger = client("", "")) {
-        client.read(List.of(etcd.clientUrl), TIME);
-        assertThrows(E2dException.class, () -> stranger.read(List.of(etcd.clientUrl), TIME));
+        client.cluster().read(List.of(etcd.clientUrl), TIME);
+        assertThrows(
+            E2dException.class, () -> stranger.cluster().read(List.of(etcd.clientUrl), TIME));
       }
       etcd.etcdctl("auth", "disable", "--user=root:" + password);
       etcd.etcdctl("user", "delete", "root");
@@ -144,22 +146,23 @@ class AuthenticationTest {
     List<String> endpoints = List.of(etcd.clientUrl);
     Path file = Files.writeString(dir.resolve("pw"), "wrong");
     try (EtcdClient client = rootClient(file)) {
-      E2dException refusal = assertThrows(E2dException.class, () -> client.read(endpoints, TIME));
+      E2dException refusal =
+          assertThrows(E2dException.class, () -> client.cluster().read(endpoints, TIME));
       assertTrue(refusal.getMessage().contains("etcd.rootPasswordFile"), refusal.getMessage());
       Files.writeString(file, "secret");
-      client.read(endpoints, TIME);
+      client.cluster().read(endpoints, TIME);
       assertEquals(List.of(), client.warnings());
 
       Files.writeString(file, "next");
       changePassword("secret");
-      client.read(endpoints, TIME);
+      client.cluster().read(endpoints, TIME);
       assertTrue(client.warnings().get(0).contains("etcd still has the former password"));
       changePassword("next");
-      client.read(endpoints, TIME);
+      client.cluster().read(endpoints, TIME);
       assertEquals(List.of(), client.warnings());
 
       Files.delete(file);
-      client.read(endpoints, TIME);
+      client.cluster().read(endpoints, TIME);
       assertTrue(client.warnings().get(0).contains("No such file"));
     }
   }
@@ -173,7 +176,7 @@ class AuthenticationTest {
       await()
           .atMost(TIME.multipliedBy(3))
           .ignoreException(E2dException.class)
-          .until(() -> client.status(etcd.clientUrl, Duration.ofMillis(150)).term() > 0);
+          .until(() -> client.cluster().status(etcd.clientUrl, Duration.ofMillis(150)).term() > 0);
     }
   }
 
@@ -190,7 +193,7 @@ class AuthenticationTest {
     try (client) {
       for (int call = 0; call < 2; call++) {
         E2dException refusal =
-            assertThrows(E2dException.class, () -> client.status(etcd.clientUrl, TIME));
+            assertThrows(E2dException.class, () -> client.cluster().status(etcd.clientUrl, TIME));
         assertEquals(ErrorCode.FAILED, refusal.code());
         assertTrue(refusal.getMessage().contains(remedy), refusal.getMessage());
         assertEquals(1, refusal.getMessage().lines().count());

@@ -125,7 +125,7 @@ class ChannelPoolTest {
   }
 
   private E2dException failure(Duration time) {
-    return assertThrows(E2dException.class, () -> client.status(url, time));
+    return assertThrows(E2dException.class, () -> client.cluster().status(url, time));
   }
 
   private String askVersion() throws E2dException {
@@ -163,11 +163,11 @@ class ChannelPoolTest {
 
   @Test
   void aCallWhoseTimeHasPassedIsNotSent() throws Exception {
-    client.status(url, TIME);
+    client.cluster().status(url, TIME);
 
     assertEquals(ErrorCode.UNREACHABLE, failure(Duration.ofNanos(1)).code());
 
-    client.status(url, TIME);
+    client.cluster().status(url, TIME);
     assertEquals(2, requests.get());
     assertEquals(1, connections.get());
   }
@@ -181,28 +181,28 @@ class ChannelPoolTest {
     String text = "3".repeat(NettyTransport.WINDOW / 7);
     script = version(text);
     for (int i = 0; i < 20; i++) {
-      assertEquals(text, client.status(url, TIME).version());
+      assertEquals(text, client.cluster().status(url, TIME).version());
     }
     assertEquals(1, connections.get());
   }
 
   @Test
   void aLateAnswerIsNotTakenForTheNextOne() throws Exception {
-    client.status(url, TIME);
+    client.cluster().status(url, TIME);
     script = answer -> {};
     E2dException late = failure(Duration.ofMillis(50));
     assertEquals(ErrorCode.UNREACHABLE, late.code());
     assertEquals(url + ": no answer in time", late.getMessage());
 
     script = version("next");
-    assertEquals("next", client.status(url, TIME).version());
+    assertEquals("next", client.cluster().status(url, TIME).version());
     assertEquals(2, connections.get());
   }
 
   /** Otherwise each stop of an etcd would take seconds, in which it serves nobody. */
   @Test
   void anIdleConnectionLetsAMemberStop() throws Exception {
-    client.status(url, TIME);
+    client.cluster().status(url, TIME);
 
     assertTrue(server.shutdown().awaitTermination(8, TimeUnit.SECONDS));
     assertTrue(failure(TIME).getMessage().contains("refused"));
@@ -228,7 +228,7 @@ class ChannelPoolTest {
 
   @Test
   void aMemberThatIsBackAnswersTheNextCallWithinASecond() throws Exception {
-    client.status(url, TIME);
+    client.cluster().status(url, TIME);
     int port = server.getPort();
     server.shutdownNow().awaitTermination();
     for (int i = 0; i < 5; i++) {
@@ -237,7 +237,7 @@ class ChannelPoolTest {
 
     serveAt(port);
 
-    assertEquals("3.5", client.status(url, Duration.ofSeconds(1)).version());
+    assertEquals("3.5", client.cluster().status(url, Duration.ofSeconds(1)).version());
   }
 
   /** The member reads nothing, so the request stays in this machine as during a partition. */

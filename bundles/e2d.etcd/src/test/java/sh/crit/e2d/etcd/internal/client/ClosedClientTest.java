@@ -88,7 +88,7 @@ class ClosedClientTest {
       last = over.get();
       called.countDown();
       try {
-        client.read(List.of(url), TIME);
+        client.cluster().read(List.of(url), TIME);
       } catch (E2dException e) {
         if (e.getMessage().lines().count() != 1) {
           wrong.add(e);
@@ -107,7 +107,8 @@ class ClosedClientTest {
 
     E2dException refusal =
         assertThrows(
-            E2dException.class, () -> client.status("http://127.0.0.1:" + FreePorts.next(), TIME));
+            E2dException.class,
+            () -> client.cluster().status("http://127.0.0.1:" + FreePorts.next(), TIME));
 
     assertEquals(ErrorCode.FAILED, refusal.code());
     assertTrue(refusal.getMessage().contains("no longer called"), refusal.getMessage());

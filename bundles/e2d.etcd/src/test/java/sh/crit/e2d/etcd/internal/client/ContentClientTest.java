@@ -52,7 +52,7 @@ class ContentClientTest {
     await()
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptions()
-        .until(() -> client.read(urls(), TIME).leaderId() != 0);
+        .until(() -> client.cluster().read(urls(), TIME).leaderId() != 0);
     return started;
   }
 
@@ -201,7 +201,7 @@ class ContentClientTest {
     started.get(2).kill();
     await()
         .atMost(Duration.ofMinutes(2))
-        .until(() -> client.status(urls().get(0), TIME).leaderId() == 0);
+        .until(() -> client.cluster().status(urls().get(0), TIME).leaderId() == 0);
 
     assertEquals(1, prove(0, 0).keys());
     assertRefused(ErrorCode.NO_QUORUM, () -> get("/key"));

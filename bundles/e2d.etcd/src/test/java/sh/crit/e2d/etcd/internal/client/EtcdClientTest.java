@@ -59,7 +59,7 @@ class EtcdClientTest {
   }
 
   private ClusterReading read(RealEtcd etcd) throws E2dException {
-    return client.read(List.of(etcd.clientUrl), TIME);
+    return client.cluster().read(List.of(etcd.clientUrl), TIME);
   }
 
   /** A node whose configuration is ahead of its etcd. */
@@ -68,9 +68,9 @@ class EtcdClientTest {
     RealEtcd etcd = single();
     List<String> secured = List.of(etcd.clientUrl.replace("http:", "https:"));
 
-    assertThrows(E2dException.class, () -> client.read(secured, TIME));
+    assertThrows(E2dException.class, () -> client.cluster().read(secured, TIME));
     try (EtcdClient node = new EtcdClient(new PemFiles("", "", ""), List.of(etcd.clientUrl))) {
-      assertEquals(etcd.clientUrl, node.read(secured, TIME).endpoint());
+      assertEquals(etcd.clientUrl, node.cluster().read(secured, TIME).endpoint());
     }
   }
 
@@ -79,7 +79,7 @@ class EtcdClientTest {
     RealEtcd etcd = single();
 
     ClusterReading reading = read(etcd);
-    MemberStatus status = client.status(etcd.clientUrl, TIME);
+    MemberStatus status = client.cluster().status(etcd.clientUrl, TIME);
 
     assertEquals(1, reading.members().size());
     Member member = reading.members().get(0);
@@ -106,45 +106,52 @@ class EtcdClientTest {
     RealEtcd b = etcd("b");
     List<String> endpoints = List.of(a.clientUrl);
 
-    Member learner = client.addLearner(endpoints, b.peerUrl, TIME);
+    Member learner = client.cluster().addLearner(endpoints, b.peerUrl, TIME);
     assertTrue(learner.learner());
     assertFalse(learner.started());
     assertEquals(List.of(b.peerUrl), learner.peerUrls());
-    assertTrue(client.known(a.clientUrl, TIME).contains(learner));
+    assertTrue(client.cluster().known(a.clientUrl, TIME).contains(learner));
     assertCode(
-        ErrorCode.REFUSED_FOR_NOW, () -> client.addLearner(endpoints, "http://127.0.0.9:1", TIME));
-    assertCode(ErrorCode.PRECONDITION_FAILED, () -> client.addLearner(endpoints, b.peerUrl, TIME));
-    assertCode(ErrorCode.REFUSED_FOR_NOW, () -> client.promote(endpoints, learner.id(), TIME));
+        ErrorCode.REFUSED_FOR_NOW,
+        () -> client.cluster().addLearner(endpoints, "http://127.0.0.9:1", TIME));
+    assertCode(
+        ErrorCode.PRECONDITION_FAILED,
+        () -> client.cluster().addLearner(endpoints, b.peerUrl, TIME));
+    assertCode(
+        ErrorCode.REFUSED_FOR_NOW, () -> client.cluster().promote(endpoints, learner.id(), TIME));
 
     b.start("existing", a.founder() + "," + b.founder()).awaitServing();
     await()
         .atMost(Duration.ofMinutes(2))
-        .until(() -> client.status(b.clientUrl, TIME).learner() && knows(b, a));
-    assertCode(ErrorCode.REFUSED_FOR_NOW, () -> client.read(List.of(b.clientUrl), TIME));
-    assertEquals(a.clientUrl, client.read(List.of(b.clientUrl, a.clientUrl), TIME).endpoint());
+        .until(() -> client.cluster().status(b.clientUrl, TIME).learner() && knows(b, a));
+    assertCode(ErrorCode.REFUSED_FOR_NOW, () -> client.cluster().read(List.of(b.clientUrl), TIME));
+    assertEquals(
+        a.clientUrl, client.cluster().read(List.of(b.clientUrl, a.clientUrl), TIME).endpoint());
 
     await().atMost(Duration.ofMinutes(2)).until(() -> promoted(endpoints, learner.id()));
     // The promoted member learns of it a moment after the leader has confirmed it.
     await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> read(b).voters() == 2);
-    assertCode(ErrorCode.PRECONDITION_FAILED, () -> client.promote(endpoints, learner.id(), TIME));
+    assertCode(
+        ErrorCode.PRECONDITION_FAILED,
+        () -> client.cluster().promote(endpoints, learner.id(), TIME));
 
     await().atMost(Duration.ofMinutes(2)).until(() -> removed(endpoints, learner.id()));
     assertEquals(1, read(a).members().size());
-    assertCode(ErrorCode.NOT_FOUND, () -> client.remove(endpoints, learner.id(), TIME));
-    assertCode(ErrorCode.NOT_FOUND, () -> client.promote(endpoints, learner.id(), TIME));
+    assertCode(ErrorCode.NOT_FOUND, () -> client.cluster().remove(endpoints, learner.id(), TIME));
+    assertCode(ErrorCode.NOT_FOUND, () -> client.cluster().promote(endpoints, learner.id(), TIME));
   }
 
   private boolean knows(RealEtcd member, RealEtcd leader) throws E2dException {
-    return client.status(member.clientUrl, TIME).leaderId()
-        == client.status(leader.clientUrl, TIME).memberId();
+    return client.cluster().status(member.clientUrl, TIME).leaderId()
+        == client.cluster().status(leader.clientUrl, TIME).memberId();
   }
 
   private boolean promoted(List<String> endpoints, long id) throws E2dException {
-    return orRefused(() -> client.promote(endpoints, id, TIME));
+    return orRefused(() -> client.cluster().promote(endpoints, id, TIME));
   }
 
   private boolean removed(List<String> endpoints, long id) throws E2dException {
-    return orRefused(() -> client.remove(endpoints, id, TIME));
+    return orRefused(() -> client.cluster().remove(endpoints, id, TIME));
   }
 
   private interface Change {
@@ -167,8 +174,9 @@ class EtcdClientTest {
   void asksForADowngrade() throws Exception {
     List<String> endpoints = List.of(single().clientUrl);
 
-    assertCode(ErrorCode.REFUSED_FOR_NOW, () -> client.downgrade(endpoints, "3.0", TIME));
-    assertDoesNotThrow(() -> client.downgrade(endpoints, "", TIME), "there is none to end");
+    assertCode(ErrorCode.REFUSED_FOR_NOW, () -> client.cluster().downgrade(endpoints, "3.0", TIME));
+    assertDoesNotThrow(
+        () -> client.cluster().downgrade(endpoints, "", TIME), "there is none to end");
   }
 
   @Test
@@ -178,8 +186,8 @@ class EtcdClientTest {
     read(a);
 
     long start = System.nanoTime();
-    assertEquals(a.clientUrl, client.read(List.of(dead, a.clientUrl), TIME).endpoint());
-    assertCode(ErrorCode.UNREACHABLE, () -> client.status(dead, TIME));
+    assertEquals(a.clientUrl, client.cluster().read(List.of(dead, a.clientUrl), TIME).endpoint());
+    assertCode(ErrorCode.UNREACHABLE, () -> client.cluster().status(dead, TIME));
     assertTrue(System.nanoTime() - start < Duration.ofSeconds(5).toNanos());
 
     a.kill();
@@ -199,9 +207,10 @@ class EtcdClientTest {
       long start = System.nanoTime();
       Duration time = Duration.ofSeconds(10);
 
-      assertEquals(a.clientUrl, client.read(List.of(url, a.clientUrl), time).endpoint());
+      assertEquals(a.clientUrl, client.cluster().read(List.of(url, a.clientUrl), time).endpoint());
       assertTrue(System.nanoTime() - start < time.toNanos());
-      assertCode(ErrorCode.UNREACHABLE, () -> client.read(List.of(url), Duration.ofSeconds(1)));
+      assertCode(
+          ErrorCode.UNREACHABLE, () -> client.cluster().read(List.of(url), Duration.ofSeconds(1)));
     }
   }
 
@@ -219,17 +228,21 @@ class EtcdClientTest {
     b.kill();
     c.kill();
 
-    assertEquals(3, client.known(a.clientUrl, TIME).size(), "a local read needs no quorum");
+    assertEquals(
+        3, client.cluster().known(a.clientUrl, TIME).size(), "a local read needs no quorum");
     // Right after the loss the survivor may still consider a dead member the leader.
-    assertCode(ErrorCode.NO_QUORUM, () -> client.read(List.of(a.clientUrl), Duration.ofSeconds(5)));
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .until(() -> client.status(a.clientUrl, TIME).leaderId() == 0);
-    assertCode(ErrorCode.NO_QUORUM, () -> client.read(List.of(b.clientUrl, a.clientUrl), TIME));
     assertCode(
         ErrorCode.NO_QUORUM,
-        () -> client.addLearner(List.of(a.clientUrl), "http://127.0.0.9:1", TIME));
-    assertNotEquals(0, client.status(a.clientUrl, TIME).term());
+        () -> client.cluster().read(List.of(a.clientUrl), Duration.ofSeconds(5)));
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> client.cluster().status(a.clientUrl, TIME).leaderId() == 0);
+    assertCode(
+        ErrorCode.NO_QUORUM, () -> client.cluster().read(List.of(b.clientUrl, a.clientUrl), TIME));
+    assertCode(
+        ErrorCode.NO_QUORUM,
+        () -> client.cluster().addLearner(List.of(a.clientUrl), "http://127.0.0.9:1", TIME));
+    assertNotEquals(0, client.cluster().status(a.clientUrl, TIME).term());
   }
 
   @Test
@@ -243,7 +256,7 @@ class EtcdClientTest {
                   seen.add(
                       assertThrows(
                           E2dException.class,
-                          () -> client.read(List.of(url, url), Duration.ofMinutes(5)))));
+                          () -> client.cluster().read(List.of(url, url), Duration.ofMinutes(5)))));
       caller.start();
       silent.accept().close();
       silent.accept();
@@ -258,7 +271,7 @@ class EtcdClientTest {
   @Test
   void aWrongUrlIsNamed() {
     E2dException refusal =
-        assertThrows(E2dException.class, () -> client.read(List.of("127.0.0.1:1"), TIME));
+        assertThrows(E2dException.class, () -> client.cluster().read(List.of("127.0.0.1:1"), TIME));
     assertEquals(ErrorCode.BAD_CONFIGURATION, refusal.code());
     assertTrue(refusal.getMessage().contains("127.0.0.1:1"));
   }

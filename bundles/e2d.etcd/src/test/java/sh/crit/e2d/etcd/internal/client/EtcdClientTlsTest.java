@@ -65,8 +65,9 @@ class EtcdClientTlsTest {
       try (EtcdClient client = client(pki, form.name())) {
         await()
             .atMost(Duration.ofMinutes(2))
-            .until(() -> client.status(etcd.clientUrl, TIME).leaderId() != 0);
-        assertEquals(1, client.read(List.of(etcd.clientUrl), TIME).members().size(), form.name());
+            .until(() -> client.cluster().status(etcd.clientUrl, TIME).leaderId() != 0);
+        assertEquals(
+            1, client.cluster().read(List.of(etcd.clientUrl), TIME).members().size(), form.name());
       }
     }
   }
@@ -102,7 +103,7 @@ class EtcdClientTlsTest {
     try (EtcdClient client = client(pki, "client")) {
       EtcdStatistics statistics = client.statistics();
       assertEquals(Optional.empty(), statistics.lastStatus(etcd.clientUrl));
-      long cluster = client.read(List.of(etcd.clientUrl), TIME).clusterId();
+      long cluster = client.cluster().read(List.of(etcd.clientUrl), TIME).clusterId();
 
       assertEquals(cluster, statistics.lastStatus(etcd.clientUrl).orElseThrow().clusterId());
       assertEquals(
@@ -110,7 +111,7 @@ class EtcdClientTlsTest {
           statistics.metrics(etcd.clientUrl, List.of("etcd_server_has_leader"), TIME));
 
       etcd.kill();
-      assertThrows(E2dException.class, () -> client.status(etcd.clientUrl, TIME));
+      assertThrows(E2dException.class, () -> client.cluster().status(etcd.clientUrl, TIME));
       assertEquals(Optional.empty(), statistics.lastStatus(etcd.clientUrl));
       assertThrows(E2dException.class, () -> statistics.metrics(etcd.clientUrl, List.of(), TIME));
     }
@@ -157,7 +158,8 @@ class EtcdClientTlsTest {
       client.changes().watch(etcd.clientUrl, 1, TIME).close();
       for (Executable call :
           List.<Executable>of(
-              () -> client.status(other, TIME), () -> client.changes().watch(other, 1, TIME))) {
+              () -> client.cluster().status(other, TIME),
+              () -> client.changes().watch(other, 1, TIME))) {
         String message = assertThrows(E2dException.class, call).getMessage();
         assertTrue(message.contains("matching gateway.invalid"), message);
       }
@@ -175,9 +177,9 @@ class EtcdClientTlsTest {
 
     try (EtcdClient node = client(pki, "server");
         EtcdClient client = client(pki, "client")) {
-      assertEquals(1, node.read(List.of(etcd.clientUrl), TIME).members().size());
+      assertEquals(1, node.cluster().read(List.of(etcd.clientUrl), TIME).members().size());
       node.content().snapshot(etcd.clientUrl, TIME).close();
-      assertThrows(E2dException.class, () -> client.read(List.of(etcd.clientUrl), TIME));
+      assertThrows(E2dException.class, () -> client.cluster().read(List.of(etcd.clientUrl), TIME));
     }
   }
 
@@ -208,7 +210,7 @@ class EtcdClientTlsTest {
       Files.writeString(cert, Files.readString(pki.cert("client")));
       Files.writeString(key, Files.readString(pki.key("client")));
 
-      assertEquals("3.", client.status(etcd.clientUrl, TIME).version().substring(0, 2));
+      assertEquals("3.", client.cluster().status(etcd.clientUrl, TIME).version().substring(0, 2));
     }
   }
 
@@ -219,7 +221,7 @@ class EtcdClientTlsTest {
         new EtcdClient(
             new PemFiles(pki.caCert.toString(), pki.cert("server").toString(), key.toString()))) {
       E2dException refusal =
-          assertThrows(E2dException.class, () -> client.status(etcd.clientUrl, TIME));
+          assertThrows(E2dException.class, () -> client.cluster().status(etcd.clientUrl, TIME));
       assertEquals(ErrorCode.BAD_CONFIGURATION, refusal.code());
       assertEquals(
           "file " + key + " contains no private key; use a PEM file that does",
@@ -235,7 +237,7 @@ class EtcdClientTlsTest {
 
   private E2dException assertUnreachable(EtcdClient client) {
     E2dException refusal =
-        assertThrows(E2dException.class, () -> client.status(etcd.clientUrl, TIME));
+        assertThrows(E2dException.class, () -> client.cluster().status(etcd.clientUrl, TIME));
     assertEquals(ErrorCode.UNREACHABLE, refusal.code(), refusal.getMessage());
     return refusal;
   }

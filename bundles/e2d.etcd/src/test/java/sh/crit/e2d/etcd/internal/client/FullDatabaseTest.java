@@ -54,7 +54,7 @@ class FullDatabaseTest {
   }
 
   private MemberStatus status() throws E2dException {
-    return client.status(etcd.clientUrl, TIME);
+    return client.cluster().status(etcd.clientUrl, TIME);
   }
 
   @Test
@@ -72,8 +72,8 @@ class FullDatabaseTest {
     assertTrue(full.problems().toString().contains("alarm:NOSPACE"), full.toString());
     assertEquals(QUOTA, full.dbQuota());
 
-    client.defragment(etcd.clientUrl, TIME);
-    client.acceptWrites(List.of(etcd.clientUrl), TIME);
+    client.cluster().defragment(etcd.clientUrl, TIME);
+    client.cluster().acceptWrites(List.of(etcd.clientUrl), TIME);
 
     etcd.put("key", new byte[50_000]);
     assertEquals(List.of(), status().problems());
@@ -82,15 +82,15 @@ class FullDatabaseTest {
 
   @Test
   void listsAndRenewsShortLeases() throws Exception {
-    client.defragment(etcd.clientUrl, TIME);
-    client.acceptWrites(List.of(etcd.clientUrl), TIME);
+    client.cluster().defragment(etcd.clientUrl, TIME);
+    client.cluster().acceptWrites(List.of(etcd.clientUrl), TIME);
     long lease = Long.parseLong(etcd.etcdctl("lease", "grant", "100").split(" ", -1)[1], 16);
     etcd.etcdctl("lease", "grant", "101");
 
     Duration life = Duration.ofSeconds(100);
-    assertEquals(Map.of(lease, life), client.leases(etcd.clientUrl, life, TIME));
-    assertTrue(client.renewLease(etcd.clientUrl, lease, TIME));
-    assertFalse(client.renewLease(etcd.clientUrl, 1, TIME));
+    assertEquals(Map.of(lease, life), client.cluster().leases(etcd.clientUrl, life, TIME));
+    assertTrue(client.cluster().renewLease(etcd.clientUrl, lease, TIME));
+    assertFalse(client.cluster().renewLease(etcd.clientUrl, 1, TIME));
   }
 
   /** etcd would wait for the end of the snapshot, and answer nobody meanwhile. */
@@ -99,9 +99,9 @@ class FullDatabaseTest {
     try (Snapshot open = client.content().snapshot(etcd.clientUrl, TIME)) {
       assertTrue(open.bytes().isPresent());
       E2dException refusal =
-          assertThrows(E2dException.class, () -> client.defragment(etcd.clientUrl, TIME));
+          assertThrows(E2dException.class, () -> client.cluster().defragment(etcd.clientUrl, TIME));
       assertEquals(ErrorCode.REFUSED_FOR_NOW, refusal.code());
     }
-    client.defragment(etcd.clientUrl, TIME);
+    client.cluster().defragment(etcd.clientUrl, TIME);
   }
 }

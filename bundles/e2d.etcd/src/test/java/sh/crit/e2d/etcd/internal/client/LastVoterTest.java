@@ -53,7 +53,7 @@ class LastVoterTest {
 
   private boolean isRemoved(Member member) throws E2dException {
     try {
-      client.remove(List.of(a.clientUrl), member.id(), TIME);
+      client.cluster().remove(List.of(a.clientUrl), member.id(), TIME);
       return true;
     } catch (E2dException e) {
       if (e.code() == ErrorCode.REFUSED_FOR_NOW) {
@@ -76,7 +76,7 @@ class LastVoterTest {
   /** If the removed member was the leader, the other one must become leader first. */
   private boolean isSettled() throws E2dException {
     try {
-      client.settle(a.clientUrl, TIME);
+      client.cluster().settle(a.clientUrl, TIME);
       return true;
     } catch (E2dException e) {
       if (e.code() == ErrorCode.NO_QUORUM) {
@@ -87,7 +87,7 @@ class LastVoterTest {
   }
 
   private Member other() throws E2dException {
-    return client.read(List.of(a.clientUrl), TIME).members().stream()
+    return client.cluster().read(List.of(a.clientUrl), TIME).members().stream()
         .filter(member -> member.name().equals("b"))
         .findFirst()
         .orElseThrow();
@@ -118,7 +118,7 @@ class LastVoterTest {
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .until(() -> client.read(List.of(a.clientUrl), TIME).voters() == 1);
-    assertEquals(1, client.read(List.of(a.clientUrl), TIME).members().size());
+        .until(() -> client.cluster().read(List.of(a.clientUrl), TIME).voters() == 1);
+    assertEquals(1, client.cluster().read(List.of(a.clientUrl), TIME).members().size());
   }
 }

@@ -48,7 +48,7 @@ class LockClientTest {
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .until(() -> client.read(List.of(etcd.clientUrl), TIME).leaderId() != 0);
+        .until(() -> client.cluster().read(List.of(etcd.clientUrl), TIME).leaderId() != 0);
   }
 
   @AfterEach
@@ -177,7 +177,7 @@ class LockClientTest {
   @Test
   void aMemberReportsTheAlarmsOfItsCluster() throws Exception {
     start("--quota-backend-bytes=" + SMALL);
-    assertEquals(List.of(), client.status(etcd.clientUrl, TIME).problems());
+    assertEquals(List.of(), client.cluster().status(etcd.clientUrl, TIME).problems());
     String large = "x".repeat(100_000);
     await()
         .atMost(PATIENCE)
@@ -191,7 +191,7 @@ class LockClientTest {
               }
             });
 
-    List<String> problems = client.status(etcd.clientUrl, TIME).problems();
+    List<String> problems = client.cluster().status(etcd.clientUrl, TIME).problems();
 
     assertTrue(problems.stream().anyMatch(p -> p.contains("alarm:NOSPACE")), problems.toString());
   }

@@ -65,7 +65,7 @@ class ReactionTest {
             .until(
                 () -> {
                   try {
-                    client.defragment(etcd.clientUrl, SHORT);
+                    client.cluster().defragment(etcd.clientUrl, SHORT);
                     return false;
                   } catch (E2dException e) {
                     return client.statistics().reaction(etcd.clientUrl, SHORT) == Reaction.STUCK;

@@ -151,7 +151,7 @@ class ReadOnlyGuardsTest {
     // At the advertised URL, this process would reach its own etcd without passing the filter.
     String asAnotherNode = node.clientUrl.replace("127.0.0.1", "localhost");
     try (EtcdClient client = TestClients.of(PemFiles.NONE)) {
-      client.addLearner(List.of(asAnotherNode), peer, Duration.ofMinutes(1));
+      client.cluster().addLearner(List.of(asAnotherNode), peer, Duration.ofMinutes(1));
     }
 
     assertEquals(2, node.etcdctl("member", "list").lines().count());

@@ -115,7 +115,7 @@ public final class PastBench implements AutoCloseable {
             Duration.ZERO),
         new BackupNode.Parts(
             stores,
-            client,
+            client.cluster(),
             client.content(),
             null,
             client.changes(),
@@ -163,7 +163,7 @@ public final class PastBench implements AutoCloseable {
                 new Chains(chunks),
                 chunks,
                 client.changes(),
-                new OwnMember(client, client.content(), etcd.clientUrl, () -> "")),
+                new OwnMember(client.cluster(), client.content(), etcd.clientUrl, () -> "")),
             Instant::now,
             () -> {},
             (reach, problem) -> {});

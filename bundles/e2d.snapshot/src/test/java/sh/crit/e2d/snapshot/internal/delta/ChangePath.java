@@ -126,7 +126,7 @@ final class ChangePath implements AutoCloseable {
 
   /** Stores all that the primary has. */
   void record() throws E2dException {
-    long wanted = bench.client.status(bench.etcd.url, PATIENCE).revision();
+    long wanted = bench.client.cluster().status(bench.etcd.url, PATIENCE).revision();
     await()
         .atMost(PATIENCE)
         .pollInSameThread()

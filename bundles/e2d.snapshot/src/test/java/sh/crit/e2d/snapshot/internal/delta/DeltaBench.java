@@ -85,7 +85,7 @@ final class DeltaBench implements AutoCloseable {
             Duration.ZERO),
         new BackupNode.Parts(
             stores,
-            client,
+            client.cluster(),
             client.content(),
             restoring,
             client.changes(),
@@ -174,7 +174,7 @@ final class DeltaBench implements AutoCloseable {
             new Chains(chunks),
             chunks,
             client.changes(),
-            new OwnMember(client, client.content(), etcd.url, () -> "")),
+            new OwnMember(client.cluster(), client.content(), etcd.url, () -> "")),
         Instant::now,
         () -> backupsWanted++,
         (reach, problem) -> told.add(problem));

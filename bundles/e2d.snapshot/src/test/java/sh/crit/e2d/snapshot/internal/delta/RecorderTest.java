@@ -354,7 +354,8 @@ class RecorderTest {
     Recorder recorder = bench.recorder();
     for (int i = 0; i < 2; i++) {
       bench.etcd.put("key", "value " + i);
-      EtcdCluster.MemberStatus status = bench.client.status(bench.etcd.url, Duration.ofSeconds(10));
+      EtcdCluster.MemberStatus status =
+          bench.client.cluster().status(bench.etcd.url, Duration.ofSeconds(10));
       bench.catchUp(recorder);
       Backups.Offer offer = bench.node().offers().newest().orElseThrow();
       assertEquals(status.term(), offer.term());

@@ -62,7 +62,8 @@ class ReplayerTest {
 
   private ErrorCode failureOf(LongConsumer progress) throws E2dException {
     Replayer replayer = new Replayer(bench.chunks(), new ChunkCopies(bench.chunks()));
-    ScratchReplay inEtcd = new ScratchReplay(replayer, bench.client, bench.client.changes());
+    ScratchReplay inEtcd =
+        new ScratchReplay(replayer, bench.client.cluster(), bench.client.changes());
     try (Store store = new FileStorage().open(bench.url())) {
       return assertThrows(
               E2dException.class,

@@ -121,7 +121,7 @@ final class BackupBench {
   private void backup(String url, BackupFormat form, int rounds) throws Exception {
     EtcdClient client = client();
     // An appliance has called its etcd many times before it makes a backup.
-    client.status(url, Duration.ofSeconds(60));
+    client.cluster().status(url, Duration.ofSeconds(60));
     for (int round = 1; round < rounds; round++) {
       backup(client, url, form);
       Files.delete(store.resolve(OBJECT));

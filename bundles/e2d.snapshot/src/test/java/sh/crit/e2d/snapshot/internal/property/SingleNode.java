@@ -79,7 +79,7 @@ final class SingleNode implements Timing, AutoCloseable {
     BackupNode.Parts parts =
         new BackupNode.Parts(
             stores,
-            own,
+            own.cluster(),
             own.content(),
             tool,
             clock.around(own.changes()),

@@ -59,7 +59,14 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
     watch =
         new ContentWatch(
             new ContentWatch.Parts(
-                client, records, this, this, etcd.clientUrl, () -> pid, () -> alarmed, () -> now));
+                client.cluster(),
+                records,
+                this,
+                this,
+                etcd.clientUrl,
+                () -> pid,
+                () -> alarmed,
+                () -> now));
   }
 
   private static EtcdConfig defaults() {

@@ -222,7 +222,7 @@ class ContentWatchTest {
   @Order(Integer.MAX_VALUE)
   void listenersLearnOfVersionsThatAreGivenUp() throws Exception {
     Duration deadline = Duration.ofMinutes(1);
-    long leaderId = a.client.status(a.etcd.clientUrl, deadline).leaderId();
+    long leaderId = a.client.cluster().status(a.etcd.clientUrl, deadline).leaderId();
     ComparedNode kept =
         nodes.stream().filter(node -> ids(node).contains(leaderId)).findAny().orElseThrow();
     List<ComparedNode> wrong = nodes.stream().filter(node -> !node.equals(kept)).toList();
@@ -235,7 +235,9 @@ class ContentWatchTest {
     assertEquals(List.of(), heard);
 
     for (ComparedNode node : wrong) {
-      kept.client.remove(List.of(kept.etcd.clientUrl), node.etcd.status().memberId(), deadline);
+      kept.client
+          .cluster()
+          .remove(List.of(kept.etcd.clientUrl), node.etcd.status().memberId(), deadline);
       node.pid = 0;
       kept.turn();
       kept.turn();

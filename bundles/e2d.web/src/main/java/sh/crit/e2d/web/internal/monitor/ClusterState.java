@@ -218,6 +218,11 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
     return nodes.stream().filter(condition).toList();
   }
 
+  /** The nodes that meet a condition, if there are any. */
+  Optional<List<NodeCard>> about(Predicate<NodeCard> condition) {
+    return Optional.of(where(condition)).filter(found -> !found.isEmpty());
+  }
+
   /** Whether the node's member has an ailment that impairs it. */
   boolean isSick(NodeCard node) {
     return status.ailments().stream()

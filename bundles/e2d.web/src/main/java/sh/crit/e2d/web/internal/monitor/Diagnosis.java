@@ -1,41 +1,41 @@
 package sh.crit.e2d.web.internal.monitor;
 
 import static sh.crit.e2d.web.internal.monitor.Headline.DEGRADED;
+import static sh.crit.e2d.web.internal.monitor.Headline.START;
 import static sh.crit.e2d.web.internal.monitor.Headline.WAITING;
 import static sh.crit.e2d.web.internal.monitor.Headline.names;
+import static sh.crit.e2d.web.internal.monitor.Headline.sentence;
+import static sh.crit.e2d.web.internal.monitor.Headline.verb;
+import static sh.crit.e2d.web.internal.monitor.Headline.waiting;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.ClientCertificates;
-import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 
 /** Puts the gravest trouble of a cluster into one sentence. */
 final class Diagnosis {
-  private static final String START = "systemctl start e2d";
-
-  /** From which part of its quota on a database is nearly full; the same as in core. */
-  private static final double NEARLY_FULL = 0.8;
 
   private final ClusterState cluster;
   private final StatusView status;
   private final List<NodeCard> voters;
+  private final Upkeep upkeep;
 
   Diagnosis(ClusterState cluster) {
     this.cluster = cluster;
     this.status = cluster.status();
     this.voters = cluster.where(NodeCard::isVoter);
+    this.upkeep = new Upkeep(cluster);
   }
 
   /** The sentence on top. */
   Headline headline() {
     Headline other = withoutLateBackup();
-    return other.isFine() ? lateBackup().or(this::clientCertificates).orElse(other) : other;
+    return other.isFine()
+        ? upkeep.lateBackup().or(upkeep::clientCertificates).orElse(other)
+        : other;
   }
 
   /**
@@ -54,7 +54,7 @@ final class Diagnosis {
       boolean explains =
           other.cause().equals("no-quorum")
               && first.cause().impairs()
-              && about(this::isLostWithoutCause).isEmpty();
+              && cluster.about(this::isLostWithoutCause).isEmpty();
       Headline top =
           explains
               ? waiting("no-quorum", "this node sees no quorum")
@@ -74,7 +74,8 @@ final class Diagnosis {
 
   /** This is advice and no trouble of its own, because a sick member may answer now and then. */
   private String silenceOfTheSick() {
-    return about(node -> node.isVoter() && !node.answers() && cluster.isSick(node))
+    return cluster
+        .about(node -> node.isVoter() && !node.answers() && cluster.isSick(node))
         .filter(any -> cluster.serves())
         .map(nodes -> " Without " + names(nodes) + ", " + margin() + ".")
         .orElse("");
@@ -91,7 +92,7 @@ final class Diagnosis {
 
   private Headline withoutAilments() {
     if (!cluster.serves()) {
-      return notServing();
+      return new Outage(cluster).headline();
     }
     return alarm()
         .or(this::lostMembers)
@@ -99,10 +100,7 @@ final class Diagnosis {
         .or(this::refusals)
         .or(this::missingVoters)
         .or(this::standby)
-        .or(this::space)
-        .or(this::backupFailure)
-        .or(this::certificates)
-        .or(this::paused)
+        .or(upkeep::gravest)
         .orElseGet(this::fine);
   }
 
@@ -131,74 +129,6 @@ final class Diagnosis {
     return cluster.leader().orElseThrow().name();
   }
 
-  private Headline notServing() {
-    List<NodeCard> lost = cluster.where(node -> node.isVoter() && !node.answers());
-    List<NodeCard> gone = lost.stream().filter(node -> !node.heard()).toList();
-    if (lost.size() * 2 < voters.size() && status.state() == NodeStatus.RUNNING) {
-      String why =
-          lost.isEmpty() ? "" : names(lost) + verb(lost, " does", " do") + " not answer, and ";
-      return Headline.of(DEGRADED, "election", List.of(), why + "the cluster has no leader")
-          .helpedBy(
-              "An election takes a second or two. If this lasts, check the network between the members.",
-              "e2d health --all",
-              List.of());
-    }
-    return switch (status.state()) {
-      case REFUSED ->
-          waiting("refused", "this node refuses to act: " + status.reason())
-              .helpedBy(
-                  status.waitingFor().stream().anyMatch(line -> line.startsWith("the operator: "))
-                      ? awaited()
-                      : "Configurations or data contradict each other, and an operator has to decide.",
-                  "e2d plan",
-                  List.of());
-      case FOUNDING, RESTORING ->
-          waiting(
-                  "forming",
-                  status.state() == NodeStatus.RESTORING
-                      ? "the cluster is being restored from a backup"
-                      : "the nodes are agreeing on how the cluster starts")
-              .helpedBy("Nothing: the nodes do this by themselves.", "e2d status", List.of());
-      default ->
-          gone.isEmpty()
-              ? withoutQuorum(lost).helpedBy(awaited(), "e2d plan", List.of())
-              : withoutQuorum(lost)
-                  .helpedBy(
-                      "Start what is missing. If a majority is lost for good, see \"Quorum lost\" in the manual.",
-                      START,
-                      gone);
-    };
-  }
-
-  private Headline withoutQuorum(List<NodeCard> lost) {
-    // An etcd that runs here and gives no answer may refuse this node; core knows why.
-    if (lost.isEmpty()
-        || (status.etcdPid() > 0
-            && status.state() != NodeStatus.RUNNING
-            && lost.stream().anyMatch(NodeCard::self))) {
-      return waiting("no-quorum", "this node sees no cluster that serves: " + status.reason());
-    }
-    return waiting(
-        "no-quorum",
-        "this node sees no quorum, because "
-            + names(lost)
-            + verb(lost, " does", " do")
-            + " not answer");
-  }
-
-  private String awaited() {
-    if (status.state() == NodeStatus.RUNNING) {
-      return "";
-    }
-    return status.waitingFor().isEmpty()
-        ? "This node: " + status.reason() + "."
-        : "This node waits for: " + String.join("; ", status.waitingFor()) + ".";
-  }
-
-  private static Headline waiting(String kind, String text) {
-    return Headline.of(WAITING, kind, List.of(), text);
-  }
-
   /** An alarm says what is wrong, and after a colon what helps. */
   private Optional<Headline> alarm() {
     return status.alarms().stream()
@@ -208,7 +138,7 @@ final class Diagnosis {
             parts ->
                 waiting("alarm", parts[0])
                     .helpedBy(
-                        (parts.length > 1 ? sentence(parts[1]) : "") + filling(),
+                        (parts.length > 1 ? sentence(parts[1]) : "") + upkeep.filling(),
                         "etcdctl alarm list",
                         List.of()));
   }
@@ -243,7 +173,8 @@ final class Diagnosis {
   }
 
   private Optional<Headline> silentNodes() {
-    return about(node -> node.isVoter() && !node.heard())
+    return cluster
+        .about(node -> node.isVoter() && !node.heard())
         .map(
             silent -> {
               boolean leads = silent.equals(cluster.leader().stream().toList());
@@ -260,7 +191,8 @@ final class Diagnosis {
   }
 
   private Optional<Headline> refusals() {
-    return about(node -> node.state() == NodeStatus.REFUSED)
+    return cluster
+        .about(node -> node.state() == NodeStatus.REFUSED)
         .map(
             nodes ->
                 Headline.of(
@@ -299,125 +231,5 @@ final class Diagnosis {
                     text + "; " + names(coming) + verb(coming, " is", " are") + " catching up")
                 .helpedBy(
                     "Nothing: a learner votes when it has caught up.", "e2d members", List.of()));
-  }
-
-  private Optional<Headline> space() {
-    return about(
-            node ->
-                node.answers()
-                    && node.etcd().quota() > 0
-                    && node.etcd().inUse() >= NEARLY_FULL * node.etcd().quota())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "space",
-                        List.of(),
-                        "the database of " + names(nodes) + " is nearly full")
-                    .helpedBy(
-                        "At its quota etcd takes no writes: delete keys, or raise quota-backend-bytes."
-                            + filling(),
-                        "e2d status",
-                        nodes));
-  }
-
-  /** All members have the same keys, so this node's finding holds for the others. */
-  private String filling() {
-    return status.warnings().stream()
-        .filter(line -> line.startsWith(KeyUsage.WARNING))
-        .findFirst()
-        .map(line -> " " + sentence(line))
-        .orElse("");
-  }
-
-  private Optional<Headline> backupFailure() {
-    return about(node -> !node.report().backupFailure().isEmpty())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "backup-failing",
-                        List.of(),
-                        "backups fail: " + nodes.get(0).report().backupFailure())
-                    .helpedBy(
-                        "Mend the store; the next attempt follows by itself.",
-                        "e2d snapshot status",
-                        nodes));
-  }
-
-  Optional<Headline> lateBackup() {
-    return about(node -> !node.report().backupLate().isEmpty())
-        .map(
-            nodes ->
-                Headline.of(DEGRADED, "backup-late", List.of(), nodes.get(0).report().backupLate())
-                    .helpedBy("Order a backup; if it fails, it says why.", "e2d snapshot", nodes));
-  }
-
-  private Optional<Headline> certificates() {
-    return about(node -> problem(node).isPresent())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "certificate",
-                        nodes,
-                        "a certificate of " + names(nodes) + " needs an operator")
-                    .helpedBy(sentence(problem(nodes.get(0)).orElseThrow()), "e2d status", nodes));
-  }
-
-  /** The cause differs when a further certificate joins or one expires, which is worth an alert. */
-  Optional<Headline> clientCertificates() {
-    List<String> all =
-        status.warnings().stream()
-            .filter(line -> line.startsWith(ClientCertificates.WARNING))
-            .toList();
-    if (all.isEmpty()) {
-      return Optional.empty();
-    }
-    String first = all.get(0).replaceFirst(";[^;]*$", "");
-    return Optional.of(
-        Headline.of(
-                DEGRADED,
-                "client-certificate " + Integer.toHexString(all.hashCode()),
-                List.of(),
-                all.size() == 1 ? first : all.size() + " certificates need renewal; " + first)
-            .helpedBy(
-                "Renew it with e2d certs renew. If nobody uses it, run e2d certs forget.",
-                "e2d certs list",
-                List.of()));
-  }
-
-  private static Optional<String> problem(NodeCard node) {
-    return node.report().certificates().stream()
-        .map(CertificateView::problem)
-        .filter(problem -> !problem.isEmpty())
-        .findFirst();
-  }
-
-  private Optional<Headline> paused() {
-    return about(node -> node.paused() && node.isVoter())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "paused",
-                        nodes,
-                        names(nodes) + verb(nodes, " is", " are") + " paused")
-                    .helpedBy("A paused node repairs nothing.", "e2d resume", nodes));
-  }
-
-  private Optional<List<NodeCard>> about(Predicate<NodeCard> condition) {
-    return Optional.of(cluster.where(condition)).filter(nodes -> !nodes.isEmpty());
-  }
-
-  private static String verb(List<NodeCard> subjects, String one, String several) {
-    return subjects.size() == 1 ? one : several;
-  }
-
-  private static String sentence(String line) {
-    if (line.startsWith("e2d") || line.startsWith("etcd")) {
-      return line + ".";
-    }
-    return line.isEmpty() ? "" : Character.toUpperCase(line.charAt(0)) + line.substring(1) + ".";
   }
 }

@@ -24,6 +24,7 @@ record Headline(
     String level, String cause, String text, String help, String command, String where) {
   static final String DEGRADED = "degraded";
   static final String WAITING = "waiting";
+  static final String START = "systemctl start e2d";
 
   static final Headline STARTING =
       new Headline(
@@ -53,6 +54,10 @@ record Headline(
         "");
   }
 
+  static Headline waiting(String kind, String text) {
+    return of(WAITING, kind, List.of(), text);
+  }
+
   Headline helpedBy(String advice, String run, List<NodeCard> on) {
     return new Headline(level, cause, text, advice, run, names(on));
   }
@@ -80,6 +85,17 @@ record Headline(
     return last < 1
         ? String.join("", names)
         : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
+  }
+
+  static String verb(List<NodeCard> subjects, String one, String several) {
+    return subjects.size() == 1 ? one : several;
+  }
+
+  static String sentence(String line) {
+    if (line.startsWith("e2d") || line.startsWith("etcd")) {
+      return line + ".";
+    }
+    return line.isEmpty() ? "" : Character.toUpperCase(line.charAt(0)) + line.substring(1) + ".";
   }
 
   boolean isFine() {

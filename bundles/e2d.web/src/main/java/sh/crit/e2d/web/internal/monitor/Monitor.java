@@ -263,10 +263,7 @@ public final class Monitor implements AutoCloseable {
     }
     alerter.deputize(
         proven && cluster.isInCharge(node -> node.report().alerting() && !cluster.isSick(node)));
-    alerter.sendDue(
-        alerts(new Diagnosis(told), told),
-        cluster.isInCharge(node -> node.report().alerting()),
-        proven);
+    alerter.sendDue(alerts(told), cluster.isInCharge(node -> node.report().alerting()), proven);
   }
 
   /** A standby only repeats the deletions of its primary, which has sent their alerts. */
@@ -361,26 +358,26 @@ public final class Monitor implements AutoCloseable {
   }
 
   /** An alert about backups ends only on evidence: a node that has just started has none. */
-  private List<Alert> alerts(Diagnosis diagnosis, ClusterState cluster) {
+  private List<Alert> alerts(ClusterState cluster) {
+    Upkeep upkeep = new Upkeep(cluster);
     boolean proven =
         summary.isEmpty() || !cluster.where(node -> node.report().backupProven()).isEmpty();
     Optional<Headline> backup =
-        diagnosis
+        upkeep
             .lateBackup()
             .or(
                 () ->
                     Optional.of(Headline.fine("no verified backup is late"))
                         .filter(fine -> proven));
     List<Alert> alerts =
-        new ArrayList<>(List.of(alert(Alert.CLUSTER, diagnosis.withoutLateBackup(), cluster)));
+        new ArrayList<>(
+            List.of(alert(Alert.CLUSTER, new Diagnosis(cluster).withoutLateBackup(), cluster)));
     backup
         .filter(each -> cluster.serves())
         .ifPresent(each -> alerts.add(alert(Alert.BACKUP, each, cluster)));
     if (cluster.serves()) {
       Headline clients =
-          diagnosis
-              .clientCertificates()
-              .orElse(Headline.fine("no client certificate needs renewal"));
+          upkeep.clientCertificates().orElse(Headline.fine("no client certificate needs renewal"));
       alerts.add(alert(Alert.CERTIFICATE, clients, cluster));
     }
     return alerts;

@@ -1,0 +1,87 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import static sh.crit.e2d.web.internal.monitor.Headline.DEGRADED;
+import static sh.crit.e2d.web.internal.monitor.Headline.START;
+import static sh.crit.e2d.web.internal.monitor.Headline.names;
+import static sh.crit.e2d.web.internal.monitor.Headline.verb;
+import static sh.crit.e2d.web.internal.monitor.Headline.waiting;
+
+import java.util.List;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.StatusView;
+
+/** Says why a cluster does not serve. */
+final class Outage {
+  private final ClusterState cluster;
+  private final StatusView status;
+
+  Outage(ClusterState cluster) {
+    this.cluster = cluster;
+    this.status = cluster.status();
+  }
+
+  Headline headline() {
+    List<NodeCard> lost = cluster.where(node -> node.isVoter() && !node.answers());
+    List<NodeCard> gone = lost.stream().filter(node -> !node.heard()).toList();
+    if (lost.size() * 2 < cluster.where(NodeCard::isVoter).size()
+        && status.state() == NodeStatus.RUNNING) {
+      String why =
+          lost.isEmpty() ? "" : names(lost) + verb(lost, " does", " do") + " not answer, and ";
+      return Headline.of(DEGRADED, "election", List.of(), why + "the cluster has no leader")
+          .helpedBy(
+              "An election takes a second or two. If this lasts, check the network between the members.",
+              "e2d health --all",
+              List.of());
+    }
+    return switch (status.state()) {
+      case REFUSED ->
+          waiting("refused", "this node refuses to act: " + status.reason())
+              .helpedBy(
+                  status.waitingFor().stream().anyMatch(line -> line.startsWith("the operator: "))
+                      ? awaited()
+                      : "Configurations or data contradict each other, and an operator has to decide.",
+                  "e2d plan",
+                  List.of());
+      case FOUNDING, RESTORING ->
+          waiting(
+                  "forming",
+                  status.state() == NodeStatus.RESTORING
+                      ? "the cluster is being restored from a backup"
+                      : "the nodes are agreeing on how the cluster starts")
+              .helpedBy("Nothing: the nodes do this by themselves.", "e2d status", List.of());
+      default ->
+          gone.isEmpty()
+              ? withoutQuorum(lost).helpedBy(awaited(), "e2d plan", List.of())
+              : withoutQuorum(lost)
+                  .helpedBy(
+                      "Start what is missing. If a majority is lost for good, see \"Quorum lost\" in the manual.",
+                      START,
+                      gone);
+    };
+  }
+
+  private Headline withoutQuorum(List<NodeCard> lost) {
+    // An etcd that runs here and gives no answer may refuse this node; core knows why.
+    if (lost.isEmpty()
+        || (status.etcdPid() > 0
+            && status.state() != NodeStatus.RUNNING
+            && lost.stream().anyMatch(NodeCard::self))) {
+      return waiting("no-quorum", "this node sees no cluster that serves: " + status.reason());
+    }
+    return waiting(
+        "no-quorum",
+        "this node sees no quorum, because "
+            + names(lost)
+            + verb(lost, " does", " do")
+            + " not answer");
+  }
+
+  private String awaited() {
+    if (status.state() == NodeStatus.RUNNING) {
+      return "";
+    }
+    return status.waitingFor().isEmpty()
+        ? "This node: " + status.reason() + "."
+        : "This node waits for: " + String.join("; ", status.waitingFor()) + ".";
+  }
+}

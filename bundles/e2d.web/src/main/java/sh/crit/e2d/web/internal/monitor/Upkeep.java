@@ -1,0 +1,142 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import static sh.crit.e2d.web.internal.monitor.Headline.DEGRADED;
+import static sh.crit.e2d.web.internal.monitor.Headline.names;
+import static sh.crit.e2d.web.internal.monitor.Headline.sentence;
+import static sh.crit.e2d.web.internal.monitor.Headline.verb;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.ClientCertificates;
+import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.StatusView;
+
+/** Finds what a cluster that serves needs of its operator: room, backups and certificates. */
+final class Upkeep {
+  /** From which part of its quota on a database is nearly full; the same as in core. */
+  private static final double NEARLY_FULL = 0.8;
+
+  private final ClusterState cluster;
+  private final StatusView status;
+
+  Upkeep(ClusterState cluster) {
+    this.cluster = cluster;
+    this.status = cluster.status();
+  }
+
+  /** The gravest need, except for those that have alerts of their own. */
+  Optional<Headline> gravest() {
+    return space().or(this::backupFailure).or(this::certificates).or(this::paused);
+  }
+
+  private Optional<Headline> space() {
+    return cluster
+        .about(
+            node ->
+                node.answers()
+                    && node.etcd().quota() > 0
+                    && node.etcd().inUse() >= NEARLY_FULL * node.etcd().quota())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "space",
+                        List.of(),
+                        "the database of " + names(nodes) + " is nearly full")
+                    .helpedBy(
+                        "At its quota etcd takes no writes: delete keys, or raise quota-backend-bytes."
+                            + filling(),
+                        "e2d status",
+                        nodes));
+  }
+
+  /** All members have the same keys, so this node's finding holds for the others. */
+  String filling() {
+    return status.warnings().stream()
+        .filter(line -> line.startsWith(KeyUsage.WARNING))
+        .findFirst()
+        .map(line -> " " + sentence(line))
+        .orElse("");
+  }
+
+  private Optional<Headline> backupFailure() {
+    return cluster
+        .about(node -> !node.report().backupFailure().isEmpty())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "backup-failing",
+                        List.of(),
+                        "backups fail: " + nodes.get(0).report().backupFailure())
+                    .helpedBy(
+                        "Mend the store; the next attempt follows by itself.",
+                        "e2d snapshot status",
+                        nodes));
+  }
+
+  Optional<Headline> lateBackup() {
+    return cluster
+        .about(node -> !node.report().backupLate().isEmpty())
+        .map(
+            nodes ->
+                Headline.of(DEGRADED, "backup-late", List.of(), nodes.get(0).report().backupLate())
+                    .helpedBy("Order a backup; if it fails, it says why.", "e2d snapshot", nodes));
+  }
+
+  private Optional<Headline> certificates() {
+    return cluster
+        .about(node -> problem(node).isPresent())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "certificate",
+                        nodes,
+                        "a certificate of " + names(nodes) + " needs an operator")
+                    .helpedBy(sentence(problem(nodes.get(0)).orElseThrow()), "e2d status", nodes));
+  }
+
+  /** The cause differs when a further certificate joins or one expires, which is worth an alert. */
+  Optional<Headline> clientCertificates() {
+    List<String> all =
+        status.warnings().stream()
+            .filter(line -> line.startsWith(ClientCertificates.WARNING))
+            .toList();
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    String first = all.get(0).replaceFirst(";[^;]*$", "");
+    return Optional.of(
+        Headline.of(
+                DEGRADED,
+                "client-certificate " + Integer.toHexString(all.hashCode()),
+                List.of(),
+                all.size() == 1 ? first : all.size() + " certificates need renewal; " + first)
+            .helpedBy(
+                "Renew it with e2d certs renew. If nobody uses it, run e2d certs forget.",
+                "e2d certs list",
+                List.of()));
+  }
+
+  private static Optional<String> problem(NodeCard node) {
+    return node.report().certificates().stream()
+        .map(CertificateView::problem)
+        .filter(problem -> !problem.isEmpty())
+        .findFirst();
+  }
+
+  private Optional<Headline> paused() {
+    return cluster
+        .about(node -> node.paused() && node.isVoter())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "paused",
+                        nodes,
+                        names(nodes) + verb(nodes, " is", " are") + " paused")
+                    .helpedBy("A paused node repairs nothing.", "e2d resume", nodes));
+  }
+}
