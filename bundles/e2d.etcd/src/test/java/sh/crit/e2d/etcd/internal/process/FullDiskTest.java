@@ -25,6 +25,7 @@ import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdExit.Reason;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
+import sh.crit.e2d.testkit.disk.TinyDisk;
 
 /** A disk without the space that etcd needs. */
 @Tag("long")

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.etcd.internal.process.TinyDisk;
 import sh.crit.e2d.etcd.internal.testing.EtcdTools;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.testkit.disk.TinyDisk;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 

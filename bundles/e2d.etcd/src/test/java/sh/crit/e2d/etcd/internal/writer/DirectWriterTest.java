@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltWriter;
-import sh.crit.e2d.etcd.internal.process.TinyDisk;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.DatabaseWriter;
@@ -41,6 +40,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.testkit.disk.TinyDisk;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 
 /** The writer's limits and refusals, on databases that the test makes. */

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Vitals.Disk;
 import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.testkit.disk.TinyDisk;
 
 class DiskProbeTest {
   @TempDir Path dir;
@@ -33,6 +34,22 @@ class DiskProbeTest {
     }
     assertTrue(probe.disk().syncMillis() > 0);
     assertFalse(Files.exists(files.member()));
+  }
+
+  @Test
+  void aDiskWithTooLittleRoomToStartEtcdFailsAlthoughItTakesWrites() throws Exception {
+    try (TinyDisk disk = TinyDisk.of(4, dir)) {
+      NodeFiles files = new NodeFiles(disk.root());
+      Files.createDirectory(files.home());
+      DiskProbe probe = new DiskProbe(files, Timers.DEFAULT, () -> 0);
+      probe.measure(true);
+      probe.measure(true);
+      assertEquals("", probe.disk().failure());
+
+      probe.measure(false);
+      probe.measure(false);
+      assertEquals("No space left for etcd", probe.disk().failure());
+    }
   }
 
   @Test

@@ -1,4 +1,4 @@
-package sh.crit.e2d.etcd.internal.process;
+package sh.crit.e2d.testkit.disk;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 

@@ -1,0 +1,2 @@
+/** Small file systems that tests can fill. */
+package sh.crit.e2d.testkit.disk;
