@@ -61,6 +61,11 @@ public final class Covering {
     return best;
   }
 
+  /** Whether each pair of these set-ups and rounds is in the ledger, or has been chosen. */
+  public boolean isComplete() {
+    return setUps.stream().allMatch(setUp -> promise(setUp) == 0);
+  }
+
   private SetUp best(List<SetUp> candidates) {
     return candidates.stream()
         .map(setUp -> Map.entry(setUp, promise(setUp)))

@@ -63,6 +63,11 @@ public final class PairLedger {
     }
   }
 
+  /** Whether it has a file, so that several runs add up. */
+  public boolean isKept() {
+    return file.isPresent();
+  }
+
   /** Records a round without a violation. */
   public void add(Round round, SetUp setUp, Duration took) {
     String line = took.toSeconds() + " " + round + " " + setUp;

@@ -73,7 +73,7 @@ public final class TrialRun {
   public void covering(Covering covering, Duration time) {
     long start = System.nanoTime();
     BooleanSupplier goesOn = () -> Waits.since(start).compareTo(time) < 0;
-    while (goesOn.getAsBoolean()) {
+    while (goesOn.getAsBoolean() && !(ledger.isKept() && covering.isComplete())) {
       SetUp setUp = covering.nextSetUp();
       long founded = System.nanoTime();
       play(

@@ -53,10 +53,12 @@ class CoveringTest {
   void twoRunsAddUpToAllPairs() {
     List<Round> first = run(1, ENOUGH_ROUNDS / 2);
     assertFalse(ledger().table(FaultCatalog.drawn()).contains(" 0 missing"));
+    assertFalse(new Covering(SetUp.all(Map.of()), SINGLES, ledger(), 3).isComplete());
     run(2, ENOUGH_ROUNDS / 2);
 
     String table = ledger().table(FaultCatalog.drawn());
     assertTrue(table.contains(" 0 missing"), table);
+    assertTrue(new Covering(SetUp.all(Map.of()), SINGLES, ledger(), 3).isComplete());
     assertTrue(first.stream().filter(r -> r.faults().size() == 2).count() > first.size() / 6);
   }
 
