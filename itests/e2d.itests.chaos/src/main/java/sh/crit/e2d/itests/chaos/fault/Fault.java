@@ -27,6 +27,8 @@ public record Fault(String name, Role role, Consumer<Scene> script, Set<Trait> t
   public enum Trait {
     /** Its victim has to join anew. */
     TAKES_DATA,
+    /** A quorum that needs its victim commits hardly anything, so nobody can join through it. */
+    STALLS_QUORUM,
     /** It takes so long that it is played only when it is named. */
     ON_REQUEST,
     /** It needs control groups and loop devices. */
@@ -41,8 +43,9 @@ public record Fault(String name, Role role, Consumer<Scene> script, Set<Trait> t
       return false;
     }
     boolean bearsTwo = size >= 5;
+    boolean costsVoter = has(Trait.TAKES_DATA) || has(Trait.STALLS_QUORUM);
     return switch (second.role) {
-      case BRIEF, ORDER -> bearsTwo || !has(Trait.TAKES_DATA) || !second.has(Trait.TAKES_DATA);
+      case BRIEF, ORDER -> bearsTwo || !costsVoter || !second.has(Trait.TAKES_DATA);
       case SICKNESS -> bearsTwo && role == Role.SICKNESS;
       case FIRST, ALONE -> false;
     };

@@ -9,6 +9,7 @@ import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.LIBFAKETIME;
 import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.NFT;
 import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.ON_REQUEST;
 import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.ROOT;
+import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.STALLS_QUORUM;
 import static sh.crit.e2d.itests.chaos.fault.Fault.Trait.TAKES_DATA;
 
 import java.util.List;
@@ -38,7 +39,7 @@ public final class FaultCatalog {
           fault("slow", FIRST, LinkFaults::slow),
           fault("peer-port", SICKNESS, LinkFaults::peerPort, NFT),
           fault("client-port", SICKNESS, LinkFaults::clientPort, NFT),
-          fault("congested-link", SICKNESS, LinkFaults::congested),
+          fault("congested-link", SICKNESS, LinkFaults::congested, STALLS_QUORUM),
           fault("order-pause", BRIEF, Ordered::pause),
           fault("order-leave", BRIEF, Ordered::leave, TAKES_DATA),
           fault("order-remove", ORDER, Ordered::remove, TAKES_DATA),
