@@ -10,6 +10,7 @@ import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.MachineLimits;
+import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 
 /** Machines that lack memory, processor time, files or the right time, and etcds that crash. */
@@ -148,6 +149,11 @@ public final class SickMachines {
   static void fewFiles(Scene scene) {
     ChaosNode victim = scene.victim();
     limitFiles(scene, victim);
+    // With TLS, etcd 3.6 closes such connections after seconds, so the node must be there to see
+    // them.
+    Waits.until(
+        victim.name() + " to run",
+        () -> StatusAnswer.of(victim, scene.stage().bound(10)).state().equals("running"));
     leakConnections(scene, victim);
     scene.begun();
     scene.named(victim, "lacks_files: .*files");
