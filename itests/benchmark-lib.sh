@@ -99,15 +99,6 @@ await_appliances() { # number of nodes
   done
 }
 
-heading() { printf '%-8s %14s %14s %10s %8s\n' nodes 'etcd ms' 'appliance ms' 'over ms' ratio; }
-
-# Prints the medians of the times in $work/bare.N and $work/appliance.N, and the times themselves.
-compare() { # number of nodes
-  awk -v s="$1" -v b="$(median <"$work/bare.$1")" -v a="$(median <"$work/appliance.$1")" \
-    'BEGIN {printf "%-8s %14.0f %14.0f %10.0f %8.2f\n", s, b, a, a - b, a / b}'
-  echo "  etcd: $(xargs <"$work/bare.$1"); appliance: $(xargs <"$work/appliance.$1")"
-}
-
 # Kills all launched processes, and the etcds that appliances started, with SIGKILL.
 kill_all() {
   local record pid
