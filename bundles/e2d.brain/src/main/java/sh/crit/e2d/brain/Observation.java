@@ -100,12 +100,22 @@ public record Observation(
    * @param discovered the gossip addresses from discovery, resolved
    * @param sightings every peer heard, by name and instance, including silent ones
    * @param heartbeats when members' etcds last answered this node; only those that were asked
+   * @param signs of a cluster that has replaced the local one
    */
   public record Peers(
-      Fact<List<HostPort>> discovered, List<PeerSighting> sightings, List<Heartbeat> heartbeats) {
+      Fact<List<HostPort>> discovered,
+      List<PeerSighting> sightings,
+      List<Heartbeat> heartbeats,
+      SuccessorSigns signs) {
     public Peers {
       sightings = List.copyOf(sightings);
       heartbeats = List.copyOf(heartbeats);
+    }
+
+    /** Without any sign of a successor. */
+    public Peers(
+        Fact<List<HostPort>> discovered, List<PeerSighting> sightings, List<Heartbeat> heartbeats) {
+      this(discovered, sightings, heartbeats, SuccessorSigns.NONE);
     }
   }
 

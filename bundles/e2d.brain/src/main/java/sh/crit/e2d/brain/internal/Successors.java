@@ -1,6 +1,7 @@
 package sh.crit.e2d.brain.internal;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -9,10 +10,14 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 
 /**
  * While a cluster was switched off, its backup may have been restored at other addresses. Its own
@@ -20,11 +25,22 @@ import sh.crit.e2d.brain.Situation;
  * discovery names now.
  *
  * <p>A node that does not answer may be gone for good, and discovery may depend on this very
- * cluster. So silence delays a start, and never prevents it.
+ * cluster. So silence alone delays a start only briefly. A longer wait needs a sign of a successor.
  */
 final class Successors {
-  private static final String REASON =
-      "this cluster may have been restored on other nodes while it was off";
+  /** A node that runs is heard well within this time. */
+  private static final Duration FOR_SILENT_NODES = Duration.ofSeconds(8);
+
+  private static final Duration FOR_DISCOVERY = Duration.ofSeconds(12);
+
+  /** Long enough to start the bundles for backups on a busy machine, and to ask the store. */
+  private static final Duration FOR_STORE = Duration.ofSeconds(30);
+
+  private static final String RESTORED =
+      ", because the backup store says that the cluster was restored; start those nodes. Only if they are gone for good and you want the older data here, let discovery no longer name them";
+
+  private static final String REMEDY =
+      "; if they are gone for good, let discovery no longer name them";
 
   /** A restore raises the revision by at least this. */
   private static final long RESTORED_REVISION = 1_000_000_000L;
@@ -69,7 +85,8 @@ final class Successors {
     return waits.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new DecisionBuilder(context, situation).wait(NodeStatus.WAITING, REASON, waits));
+            new DecisionBuilder(context, situation)
+                .wait(NodeStatus.WAITING, SuccessorSigns.AWAITED, waits));
   }
 
   /** Founders that have agreed go on whatever they hear, and have data only at the end. */
@@ -87,47 +104,88 @@ final class Successors {
 
   private static List<String> silence(RuleContext context) {
     Fact<List<HostPort>> discovery = context.seen().peers().discovered();
+    Fact<RestoreTrace> store = context.seen().peers().signs().restored();
+    RestoreTrace trace = store.value().orElse(RestoreTrace.NONE);
     List<HostPort> unheard =
         discovery.value().orElse(List.of()).stream().filter(a -> !isKnown(context, a)).toList();
-    Duration patience = patience(context, unheard.size());
-    if (context.nowNanos() - context.memory().startedNanos() >= patience.toNanos()) {
-      return List.of();
-    }
-    String limit = ", for up to " + patience.toSeconds() + " s after the start";
+    List<String> waits = new ArrayList<>();
     if (discovery.value().isEmpty()) {
-      return List.of("an answer of discovery" + limit + ": " + discovery.problem());
+      limit(context, trace == RestoreTrace.NONE ? FOR_DISCOVERY : context.spec().healthTimeout())
+          .ifPresent(
+              limit -> waits.add("an answer of discovery" + limit + ": " + discovery.problem()));
+    } else if (!canRunCluster(context, unheard)) {
+      return List.of();
+    } else if (trace == RestoreTrace.NONE) {
+      ofAddresses(context, unheard).ifPresent(waits::add);
+    } else {
+      (trace == RestoreTrace.BEGUN
+              ? limit(context, context.spec().healthTimeout())
+              : Optional.of(""))
+          .ifPresent(limit -> waits.add(nodes(unheard) + limit + RESTORED));
     }
-    return List.of(
-        "the nodes at "
-            + unheard.stream().map(HostPort::toString).collect(Collectors.joining(", "))
-            + limit
-            + "; if they are gone for good, let discovery no longer name them");
+    // A store that fails may be starting, because it has lost its power too.
+    limit(context, FOR_STORE)
+        .filter(any -> store.value().isEmpty())
+        .ifPresent(
+            limit ->
+                waits.add(
+                    "the backup store to say whether the cluster was restored"
+                        + limit
+                        + ": "
+                        + store.problem()));
+    return waits;
+  }
+
+  private static Optional<String> ofAddresses(RuleContext context, List<HostPort> unheard) {
+    List<HostPort> running =
+        unheard.stream().filter(a -> occupant(context, a) == Occupant.ETCD).toList();
+    if (canRunCluster(context, running)) {
+      return limit(context, context.spec().healthTimeout())
+          .map(
+              limit ->
+                  nodes(running)
+                      + ", where etcd's peer port answers"
+                      + limit
+                      + "; start e2d there, or let discovery no longer name them");
+    }
+    List<HostPort> possible =
+        unheard.stream().filter(a -> occupant(context, a) != Occupant.NOTHING).toList();
+    return limit(context, FOR_SILENT_NODES)
+        .filter(any -> canRunCluster(context, possible))
+        .map(limit -> nodes(possible) + limit + REMEDY);
+  }
+
+  /** A node that was heard with an etcd may still have it, also if it is silent now. */
+  private static Occupant occupant(RuleContext context, HostPort address) {
+    boolean heard =
+        context.seen().peers().sightings().stream()
+            .map(PeerSighting::info)
+            .anyMatch(p -> p.gossip().equals(address) && p.etcdRunning());
+    return heard ? Occupant.ETCD : context.seen().peers().signs().at(address);
   }
 
   /**
    * A restore needs as many nodes as the cluster has, and what it made runs with a majority of
-   * them. Fewer silent nodes are no reason to wait.
+   * them. The only member of a larger cluster has waited for the other nodes already.
    */
-  private static Duration patience(RuleContext context, int unheard) {
-    Duration brief = context.spec().presence().multipliedBy(2);
-    Optional<List<HostPort>> named = context.seen().peers().discovered().value();
-    if (named.isEmpty()) {
-      return brief;
-    }
-    if (unheard >= context.size()) {
-      boolean listed = context.size() == 1 && named.get().contains(context.self().gossip());
-      return listed || hasMoved(context) ? brief : context.spec().healthTimeout();
-    }
-    // The only member of a larger cluster has waited for the other nodes already.
+  private static boolean canRunCluster(RuleContext context, List<HostPort> nodes) {
     boolean alone = context.data().members().size() == 1;
-    return !alone && unheard >= ClusterSpec.quorum(context.size()) ? brief : Duration.ZERO;
+    return nodes.size() >= (alone ? context.size() : ClusterSpec.quorum(context.size()));
   }
 
-  /** Discovery may then name the addresses that the members had before. */
-  private static boolean hasMoved(RuleContext context) {
-    return context.data().members().stream()
-        .filter(m -> m.id() == context.data().memberId())
-        .anyMatch(m -> !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()));
+  /** The words for the limit of a wait; empty when it has passed. */
+  private static Optional<String> limit(RuleContext context, Duration patience) {
+    long since =
+        Math.max(context.memory().startedNanos(), context.seen().peers().signs().sinceNanos());
+    return context.nowNanos() - since >= patience.toNanos()
+        ? Optional.empty()
+        : Optional.of(", for up to " + patience.toSeconds() + " s");
+  }
+
+  private static String nodes(List<HostPort> addresses) {
+    return addresses.stream()
+        .map(HostPort::toString)
+        .collect(Collectors.joining(", ", "the nodes at ", ""));
   }
 
   /** An etcd that does not tell its cluster yet counts only at the address of a member. */

@@ -20,6 +20,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.RecoveryRecord;
+import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Brain;
@@ -35,6 +36,8 @@ import sh.crit.e2d.brain.Observation.Heartbeat;
 import sh.crit.e2d.brain.Observation.StepReport;
 import sh.crit.e2d.brain.QuorumLossState;
 import sh.crit.e2d.brain.Sickness;
+import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 
 /**
  * The situation of one case, built line by line. Defaults: node n1 of size 3, no data, no etcd, no
@@ -65,6 +68,9 @@ final class Facts {
   private Fact<ClusterReading> cluster = unknown("no member answered", Duration.ZERO);
   private final List<Heartbeat> heartbeats = new ArrayList<>();
   private Fact<BackupState> backup = known(BackupState.NOT_CONFIGURED, Duration.ZERO);
+  private final Map<HostPort, Occupant> occupants = new HashMap<>();
+  private Fact<RestoreTrace> restored = known(RestoreTrace.NONE, Duration.ZERO);
+  private long lookingSince = Long.MIN_VALUE;
   private Optional<StepReport> lastStep = Optional.empty();
   private Optional<Rewind> rewind = Optional.empty();
   private Memory memory =
@@ -114,7 +120,11 @@ final class Facts {
                 rewind,
                 "",
                 ""),
-            new Observation.Peers(named, sightings, heartbeats),
+            new Observation.Peers(
+                named,
+                sightings,
+                heartbeats,
+                new SuccessorSigns(occupants, restored, lookingSince)),
             cluster,
             backup,
             lastStep,
@@ -142,6 +152,7 @@ final class Facts {
       case "recovered" -> recoveries.add(Terms.recovered(words));
       case "rewind" -> rewind = Optional.of(Terms.rewind(words));
       case "discovery" -> discovery(words);
+      case "signs" -> signs(words);
       case "heard" -> sightings.add(Peers.heard(words, size, token));
       case "cluster" -> cluster(words);
       case "answered" -> answered(words);
@@ -183,6 +194,19 @@ final class Facts {
                 false, 0, false, before(age), Optional.of(new EtcdExit(reason, 1, detail)));
       }
       default -> throw words.unknown(state);
+    }
+  }
+
+  private void signs(Words words) {
+    String sign = words.take("a sign");
+    switch (sign) {
+      case "since" -> lookingSince = before(Terms.ago(words));
+      case "restored" -> restored = known(words.oneOf(RestoreTrace.class), Duration.ZERO);
+      case "store-pending" -> restored = new Fact.Unknown<>("being read", "scenario", NOW, true);
+      case "store-failed" -> restored = unknown("timeout", Duration.ZERO);
+      case "nothing-at" -> Terms.addresses(words).forEach(a -> occupants.put(a, Occupant.NOTHING));
+      case "etcd-at" -> Terms.addresses(words).forEach(a -> occupants.put(a, Occupant.ETCD));
+      default -> throw words.unknown(sign);
     }
   }
 

@@ -177,12 +177,6 @@ final class LibraryChecker implements ConfigurationChecker {
     }
 
     @Override
-    public boolean isolated() {
-      return discoveryType().equals("static")
-          && loaded.configuration().get(Keys.INITIAL_PEERS).isEmpty();
-    }
-
-    @Override
     public boolean caKey() {
       return loaded.configuration().certificates().caKey().isPresent();
     }

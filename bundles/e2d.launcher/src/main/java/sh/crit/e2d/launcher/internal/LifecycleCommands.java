@@ -14,6 +14,7 @@ import sh.crit.e2d.launcher.internal.node.DataDisks;
 import sh.crit.e2d.launcher.internal.node.Detacher;
 import sh.crit.e2d.launcher.internal.node.EtcdFirst;
 import sh.crit.e2d.launcher.internal.node.LaunchLogging;
+import sh.crit.e2d.launcher.internal.node.NamedPeers;
 import sh.crit.e2d.launcher.internal.node.NodeRun;
 import sh.crit.e2d.launcher.internal.node.StartChecks;
 import sh.crit.e2d.launcher.internal.node.StartWait;
@@ -50,7 +51,9 @@ final class LifecycleCommands {
       node = checker.check(choice);
     }
     EtcdFirst first = new EtcdFirst(around.layout().home(), choice, around.environment());
-    first.start(node.files(), node.isolated());
+    first.start(
+        node.files(),
+        new NamedPeers(around.layout(), Versions.own(), node.configuration())::areOnly);
     if (StartWait.ownName(node).isPresent()) {
       if (!awaitOwnName(node.files(), choice)) {
         return ProgramContext.SUCCESS;

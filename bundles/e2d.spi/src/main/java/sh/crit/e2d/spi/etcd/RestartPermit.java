@@ -6,9 +6,9 @@ import sh.crit.e2d.api.model.HostPort;
 /**
  * Allows a member to start again at once after an interruption, before the rest of e2d runs.
  *
- * <p>Whoever starts it asks the other members first. Each of them must answer and list the same
- * members. Silence is no permission: the cluster may have gone on without them or have been
- * restored elsewhere, and members that start by themselves would then form a second cluster.
+ * <p>Whoever starts it asks the other members first. If one answers, it must list the same members.
+ * If discovery names other nodes too, all must answer, because the cluster may have been restored
+ * on those meanwhile.
  *
  * @param clusterId the member's cluster
  * @param memberId the member
@@ -31,16 +31,32 @@ public record RestartPermit(long clusterId, long memberId, String peerUrl, List<
 
   /** What another member answers. */
   public enum Answer {
-    /** Nobody is there. */
+    /** Its machine is off, or the network does not lead there yet. */
     SILENT,
     /** Its etcd runs, and lists just these members of this cluster, this one at this address. */
     LISTED,
-    /** Its etcd does not list the same members. */
-    DOUBTFUL
+    /** Its etcd does not list the same members, or its node runs without an etcd. */
+    DOUBTFUL,
+    /** Its machine says that neither its etcd nor its node runs. */
+    REFUSED
   }
 
-  /** Whether the member may start after these answers. */
+  /** Whether the member may start after these answers, whatever discovery would say. */
   public static boolean allows(List<Answer> answers) {
     return answers.stream().allMatch(answer -> answer == Answer.LISTED);
+  }
+
+  /**
+   * Whether the member may start after these answers.
+   *
+   * @param closed whether discovery names only the members
+   */
+  public static boolean allows(List<Answer> answers, boolean closed) {
+    if (!closed) {
+      return !answers.isEmpty() && allows(answers);
+    }
+    // The ordinary start needs a network between a majority too. Without one, nobody could object.
+    long reached = 1 + answers.stream().filter(answer -> answer != Answer.SILENT).count();
+    return !answers.contains(Answer.DOUBTFUL) && 2 * reached > answers.size() + 1;
   }
 }

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /**
@@ -113,6 +114,16 @@ public interface Backups {
   /** Returns about the highest revision that any cluster of this store is known to have reached. */
   default long highestRevision() throws E2dException {
     return 0;
+  }
+
+  /**
+   * Tells whether a cluster was restored from this store since it made its last backup. Reads only
+   * the catalog, and needs no key.
+   *
+   * @param revision that the cluster has reached
+   */
+  default RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
+    return RestoreTrace.NONE;
   }
 
   /** Makes {@link #highestRevision} know of a revision, even if no backup will ever have it. */

@@ -10,6 +10,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.standby.Standbys;
@@ -220,6 +221,11 @@ final class FollowedBackups implements Backups {
   @Override
   public long highestRevision() throws E2dException {
     return own.highestRevision();
+  }
+
+  @Override
+  public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
+    return own.restoreTrace(clusterId, revision);
   }
 
   @Override

@@ -14,6 +14,7 @@ final class FaultInjector {
   private final NetworkFaults network;
   private final Operator operator;
   private final SickFaults sick;
+  private final RestoreElsewhere elsewhere;
   private final Map<FaultKind, Integer> injected = new EnumMap<>(FaultKind.class);
 
   FaultInjector(Simulation sim) {
@@ -22,6 +23,7 @@ final class FaultInjector {
     this.network = new NetworkFaults(sim);
     this.operator = new Operator(sim);
     this.sick = new SickFaults(sim);
+    this.elsewhere = new RestoreElsewhere(sim);
     this.machines = new MachineFaults(sim, operator);
   }
 
@@ -54,6 +56,7 @@ final class FaultInjector {
       case TOTAL_LOSS -> machines.loseAll(random);
       case ADDRESS_CHANGE -> machines.move(machine, random);
       case ADDRESSES_SHUFFLED -> machines.shuffle(random);
+      case RESTORED_ELSEWHERE -> elsewhere.restore(random);
       case MACHINE_COPIED -> machines.copy(machine);
       case SUSPENSION -> machine.freeze(random.between(SECOND, 60 * SECOND));
       case SLOW_DISK -> machines.slowDisk(machine, random);

@@ -61,7 +61,11 @@ public enum FaultKind {
   VITALS_MISSING(1),
   MANUAL_HEALING(1),
   /** No fault. It thins a schedule out, so that a cure can finish before the next fault. */
-  RESPITE(60);
+  RESPITE(60),
+  /**
+   * While the members are off, their cluster is restored on the spares. It has a plan of its own.
+   */
+  RESTORED_ELSEWHERE(1);
 
   /** The kinds that concern members which are alive but sick. */
   public static final Set<FaultKind> SICK =

@@ -34,7 +34,9 @@ public record FaultSchedule(
   }
 
   /** Returns the schedule with all faults of the plan's seed, limited to these kinds. */
-  public static FaultSchedule of(Plan plan, Set<FaultKind> kinds) {
+  public static FaultSchedule of(Plan wanted, Set<FaultKind> kinds) {
+    Plan plan =
+        kinds.contains(FaultKind.RESTORED_ELSEWHERE) ? RestoreElsewhere.planFor(wanted) : wanted;
     SeededRandom random = new SeededRandom(plan.seed() * MIX + plan.size());
     List<PlannedFault> faults = new ArrayList<>();
     long at = random.between(0, plan.hurried() ? SECOND : BEGINNING);

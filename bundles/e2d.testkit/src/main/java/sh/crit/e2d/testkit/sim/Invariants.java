@@ -136,7 +136,7 @@ final class Invariants implements EtcdListener {
     for (EtcdHost host : hosts.get()) {
       require(
           1,
-          !host.disk().has(older.id()),
+          !host.disk().has(older.id()) || host.disk().data().filter(consent::isGivenUp).isPresent(),
           "two clusters: %s has a leader while n%d holds data of %s",
           Ids.brief(newer.clusterId()),
           host.node() + 1,

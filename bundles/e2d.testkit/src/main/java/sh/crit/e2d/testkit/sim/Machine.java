@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.HexId;
@@ -54,6 +52,7 @@ final class Machine {
   private long gossipNanos;
   private boolean measures = true;
   private boolean heals = true;
+  private boolean named = true;
 
   /** One process of the appliance. */
   private static final class Appliance {
@@ -228,7 +227,7 @@ final class Machine {
         client,
         new SimLock(sim.locks(), client, sim.world()),
         life.gossip,
-        this::discover,
+        new SimDiscovery(sim, node()),
         disk,
         new SimRestorer(sim.store(), new Others(), diskContent, host, scheduler),
         new SimPreChangeBackup(sim.world(), sim.store(), host, client, scheduler),
@@ -296,18 +295,19 @@ final class Machine {
     public void restores(Ballot ballot) {
       List<EtcdHost> hosts = sim.machines().stream().map(Machine::host).toList();
       new BackupGuard(sim.invariants(), sim.store(), hosts).restoring(node(), ballot);
+      if (!sim.variant().has(Variant.Flaw.HIDES_RESTORES)) {
+        sim.store().restores(node(), ballot.backup());
+      }
     }
   }
 
-  private List<HostPort> discover() throws E2dException {
-    if (sim.discoveryFails()) {
-      throw new E2dException(
-          ErrorCode.UNREACHABLE, "sim.discover", "discovery", "discovery does not answer");
-    }
-    return sim.machines().stream()
-        .filter(m -> m.applianceRuns() || !sim.plan().forgetful())
-        .map(Machine::address)
-        .toList();
+  boolean isNamed() {
+    return named;
+  }
+
+  /** Lets discovery name this machine, or no longer. */
+  void name(boolean inDiscovery) {
+    named = inDiscovery;
   }
 
   /** Ends the appliance without warning; etcd continues. */

@@ -97,6 +97,11 @@ public record Plan(
     return size + spares;
   }
 
+  /** Whether discovery is a static list, which a node can read before it starts. */
+  boolean isListStatic() {
+    return most() == 1 || (!forgetful && seed % 3 != 0);
+  }
+
   /** Returns the largest number of machines. */
   int most() {
     return grows ? Math.max(machines(), LARGEST) : machines();

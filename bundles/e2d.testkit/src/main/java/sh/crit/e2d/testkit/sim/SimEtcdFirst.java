@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
@@ -24,9 +25,19 @@ record SimEtcdFirst(Simulation sim, EtcdHost host) {
   }
 
   private boolean isAllowed(RestartPermit permit) {
-    return permit.others().isEmpty()
-        ? sim.plan().most() == 1
-        : RestartPermit.allows(permit.others().stream().map(other -> ask(permit, other)).toList());
+    List<HostPort> members = permit.others().stream().map(RestartPermit.Other::gossip).toList();
+    boolean closed =
+        sim.plan().isListStatic()
+            && sim.machines().stream()
+                .allMatch(m -> m.host().equals(host) || members.contains(m.address()));
+    return RestartPermit.allows(
+        permit.others().stream().map(other -> ask(permit, other)).toList(), closed);
+  }
+
+  private RestartPermit.Answer withoutEtcd(RestartPermit.Other other) {
+    return sim.reached(host.node(), other.gossip())
+        .map(m -> m.applianceRuns() ? RestartPermit.Answer.DOUBTFUL : RestartPermit.Answer.REFUSED)
+        .orElse(RestartPermit.Answer.SILENT);
   }
 
   private RestartPermit.Answer ask(RestartPermit permit, RestartPermit.Other other) {
@@ -35,6 +46,6 @@ record SimEtcdFirst(Simulation sim, EtcdHost host) {
     return sim.etcds()
         .lists(host.node(), other.peerUrl(), permit.clusterId(), members)
         .map(same -> same ? RestartPermit.Answer.LISTED : RestartPermit.Answer.DOUBTFUL)
-        .orElse(RestartPermit.Answer.SILENT);
+        .orElseGet(() -> withoutEtcd(other));
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import sh.crit.e2d.api.model.BackupState.Offer;
+import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.testkit.sim.etcd.Ids;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
@@ -27,6 +28,10 @@ final class SimStore {
   private final Map<Integer, List<Offer>> kept = new TreeMap<>();
   private final Set<Integer> failing = new HashSet<>();
   private final Map<String, Long> versions = new HashMap<>();
+
+  /** The clusters that were restored from a place, and have made no backup there since. */
+  private final Map<Integer, Set<Long>> restored = new HashMap<>();
+
   private boolean failed;
   private int made;
 
@@ -67,7 +72,25 @@ final class SimStore {
       Offer offer = new Offer(id, index, leader.clusterId(), leader.lastTerm(), index, made, false);
       kept.computeIfAbsent(place(node), p -> new ArrayList<>()).add(offer);
       versions.put(id, leader.version());
+      restored(node).remove(leader.clusterId());
     }
+  }
+
+  private Set<Long> restored(int node) {
+    return restored.computeIfAbsent(place(node), p -> new HashSet<>());
+  }
+
+  /** Records that a node restores a backup. */
+  void restores(int node, String backup) {
+    find(node, backup).ifPresent(offer -> restored(node).add(offer.clusterId()));
+  }
+
+  RestoreTrace restoreTrace(int node, long clusterId) {
+    if (!restored(node).contains(clusterId)) {
+      return RestoreTrace.NONE;
+    }
+    boolean replaced = newest(node).filter(offer -> offer.clusterId() != clusterId).isPresent();
+    return replaced ? RestoreTrace.BACKED_UP : RestoreTrace.BEGUN;
   }
 
   /** Returns the {@linkplain MemberData#version() version} of the values in a backup. */

@@ -167,6 +167,14 @@ public final class Simulation {
     return null;
   }
 
+  /** Returns the machine at an address, if the network leads there from a node. */
+  Optional<Machine> reached(int from, HostPort address) {
+    return machines().stream()
+        .filter(m -> m.address().equals(address))
+        .filter(m -> network.connected(SimNetwork.Channel.GOSSIP, from, m.node()))
+        .findFirst();
+  }
+
   FaultSchedule schedule() {
     return schedule;
   }

@@ -36,6 +36,10 @@ public record Variant(
     SHARES_NAMES,
     /** After an interruption etcd starts first without asking the other members. */
     STARTS_UNASKED,
+    /** The store does not learn of restores. */
+    HIDES_RESTORES,
+    /** An etcd whose node does not run is taken for an empty machine. */
+    OVERLOOKS_ETCDS,
     /** The permit to start etcd first is never withdrawn. */
     KEEPS_PERMITS,
     /** A mount point without its disk counts as an empty disk. */

@@ -98,21 +98,23 @@ class ThreeNodesIT {
     assertEquals("1", nodes.get(2).get("first"));
   }
 
-  /** Silence is no permission for etcd to start first; members that list it are. */
+  /** The list names only the members, so their silence permits it, and so does their answer. */
   @Test
   @Order(2)
-  void afterAPowerFailureEtcdStartsFirstOnlyBesideItsCluster() {
+  void afterAPowerFailureEtcdStartsFirst() {
     nodes.forEach(
         n -> await().atMost(Node.PATIENCE).until(() -> Files.exists(n.files().etcdRestart())));
     nodes.forEach(Node::powerOff);
 
-    nodes.forEach(Node::run);
+    Node first = nodes.get(0);
+    first.run();
+    await().atMost(Node.PATIENCE).until(() -> first.output().contains("started first"));
+    assertTrue(first.output().contains("etcd was started first"), first.output());
+    nodes.subList(1, 3).forEach(Node::run);
 
     nodes.forEach(n -> n.awaitServing(3));
     assertEquals("1", nodes.get(1).get("first"));
     assertEquals(clusterId, clusterId(nodes.get(0)));
-    Node first = nodes.get(0);
-    assertTrue(first.output().contains("etcd is not started first: the member"), first.output());
 
     await().atMost(Node.PATIENCE).until(() -> Files.exists(first.files().etcdRestart()));
     first.powerOff();

@@ -132,6 +132,13 @@ class BrokenBrainSimTest {
     assertDetected("STARTS_UNASKED", unasked, kinds, 1, "which went on without it", 80);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"HIDES_RESTORES", "OVERLOOKS_ETCDS"})
+  void detectsAStartBesideASuccessor(Variant.Flaw flaw) {
+    Set<FaultKind> kinds = EnumSet.of(FaultKind.RESTORED_ELSEWHERE);
+    assertDetected(flaw.name(), Variant.of(flaw), kinds, 1, "which went on without it", 1);
+  }
+
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   void detectsPermitsThatAreNeverWithdrawn() {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.testkit.room.Seats;
 
@@ -123,6 +124,19 @@ class ClusterSimTest {
   void staysOneClusterWhateverPeopleDoWithItsMachines(FaultKind fault) {
     for (long seed = firstSeed; seed < firstSeed + Math.max(1, schedules / 16); seed++) {
       new Simulation(FaultSchedule.of(Plan.of(seed, 3), Set.of(fault)), Variant.REAL).run();
+    }
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void anAbandonedClusterDoesNotStartBesideItsSuccessor(int size) {
+    for (long seed = firstSeed; seed < firstSeed + Math.max(8, schedules / 80); seed++) {
+      FaultSchedule schedule =
+          FaultSchedule.of(Plan.of(seed, size), Set.of(FaultKind.RESTORED_ELSEWHERE));
+      Simulation simulation = new Simulation(schedule, Variant.REAL);
+      assertTrue(simulation.run().goal());
+      assertEquals(2, simulation.invariants().clusters().size(), "clusters of seed " + seed);
     }
   }
 

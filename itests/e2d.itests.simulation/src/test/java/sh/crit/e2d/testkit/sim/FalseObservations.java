@@ -120,7 +120,8 @@ final class FalseObservations {
             state.rewind(),
             state.machine(),
             state.promisedTo()),
-        new Observation.Peers(seen.peers().discovered(), sightings, seen.peers().heartbeats()),
+        new Observation.Peers(
+            seen.peers().discovered(), sightings, seen.peers().heartbeats(), seen.peers().signs()),
         seen.cluster(),
         backup,
         seen.lastStep(),

@@ -3,6 +3,7 @@ package sh.crit.e2d.core.internal.engine;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 
 /** Asks the configured discovery provider. Blocks, so it is not called on the decision thread. */
 public interface Discovery {
@@ -12,4 +13,14 @@ public interface Discovery {
    * @throws E2dException when the provider is missing or fails
    */
   List<HostPort> ask() throws E2dException;
+
+  /**
+   * Finds out what runs at one of these addresses.
+   *
+   * @param peerPort of this node; discovery does not tell that of the others, which is mostly the
+   *     same
+   */
+  default Occupant probe(HostPort gossip, int peerPort) {
+    return Occupant.UNKNOWN;
+  }
 }

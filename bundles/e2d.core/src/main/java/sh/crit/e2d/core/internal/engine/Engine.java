@@ -134,6 +134,7 @@ public final class Engine implements AutoCloseable {
     boolean atGoal = snapshot.filter(EngineState::isAtGoal).isPresent();
     boolean majorityLost = memory.quorumLoss().sinceNanos().isPresent();
     observer.poll(config, name, atGoal, slot.hasStep(), majorityLost);
+    snapshot.ifPresent(at -> observer.pollSuccessors(config, at));
   }
 
   /** If saving fails, the node decides nevertheless, and tries again after the next reading. */

@@ -93,9 +93,13 @@ public final class MemberNames {
         what + "; add it to DNS or to /etc/hosts " + where + ", or use addresses in host");
   }
 
-  /** Names may have underscores, with which Java's URIs have no host. */
   private static String host(String url) {
-    return HostPort.parse(url.substring(url.indexOf("://") + 3), PEER_PORT).host();
+    return address(url).host();
+  }
+
+  /** Names may have underscores, with which Java's URIs have no host. */
+  static HostPort address(String url) {
+    return HostPort.parse(url.substring(url.indexOf("://") + 3), PEER_PORT);
   }
 
   private static boolean isAddress(String host) {

@@ -36,6 +36,7 @@ final class Observer {
   private final FactWatch<List<HostPort>> discovered;
   private final FactWatch<BackupState> backup;
   private final RestoreOffers offers;
+  private final SuccessorWatch successors;
   private final String clientUrl;
   private final DataRefusals refusals;
   private final StoreReading storeReading = new StoreReading();
@@ -66,6 +67,7 @@ final class Observer {
     this.discovered = new FactWatch<>(parts.scheduler(), "discovery", this::discovered);
     this.backup = new FactWatch<BackupState>(parts.scheduler(), "backup store", onNews).lasting();
     this.offers = new RestoreOffers(parts, onNews);
+    this.successors = new SuccessorWatch(parts, onNews);
     EtcdProcessState found = parts.process().state();
     this.process = refusals.judge(found, found.sinceNanos());
   }
@@ -160,7 +162,8 @@ final class Observer {
         new Observation.Peers(
             discovered.fact(),
             process.running() ? offers.believed(heard, state, config) : heard,
-            heartbeat.heartbeats()),
+            heartbeat.heartbeats(),
+            successors.signs(config)),
         cluster.fact(),
         backup(config, state),
         lastStep,
@@ -252,6 +255,11 @@ final class Observer {
     }
     pollBackup(config, majorityLost);
     discovered.poll(atGoal ? DISCOVERY_IDLE_INTERVAL : DISCOVERY_BUSY_INTERVAL, discovery::ask);
+  }
+
+  /** Looks for a successor of the cluster if this decision waits for that. */
+  void pollSuccessors(EngineConfig config, EngineState at) {
+    successors.poll(config, at);
   }
 
   /** Frequent enough that a reading never expires. */

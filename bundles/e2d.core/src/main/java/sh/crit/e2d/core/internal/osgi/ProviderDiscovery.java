@@ -1,5 +1,6 @@
 package sh.crit.e2d.core.internal.osgi;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +17,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.DiscoveryView;
+import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.core.internal.engine.Discovery;
+import sh.crit.e2d.files.PortProbe;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
@@ -26,6 +29,7 @@ import sh.crit.e2d.spi.discovery.PartialAnswer;
 /** Asks the configured discovery provider, if it is available, and lets it watch for changes. */
 final class ProviderDiscovery implements Discovery {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
+  private static final int CONNECT_MILLIS = 1_000;
   static final String STATIC = "static";
 
   private final ProviderRegistry providers = new ProviderRegistry();
@@ -175,6 +179,17 @@ final class ProviderDiscovery implements Discovery {
           "discovery: the configuration changed during the request; asking again");
     }
     return resolved;
+  }
+
+  @Override
+  public Occupant probe(HostPort gossip, int peerPort) {
+    PortProbe etcd = PortProbe.askPeerPort(new InetSocketAddress(gossip.host(), peerPort));
+    if (etcd != PortProbe.REFUSED) {
+      return etcd == PortProbe.REACTS ? Occupant.ETCD : Occupant.UNKNOWN;
+    }
+    PortProbe node =
+        PortProbe.connect(new InetSocketAddress(gossip.host(), gossip.port()), CONNECT_MILLIS);
+    return node == PortProbe.REFUSED ? Occupant.NOTHING : Occupant.UNKNOWN;
   }
 
   /** Asks the configured provider now, even during a pause. */

@@ -6,6 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +28,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.DiscoveryView;
+import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** A failing provider is asked less often, and its last failure is repeated meanwhile. */
@@ -45,6 +52,27 @@ class ProviderDiscoveryTest {
 
   ProviderDiscoveryTest() {
     providers.select("cloud", Map.of("b", "2", "a", "1"), 7980);
+  }
+
+  @Test
+  void findsNothingOnlyWhereBothPortsRefuse() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    HttpServer etcd = HttpServer.create(new InetSocketAddress(loopback, 0), 0);
+    etcd.start();
+    try (ServerSocket mute = new ServerSocket(0, 5, loopback);
+        Socket bound = new Socket()) {
+      // A port that is bound and does not listen refuses connections.
+      bound.bind(new InetSocketAddress(loopback, 0));
+      HostPort closed = new HostPort(loopback.getHostAddress(), bound.getLocalPort());
+      HostPort open = new HostPort(closed.host(), mute.getLocalPort());
+
+      assertEquals(Occupant.NOTHING, providers.probe(closed, closed.port()));
+      assertEquals(Occupant.ETCD, providers.probe(closed, etcd.getAddress().getPort()));
+      assertEquals(Occupant.UNKNOWN, providers.probe(open, closed.port()));
+      assertEquals(Occupant.UNKNOWN, providers.probe(closed, open.port()));
+    } finally {
+      etcd.stop(0);
+    }
   }
 
   private E2dException refusal() {

@@ -19,11 +19,12 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
  * The addresses of a name, all with the same port: round-robin DNS, or a headless service of
  * Kubernetes.
  */
-@Component(property = DiscoveryProvider.TYPE_PROPERTY + "=dns/a")
-public final class DnsAddresses implements DiscoveryProvider {
+@Component(service = DiscoveryProvider.class, property = DiscoveryProvider.TYPE_PROPERTY + "=dns/a")
+public final class DnsAddresses implements DiscoveryProvider, AutoCloseable {
   /** Ends the thread, which would otherwise keep an old version of the bundle in memory. */
   @Deactivate
-  public void deactivate() {
+  @Override
+  public void close() {
     DnsQuestion.end();
   }
 

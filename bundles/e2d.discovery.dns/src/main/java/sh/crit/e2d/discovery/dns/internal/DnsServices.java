@@ -15,11 +15,14 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
  * The hosts and gossip ports of a service's SRV records. Host names are not resolved here, because
  * a host that cannot be resolved at the moment is still a peer.
  */
-@Component(property = DiscoveryProvider.TYPE_PROPERTY + "=dns/srv")
-public final class DnsServices implements DiscoveryProvider {
+@Component(
+    service = DiscoveryProvider.class,
+    property = DiscoveryProvider.TYPE_PROPERTY + "=dns/srv")
+public final class DnsServices implements DiscoveryProvider, AutoCloseable {
   /** Ends the thread, which would otherwise keep an old version of the bundle in memory. */
   @Deactivate
-  public void deactivate() {
+  @Override
+  public void close() {
     DnsQuestion.end();
   }
 

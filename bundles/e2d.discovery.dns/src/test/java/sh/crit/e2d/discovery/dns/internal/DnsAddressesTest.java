@@ -94,7 +94,7 @@ class DnsAddressesTest extends DiscoveryContract {
     provider.discover(query(matches()));
     assertTrue(answersAreReceived());
 
-    provider.deactivate();
+    provider.close();
     assertFalse(answersAreReceived());
     assertEquals(1, provider.discover(query(matches())).peers().size(), "it can be used again");
   }

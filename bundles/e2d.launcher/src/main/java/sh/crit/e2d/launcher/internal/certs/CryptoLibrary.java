@@ -57,7 +57,8 @@ public final class CryptoLibrary implements AutoCloseable {
     return jar.toUri().toURL();
   }
 
-  CertificateFiles certificates() throws E2dException {
+  /** Valid until this library is closed. */
+  public CertificateFiles certificates() throws E2dException {
     return ServiceLoader.load(CertificateFiles.class, loader)
         .findFirst()
         .orElseThrow(() -> unusable(bundles, "has no bundle that creates certificates", null));

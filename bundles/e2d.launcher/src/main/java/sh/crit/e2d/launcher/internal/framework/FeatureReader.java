@@ -25,6 +25,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * (true: it is never started) and {@code later} (true: it starts after etcd; {@code
  * without-ca-key}: only if the configuration has no {@code caKey}, so that nothing before etcd
  * needs protection; {@code without-plugins}: only if there is no plugin; {@code
+ * unless-backups-needed}: unless etcd may have to wait for the store; {@code
  * unless-discovery-NAME}: unless {@code discovery.type} is that name, or begins with it and a
  * slash).
  */
@@ -35,21 +36,26 @@ public final class FeatureReader {
   private static final String LATER = "later";
   private static final String WITHOUT_CA_KEY = "without-ca-key";
   private static final String WITHOUT_PLUGINS = "without-plugins";
+  private static final String UNLESS_BACKUPS = "unless-backups-needed";
   private static final String UNLESS_DISCOVERY = "unless-discovery-";
 
   private final FeatureService service;
   private final ApplianceLayout layout;
   private final boolean caKey;
+  private final boolean needsBackups;
   private final boolean plugins;
   private final String discovery;
 
   /**
    * @param caKey whether the configuration has a {@code caKey}
+   * @param needsBackups whether etcd may have to wait for the store
    * @param discoveryType the configuration's {@code discovery.type}
    */
-  public FeatureReader(ApplianceLayout layout, boolean caKey, String discoveryType) {
+  public FeatureReader(
+      ApplianceLayout layout, boolean caKey, boolean needsBackups, String discoveryType) {
     this.layout = layout;
     this.caKey = caKey;
+    this.needsBackups = needsBackups;
     this.plugins = mayHavePlugins(layout);
     this.discovery = UNLESS_DISCOVERY + discoveryType.split("/", 2)[0];
     this.service =
@@ -62,7 +68,7 @@ public final class FeatureReader {
    * If the directory cannot be listed, the plugins bundle warns about it; that must not prevent the
    * start.
    */
-  private static boolean mayHavePlugins(ApplianceLayout layout) {
+  public static boolean mayHavePlugins(ApplianceLayout layout) {
     try {
       return !list(layout.plugins(), "*.jar").isEmpty();
     } catch (E2dException e) {
@@ -124,6 +130,7 @@ public final class FeatureReader {
   private boolean isLater(String when) {
     return when.equals("true")
         || (!caKey && when.equals(WITHOUT_CA_KEY))
+        || (!needsBackups && when.equals(UNLESS_BACKUPS))
         || (!plugins && when.equals(WITHOUT_PLUGINS))
         || (when.startsWith(UNLESS_DISCOVERY) && !when.equals(discovery));
   }

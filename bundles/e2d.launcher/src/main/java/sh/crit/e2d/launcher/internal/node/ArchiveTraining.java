@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -16,17 +17,21 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.files.FileTree;
+import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.cli.CommandLine;
 import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.spi.crypto.CertificateFiles.Request;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartRecord;
 
 /**
  * A start that shows the JVM which classes are needed, for its shared class archive. It founds a
  * cluster of one node on the loopback address, kills its etcd so that it is restarted as after a
- * power cycle, and stops gracefully. Leaves no files behind.
+ * power cycle, and stops gracefully. The node has TLS, a store and discovery, because each brings
+ * many classes. Leaves no files behind.
  *
  * <p>Starts no plugins: an installation runs this as root, and plugins are others' code.
  */
@@ -62,6 +67,7 @@ public final class ArchiveTraining {
   public void run(ConfigurationChecker checker) throws E2dException, InterruptedException {
     try {
       Path directory = Files.createTempDirectory("e2d-training");
+      prepare(directory);
       ConfigurationChoice choice =
           ConfigurationChoice.ofFile(
               Files.writeString(directory.resolve("e2d.yaml"), configuration(directory)));
@@ -72,19 +78,39 @@ public final class ArchiveTraining {
       Path plugins = Files.createDirectory(directory.resolve("plugins"));
       new NodeRun(new ApplianceLayout(layout.home(), plugins), version).run(node, choice);
       trainer.join();
-      startAgain(choice, node.files());
+      startAgain(choice, node);
       FileTree.delete(directory);
     } catch (IOException e) {
       throw failed("cannot use the temporary directory: " + e.getMessage(), e);
     }
   }
 
+  private void prepare(Path directory) throws IOException, E2dException {
+    Files.createDirectory(directory.resolve("store"));
+    Files.writeString(directory.resolve("peers"), NOBODY.host() + "\n");
+    Duration life = Duration.ofDays(365);
+    try (CryptoLibrary library = CryptoLibrary.open(layout.home().resolve("bundles"))) {
+      var unused =
+          library
+              .certificates()
+              .init(
+                  new Request(
+                      directory.resolve("pki"),
+                      KeyType.ECDSA,
+                      Set.of(NOBODY.host()),
+                      life.multipliedBy(10),
+                      life));
+    }
+  }
+
   /** As after a power failure, up to the moment when etcd serves. */
-  private void startAgain(ConfigurationChoice choice, NodeFiles files)
+  private void startAgain(ConfigurationChoice choice, ConfigurationChecker.Checked node)
       throws IOException, E2dException, InterruptedException {
+    NodeFiles files = node.files();
     Optional<RestartRecord> record = RestartRecord.parse(Files.readString(files.etcdRestart()));
     Invocation unused = CommandLine.parse(List.of("run", "-c", choice.label()));
-    new EtcdFirst(layout.home(), choice, System.getenv()).start(files, true);
+    new EtcdFirst(layout.home(), choice, System.getenv())
+        .start(files, new NamedPeers(layout, version, node.configuration())::areOnly);
     if (record.isPresent()) {
       MemberListCheck question =
           new MemberListCheck(
@@ -108,14 +134,22 @@ public final class ArchiveTraining {
       socket.close();
     }
     return """
-    dataDir: %s/data
+    apiVersion: e2d.crit.sh/v1beta1
+    kind: Configuration
+    dataDir: %1$s/data
     host: 127.0.0.1
-    clientAddr: 127.0.0.1:%d
-    peerAddr: 127.0.0.1:%d
-    gossipAddr: 127.0.0.1:%d
-    requiredClusterSize: 1
+    listen: {client: "127.0.0.1:%2$d", peer: "127.0.0.1:%3$d", gossip: "127.0.0.1:%4$d"}
+    cluster: {size: 1}
+    discovery: {type: file, matches: {path: "%1$s/peers"}}
+    tls: {caCert: "%1$s/pki/ca.crt", caKey: "%1$s/pki/ca.key"}
+    snapshot: {file: "%5$s"}
     """
-        .formatted(directory, ports.get(0), ports.get(1), ports.get(2));
+        .formatted(
+            directory,
+            ports.get(0),
+            ports.get(1),
+            ports.get(2),
+            directory.resolve("store/etcd.snapshot").toUri());
   }
 
   /** Runs in its own thread beside the node. Ends the process after a failure. */

@@ -67,9 +67,6 @@ public interface ConfigurationChecker {
     /** Its {@code discovery.type}. */
     String discoveryType();
 
-    /** Whether it has no way to find another node: static discovery without peers. */
-    boolean isolated();
-
     /** One of the node's own names that does not resolve now, if there is one. */
     Optional<String> unresolvedName();
 

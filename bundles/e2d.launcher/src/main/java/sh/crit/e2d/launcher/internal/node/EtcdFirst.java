@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jline.utils.Signals;
@@ -37,9 +38,9 @@ import sh.crit.e2d.spi.etcd.RestartRecord;
  * clients wait for their database, and not for a framework.
  *
  * <p>This needs a {@link RestartRecord} of the last run: it was a healthy member then, and nobody
- * had ordered anything else. It also needs proof that the cluster was not given up since: all other
- * members answer and list this one, or there is no other node that it could ever hear of. In all
- * other cases the appliance starts etcd, after it has asked discovery and heard the other nodes.
+ * had ordered anything else. The ordinary start must also have nothing to add: either all other
+ * members answer and list this one, or none objects and discovery names only them. In all other
+ * cases the appliance starts etcd, after it has asked discovery and heard the other nodes.
  *
  * <p>Clients wait for every class that is loaded on this way, so nothing here logs before etcd
  * serves.
@@ -80,9 +81,9 @@ public final class EtcdFirst {
   /**
    * Starts etcd if that is allowed, and returns when it serves or takes too long.
    *
-   * @param isolated whether the configuration gives the node no way to find another one
+   * @param namesOnly whether discovery names no other nodes than those at these gossip addresses
    */
-  public void start(NodeFiles files, boolean isolated) {
+  public void start(NodeFiles files, Predicate<List<HostPort>> namesOnly) {
     if (choice.text().isPresent()) {
       return;
     }
@@ -91,7 +92,7 @@ public final class EtcdFirst {
           choice.file().isPresent() ? Files.readAllBytes(choice.file().get()) : new byte[0];
       if (Files.exists(files.etcdRestart())) {
         StartChecks.require(files);
-        start(files, configuration, isolated);
+        start(files, configuration, namesOnly);
       } else if (Files.isDirectory(files.member()) && NodeProcesses.recordedEtcd(files).isEmpty()) {
         result = "etcd is not started first: the last run has left no record for that";
       }
@@ -110,7 +111,7 @@ public final class EtcdFirst {
   }
 
   @SuppressWarnings("try") // The lock only has to be held.
-  private void start(NodeFiles files, byte[] configuration, boolean isolated)
+  private void start(NodeFiles files, byte[] configuration, Predicate<List<HostPort>> namesOnly)
       throws IOException, E2dException {
     try (ApplianceLock lock = ApplianceLock.acquire(files)) {
       Optional<RestartRecord> record =
@@ -124,7 +125,7 @@ public final class EtcdFirst {
       Optional<String> doubt =
           record.isEmpty()
               ? Optional.of("its record is damaged")
-              : doubt(record.get(), files, configuration, isolated);
+              : doubt(record.get(), files, configuration, namesOnly);
       if (doubt.isEmpty()) {
         run(record.get().commandLine(), files, head);
       } else {
@@ -154,7 +155,10 @@ public final class EtcdFirst {
   }
 
   private Optional<String> doubt(
-      RestartRecord record, NodeFiles files, byte[] configuration, boolean isolated)
+      RestartRecord record,
+      NodeFiles files,
+      byte[] configuration,
+      Predicate<List<HostPort>> namesOnly)
       throws IOException {
     StartConditions now =
         StartConditions.of(
@@ -172,12 +176,14 @@ public final class EtcdFirst {
     if (outage.isNegative() || outage.compareTo(LONGEST_OUTAGE) > 0) {
       return Optional.of("it last ran " + outage.toMinutes() + " minutes ago");
     }
-    if (record.permit().others().isEmpty() && !isolated) {
+    boolean closed =
+        namesOnly.test(record.permit().others().stream().map(RestartPermit.Other::gossip).toList());
+    if (record.permit().others().isEmpty() && !closed) {
       return Optional.of("discovery may name a node that has replaced this one");
     }
     List<MemberListCheck> questions =
         record.permit().others().stream().map(other -> new MemberListCheck(record, other)).toList();
-    return RestartPermit.allows(MemberListCheck.askAll(questions))
+    return RestartPermit.allows(MemberListCheck.askAll(questions), closed)
         ? Optional.empty()
         : Optional.of(
             questions.stream()

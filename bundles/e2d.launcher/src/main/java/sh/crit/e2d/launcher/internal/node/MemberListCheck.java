@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.io.Reader;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -29,6 +27,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.client.tls.ReloadingKeyManager;
 import sh.crit.e2d.client.tls.TlsClient;
+import sh.crit.e2d.files.PortProbe;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartPermit.Answer;
 import sh.crit.e2d.spi.etcd.RestartRecord;
@@ -80,8 +79,10 @@ final class MemberListCheck {
    * Asks again if they are not the same, because an etcd that starts reads its members one by one.
    */
   Answer ask() {
-    if (!listens()) {
-      return silent();
+    // The timeout of a request does not tell a machine that is off from an etcd that starts.
+    PortProbe port = probe(EtcdFirst.address(other.peerUrl()));
+    if (port != PortProbe.OPEN) {
+      return port == PortProbe.REFUSED ? withoutEtcd() : silent();
     }
     long begin = System.nanoTime();
     Optional<Answer> answer = answer();
@@ -110,7 +111,7 @@ final class MemberListCheck {
               && isSame(peerUrls(members.body()));
       return same ? Optional.of(Answer.LISTED) : Optional.empty();
     } catch (ConnectException e) {
-      return Optional.of(silent());
+      return Optional.of(withoutEtcd());
     } catch (IOException | GeneralSecurityException e) {
       doubt =
           "the member at " + other.peerUrl() + " does not tell whom it lists: " + e.getMessage();
@@ -127,15 +128,20 @@ final class MemberListCheck {
     return Answer.SILENT;
   }
 
-  /** The timeout of a request does not tell a machine that is off from an etcd that starts. */
-  private boolean listens() {
-    HostPort etcd = EtcdFirst.address(other.peerUrl());
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(etcd.host(), etcd.port()), CONNECT_MILLIS);
-      return true;
-    } catch (IOException e) {
-      return false;
+  /**
+   * Its node may be about to restore a backup, or know that the cluster went on without this one.
+   */
+  private Answer withoutEtcd() {
+    if (probe(other.gossip()) != PortProbe.OPEN) {
+      doubt = "the member at " + other.peerUrl() + " does not run";
+      return Answer.REFUSED;
     }
+    doubt = "the node at " + other.gossip() + " runs without its etcd";
+    return Answer.DOUBTFUL;
+  }
+
+  private static PortProbe probe(HostPort address) {
+    return PortProbe.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
   }
 
   private SSLSocketFactory tls() throws IOException, GeneralSecurityException {

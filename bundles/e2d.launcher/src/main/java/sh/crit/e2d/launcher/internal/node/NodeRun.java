@@ -59,7 +59,8 @@ public final class NodeRun {
       throws E2dException, InterruptedException {
     NodeFiles files = node.files();
     try (ApplianceLock lock = ApplianceLock.acquire(files)) {
-      Assembly assembly = new FeatureReader(layout, node.caKey(), node.discoveryType()).read();
+      Assembly assembly =
+          new FeatureReader(layout, node.caKey(), node.needsBackups(), node.discoveryType()).read();
       FrameworkHost host =
           new FrameworkHost(files.cache(), properties(files, choice), available(node));
       OrderlyStop stop = new OrderlyStop(host, new OrphanedEtcd(files));
@@ -68,9 +69,8 @@ public final class NodeRun {
       Signals.register("USR1", () -> stop.detach("SIGUSR1"));
       // The end of a login session must not stop a node.
       Signals.register("HUP", () -> LOG.info("SIGHUP is ignored"));
-      // The bundles for backups start later, so such an etcd would wait out its own head start.
-      Duration headStart = node.needsBackups() ? Duration.ZERO : HEAD_START;
-      start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), headStart));
+
+      start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), HEAD_START));
       // A signal that arrived before the framework existed has stopped nothing.
       if (stop.ending()) {
         host.stop();

@@ -92,7 +92,7 @@ class BundleOffersTest {
       assertEquals(Set.of("static"), BundleOffers.DISCOVERY_TYPES.of(layout));
       String told = BundleOffers.plugins(layout);
       assertTrue(told.contains("plugins cannot be listed by this user"), told);
-      assertDoesNotThrow(() -> new FeatureReader(layout, false, "static"));
+      assertDoesNotThrow(() -> new FeatureReader(layout, false, false, "static"));
     } finally {
       Files.setPosixFilePermissions(plugins, PosixFilePermissions.fromString("rwx------"));
     }

@@ -49,19 +49,26 @@ class FeatureReaderTest {
   }
 
   @Test
+  void bundlesForBackupsStartLaterUnlessEtcdMayWaitForThem() throws Exception {
+    feature("a.json", "{'id':'g:crypto:1','later':'unless-backups-needed'}");
+    assertFalse(new FeatureReader(layout, true, true, "static").read().bundles().get(0).later());
+    assertTrue(new FeatureReader(layout, true, false, "static").read().bundles().get(0).later());
+  }
+
+  @Test
   void bundlesForTheCaKeyStartLaterWithoutOne() throws Exception {
     feature("a.json", "{'id':'g:crypto:1','later':'without-ca-key'}");
-    assertFalse(new FeatureReader(layout, true, "static").read().bundles().get(0).later());
-    assertTrue(new FeatureReader(layout, false, "static").read().bundles().get(0).later());
+    assertFalse(new FeatureReader(layout, true, false, "static").read().bundles().get(0).later());
+    assertTrue(new FeatureReader(layout, false, false, "static").read().bundles().get(0).later());
   }
 
   @Test
   void unusedDiscoveryStartsLater() throws Exception {
     feature("a.json", "{'id':'g:crypto:1','later':'unless-discovery-aws'}");
-    assertFalse(new FeatureReader(layout, true, "aws/tags").read().bundles().get(0).later());
-    assertFalse(new FeatureReader(layout, true, "aws").read().bundles().get(0).later());
-    assertTrue(new FeatureReader(layout, true, "awsome/a").read().bundles().get(0).later());
-    assertTrue(new FeatureReader(layout, true, "static").read().bundles().get(0).later());
+    assertFalse(new FeatureReader(layout, true, false, "aws/tags").read().bundles().get(0).later());
+    assertFalse(new FeatureReader(layout, true, false, "aws").read().bundles().get(0).later());
+    assertTrue(new FeatureReader(layout, true, false, "awsome/a").read().bundles().get(0).later());
+    assertTrue(new FeatureReader(layout, true, false, "static").read().bundles().get(0).later());
   }
 
   @Test
@@ -125,7 +132,7 @@ class FeatureReaderTest {
   }
 
   private Assembly read() throws E2dException {
-    return new FeatureReader(layout, true, "static").read();
+    return new FeatureReader(layout, true, false, "static").read();
   }
 
   private static List<String> names(Assembly assembly) {

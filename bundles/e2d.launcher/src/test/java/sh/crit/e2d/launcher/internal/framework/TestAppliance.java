@@ -103,7 +103,7 @@ public final class TestAppliance {
   /** The features' bundles, and additional ones. */
   public Assembly with(Map<String, Map<String, Object>> configurations, BundleEntry... more)
       throws Exception {
-    Assembly read = new FeatureReader(layout, true, "static").read();
+    Assembly read = new FeatureReader(layout, true, false, "static").read();
     return new Assembly(
         Stream.concat(read.bundles().stream(), Stream.of(more)).toList(),
         configurations,

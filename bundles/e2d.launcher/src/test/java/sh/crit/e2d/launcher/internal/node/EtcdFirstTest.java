@@ -43,7 +43,7 @@ class EtcdFirstTest {
   private NodeFiles files;
   private Path configuration;
   private Path log;
-  private boolean isolated = true;
+  private boolean namesOnlyMembers = true;
 
   @BeforeEach
   void lastRun() throws Exception {
@@ -81,7 +81,7 @@ class EtcdFirstTest {
 
   private boolean starts() throws IOException {
     new EtcdFirst(directory, ConfigurationChoice.ofFile(configuration), ENVIRONMENT)
-        .start(files, isolated);
+        .start(files, members -> namesOnlyMembers);
     boolean started = running().isPresent();
     assertEquals(started, Files.exists(files.etcdRestart()), "a doubt must not be forgotten");
     return started;
@@ -121,14 +121,25 @@ class EtcdFirstTest {
   }
 
   @Test
-  void silenceIsNoPermission() throws Exception {
+  void aMemberThatDoesNotRunPermitsItOnlyIfDiscoveryNamesNobodyElse() throws Exception {
+    namesOnlyMembers = false;
     permit(other(unused(), unused()));
+    assertEquals(false, starts());
+    namesOnlyMembers = true;
+    permit(other(unused(), unused()));
+    assertTrue(starts());
+  }
+
+  /** As while the network is not up yet. No TCP connection leads to a multicast address. */
+  @Test
+  void waitsIfNoMajorityOfTheMachinesCanBeReached() throws Exception {
+    permit(new RestartPermit.Other(0x33, "http://224.0.0.1:2380", new HostPort("224.0.0.1", 7980)));
     assertEquals(false, starts());
   }
 
   @Test
   void aSingleMemberThatDiscoveryMayHaveReplacedWaits() throws Exception {
-    isolated = false;
+    namesOnlyMembers = false;
     permit();
     assertEquals(false, starts());
   }
@@ -146,6 +157,7 @@ class EtcdFirstTest {
   void startsWhenAnotherMemberListsThisOne() throws Exception {
     try (ServerSocket member = member(LISTED)) {
       permit(other(member.getLocalPort(), unused()));
+      namesOnlyMembers = false;
       assertTrue(starts());
     }
   }

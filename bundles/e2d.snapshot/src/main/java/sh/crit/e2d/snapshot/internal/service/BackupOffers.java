@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState.Choice;
+import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -174,6 +175,20 @@ public final class BackupOffers implements Backups {
   public long highestRevision() throws E2dException {
     try (Catalog catalog = known.open()) {
       return RevisionMark.highest(catalog);
+    }
+  }
+
+  @Override
+  public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.listing();
+      if (listing.isReplacedByCopyOf(clusterId)) {
+        return RestoreTrace.BACKED_UP;
+      }
+      Optional<Entry> own = listing.newestOf(clusterId);
+      return own.isPresent() && RevisionMark.isRaisedBeyond(catalog, revision, own.get())
+          ? RestoreTrace.BEGUN
+          : RestoreTrace.NONE;
     }
   }
 

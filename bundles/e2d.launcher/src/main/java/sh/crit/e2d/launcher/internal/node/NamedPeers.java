@@ -1,0 +1,88 @@
+package sh.crit.e2d.launcher.internal.node;
+
+import java.net.InetSocketAddress;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.FeatureReader;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+
+/**
+ * Asks discovery before the framework runs, if that is quick: a static list, a file, or DNS. The
+ * bundle that the framework would use is loaded as a plain library. Clouds take as long to load as
+ * the framework, so they are not asked.
+ */
+public record NamedPeers(ApplianceLayout layout, String version, Configuration configuration) {
+  static final Map<String, String> PROVIDERS =
+      Map.of(
+          "file", "sh.crit.e2d.discovery.file.internal.FileDiscovery",
+          "dns/a", "sh.crit.e2d.discovery.dns.internal.DnsAddresses",
+          "dns/srv", "sh.crit.e2d.discovery.dns.internal.DnsServices");
+
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  /**
+   * Whether discovery names no node besides this one and these. An answer that lacks one of them
+   * does not count, because it may lack others too.
+   *
+   * @param members the gossip addresses of the other members
+   */
+  public boolean areOnly(List<HostPort> members) {
+    String type = configuration.get(Keys.DISCOVERY_TYPE);
+    List<HostPort> known = new ArrayList<>(members);
+    known.add(configuration.network().gossip().advertised());
+    if (type.equals("static")) {
+      return areAmong(configuration.get(Keys.INITIAL_PEERS), known);
+    }
+    List<HostPort> named =
+        PROVIDERS.containsKey(type) && !FeatureReader.mayHavePlugins(layout)
+            ? ask(type)
+            : List.of();
+    return !named.isEmpty() && areAmong(named, known) && areAmong(members, named);
+  }
+
+  /** Empty after a failure, which the appliance reports when it asks again. */
+  @SuppressWarnings("try") // The provider only has to be closed.
+  private List<HostPort> ask(String type) {
+    Path jar = layout.bundle("e2d.discovery." + type.split("/", 2)[0], version);
+    Query query =
+        new Query(
+            configuration.get(Keys.DISCOVERY_MATCHES),
+            configuration.network().gossip().port(),
+            DEADLINE);
+    try (URLClassLoader loader =
+        new URLClassLoader(new URL[] {jar.toUri().toURL()}, NamedPeers.class.getClassLoader())) {
+      DiscoveryProvider provider =
+          loader
+              .loadClass(PROVIDERS.get(type))
+              .asSubclass(DiscoveryProvider.class)
+              .getConstructor()
+              .newInstance();
+      try (AutoCloseable unused = provider instanceof AutoCloseable threads ? threads : null) {
+        return provider.discover(query).peers();
+      }
+    } catch (Exception | LinkageError e) {
+      return List.of();
+    }
+  }
+
+  private static boolean areAmong(List<HostPort> some, List<HostPort> all) {
+    return some.stream()
+        .allMatch(one -> all.contains(one) || all.stream().anyMatch(other -> isSame(one, other)));
+  }
+
+  /** One may have a name where the other has an address. */
+  private static boolean isSame(HostPort one, HostPort other) {
+    return new InetSocketAddress(one.host(), one.port())
+        .equals(new InetSocketAddress(other.host(), other.port()));
+  }
+}
