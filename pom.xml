@@ -306,6 +306,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-exports</arg>
             <arg>-Werror</arg>
+            <!-- Otherwise each joining of strings generates classes when it first runs, which slows every start. -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
       </plugin>

@@ -51,7 +51,7 @@ final class RestoreElsewhere {
     switch (moment) {
       case RUNNING -> sim.store().fail(0, true);
       case WITHOUT_NODES -> {
-        sim.store().fail(0, true);
+        sim.store().forgetRestores();
         successor.forEach(Machine::crashAppliance);
         successor.forEach(
             m -> sim.world().after(Machine.HEALTH_TIMEOUT.toNanos() / 2, m::startAppliance));

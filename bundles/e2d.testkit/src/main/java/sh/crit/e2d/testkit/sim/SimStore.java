@@ -85,6 +85,11 @@ final class SimStore {
     find(node, backup).ifPresent(offer -> restored(node).add(offer.clusterId()));
   }
 
+  /** As if the successors had been given another store. */
+  void forgetRestores() {
+    restored.clear();
+  }
+
   RestoreTrace restoreTrace(int node, long clusterId) {
     if (!restored(node).contains(clusterId)) {
       return RestoreTrace.NONE;

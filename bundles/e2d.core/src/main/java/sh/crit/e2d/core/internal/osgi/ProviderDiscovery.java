@@ -19,7 +19,7 @@ import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.core.internal.engine.Discovery;
-import sh.crit.e2d.files.PortProbe;
+import sh.crit.e2d.files.PortState;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
@@ -183,13 +183,13 @@ final class ProviderDiscovery implements Discovery {
 
   @Override
   public Occupant probe(HostPort gossip, int peerPort) {
-    PortProbe etcd = PortProbe.askPeerPort(new InetSocketAddress(gossip.host(), peerPort));
-    if (etcd != PortProbe.REFUSED) {
-      return etcd == PortProbe.REACTS ? Occupant.ETCD : Occupant.UNKNOWN;
+    PortState etcd = PortState.askPeerPort(new InetSocketAddress(gossip.host(), peerPort));
+    if (etcd != PortState.REFUSED) {
+      return etcd == PortState.REACTS ? Occupant.ETCD : Occupant.UNKNOWN;
     }
-    PortProbe node =
-        PortProbe.connect(new InetSocketAddress(gossip.host(), gossip.port()), CONNECT_MILLIS);
-    return node == PortProbe.REFUSED ? Occupant.NOTHING : Occupant.UNKNOWN;
+    PortState node =
+        PortState.connect(new InetSocketAddress(gossip.host(), gossip.port()), CONNECT_MILLIS);
+    return node == PortState.REFUSED ? Occupant.NOTHING : Occupant.UNKNOWN;
   }
 
   /** Asks the configured provider now, even during a pause. */

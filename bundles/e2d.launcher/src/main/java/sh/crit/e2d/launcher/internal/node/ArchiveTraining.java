@@ -109,6 +109,7 @@ public final class ArchiveTraining {
     NodeFiles files = node.files();
     Optional<RestartRecord> record = RestartRecord.parse(Files.readString(files.etcdRestart()));
     Invocation unused = CommandLine.parse(List.of("run", "-c", choice.label()));
+    Optional<String> unusedDisk = new DataDisks(files, layout, System.getenv()).awaited();
     new EtcdFirst(layout.home(), choice, System.getenv())
         .start(files, new NamedPeers(layout, version, node.configuration())::areOnly);
     if (record.isPresent()) {

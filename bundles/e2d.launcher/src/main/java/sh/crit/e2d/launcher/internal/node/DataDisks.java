@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,24 +28,28 @@ public final class DataDisks {
   private final Mounts mounts;
   private final List<Path> places;
 
-  /** Notes of the disks that were used before, for those that no table of the machine lists. */
-  private final List<Path> notes;
+  /** Asked only when needed, because a restart of etcd would wait for it. */
+  private final Supplier<List<Path>> directories;
 
   /** Reads nothing yet. */
   public DataDisks(NodeFiles files, ApplianceLayout layout, Map<String, String> environment) {
-    this(files, Mounts.OF_MACHINE, LastConfiguration.directories(layout, environment));
+    this(files, Mounts.OF_MACHINE, () -> LastConfiguration.directories(layout, environment));
   }
 
-  DataDisks(NodeFiles files, Mounts mounts, List<Path> directories) {
+  DataDisks(NodeFiles files, Mounts mounts, Supplier<List<Path>> directories) {
     this.files = files;
     this.mounts = mounts;
     this.places = List.of(files.state(), files.database(), files.member().resolve("wal"));
+    this.directories = directories;
+  }
+
+  /** Notes of the disks that were used before, for those that no table of the machine lists. */
+  private List<Path> notes() {
     String name = "disks-" + Integer.toHexString(files.dataDir().toString().hashCode());
-    this.notes =
-        directories.stream()
-            .filter(directory -> !directory.startsWith(files.dataDir()))
-            .map(directory -> directory.resolve(name))
-            .toList();
+    return directories.get().stream()
+        .filter(directory -> !directory.startsWith(files.dataDir()))
+        .map(directory -> directory.resolve(name))
+        .toList();
   }
 
   /**
@@ -56,7 +61,7 @@ public final class DataDisks {
     List<ListedDisk> noted =
         hasData
             ? List.of()
-            : notes.stream().flatMap(note -> ListedDisk.inTable(note).stream()).toList();
+            : notes().stream().flatMap(note -> ListedDisk.inTable(note).stream()).toList();
     return mounts
         .missingAbove(places, noted)
         .filter(disk -> !hasData || NodeProcesses.etcds(files).isEmpty())
@@ -65,7 +70,7 @@ public final class DataDisks {
 
   private String describe(ListedDisk disk) {
     String remedy =
-        notes.contains(disk.listedIn())
+        notes().contains(disk.listedIn())
             ? "the data was there at the last start; if that disk is gone for good, delete "
             : "if that disk is gone for good, remove it from ";
     return "the disk of " + disk.place() + " to be mounted; " + remedy + disk.listedIn();
@@ -80,7 +85,7 @@ public final class DataDisks {
             .map(ListedDisk::line)
             .collect(Collectors.joining());
     boolean written = false;
-    for (Path note : notes) {
+    for (Path note : notes()) {
       try {
         if (text.isEmpty() || written) {
           Files.deleteIfExists(note);

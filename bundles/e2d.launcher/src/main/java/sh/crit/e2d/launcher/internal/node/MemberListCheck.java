@@ -27,7 +27,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.client.tls.ReloadingKeyManager;
 import sh.crit.e2d.client.tls.TlsClient;
-import sh.crit.e2d.files.PortProbe;
+import sh.crit.e2d.files.PortState;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartPermit.Answer;
 import sh.crit.e2d.spi.etcd.RestartRecord;
@@ -80,9 +80,9 @@ final class MemberListCheck {
    */
   Answer ask() {
     // The timeout of a request does not tell a machine that is off from an etcd that starts.
-    PortProbe port = probe(EtcdFirst.address(other.peerUrl()));
-    if (port != PortProbe.OPEN) {
-      return port == PortProbe.REFUSED ? withoutEtcd() : silent();
+    PortState port = probe(EtcdFirst.address(other.peerUrl()));
+    if (port != PortState.OPEN) {
+      return port == PortState.REFUSED ? withoutEtcd() : silent();
     }
     long begin = System.nanoTime();
     Optional<Answer> answer = answer();
@@ -132,7 +132,7 @@ final class MemberListCheck {
    * Its node may be about to restore a backup, or know that the cluster went on without this one.
    */
   private Answer withoutEtcd() {
-    if (probe(other.gossip()) != PortProbe.OPEN) {
+    if (probe(other.gossip()) != PortState.OPEN) {
       doubt = "the member at " + other.peerUrl() + " does not run";
       return Answer.REFUSED;
     }
@@ -140,8 +140,8 @@ final class MemberListCheck {
     return Answer.DOUBTFUL;
   }
 
-  private static PortProbe probe(HostPort address) {
-    return PortProbe.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
+  private static PortState probe(HostPort address) {
+    return PortState.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
   }
 
   private SSLSocketFactory tls() throws IOException, GeneralSecurityException {

@@ -36,7 +36,7 @@ class DataDisksTest {
     files = new NodeFiles(Files.createDirectory(dir.resolve("data")));
     Path mounted = Files.writeString(dir.resolve("mountinfo"), ROOT);
     mounts = new Mounts(dir.resolve("fstab"), List.of(), mounted, List.of());
-    disks = new DataDisks(files, mounts, List.of(dir.resolve("run")));
+    disks = new DataDisks(files, mounts, () -> List.of(dir.resolve("run")));
   }
 
   private void mount(Path place) throws IOException {

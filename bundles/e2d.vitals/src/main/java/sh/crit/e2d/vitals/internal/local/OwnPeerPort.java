@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import sh.crit.e2d.client.MemberUrl;
-import sh.crit.e2d.files.PortProbe;
+import sh.crit.e2d.files.PortState;
 
 /** The port at which the local etcd listens for its peers. */
 final class OwnPeerPort {
@@ -28,6 +28,6 @@ final class OwnPeerPort {
     boolean everywhere = !bound.isUnresolved() && bound.getAddress().isAnyLocalAddress();
     InetSocketAddress own =
         everywhere ? new InetSocketAddress(InetAddress.getLoopbackAddress(), url.port()) : bound;
-    return PortProbe.askPeerPort(own) == PortProbe.OPEN;
+    return PortState.askPeerPort(own) == PortState.OPEN;
   }
 }

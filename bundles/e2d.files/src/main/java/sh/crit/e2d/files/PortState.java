@@ -9,7 +9,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 
 /** What a port answers to one connection. */
-public enum PortProbe {
+public enum PortState {
   /** The machine says that nothing listens there. */
   REFUSED,
   /** The machine is off, cannot be reached, or has a name without an address. */
@@ -25,16 +25,16 @@ public enum PortProbe {
   private static final int PEER_MILLIS = 1_000;
 
   /** Connects and sends nothing. */
-  public static PortProbe connect(InetSocketAddress port, int millis) {
+  public static PortState connect(InetSocketAddress port, int millis) {
     return send("", port, millis);
   }
 
   /** Asks the peer port of an etcd. One with TLS reacts by closing the connection. */
-  public static PortProbe askPeerPort(InetSocketAddress port) {
+  public static PortState askPeerPort(InetSocketAddress port) {
     return send(OF_RAFT, port, PEER_MILLIS);
   }
 
-  private static PortProbe send(String request, InetSocketAddress port, int millis) {
+  private static PortState send(String request, InetSocketAddress port, int millis) {
     boolean connected = false;
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(port, millis);
