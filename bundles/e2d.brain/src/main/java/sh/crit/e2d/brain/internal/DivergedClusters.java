@@ -172,6 +172,10 @@ final class DivergedClusters {
    * between them: it may be the abandoned cluster, whose disks have come back.
    */
   static Decision refuseOther(RuleContext context, long here, long there) {
+    return refuseOther(context, here, there, "");
+  }
+
+  static Decision refuseOther(RuleContext context, long here, long there, String hint) {
     return new DecisionBuilder(context, Situation.TWO_CLUSTERS)
         .refuse(
             "two different clusters: " + HexId.format(here) + " and " + HexId.format(there),
@@ -180,6 +184,7 @@ final class DivergedClusters {
                     + HexId.format(here)
                     + " (here) and cluster "
                     + HexId.format(there)
+                    + hint
                     + "; move the unwanted data directory away and start again"));
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -37,7 +38,7 @@ final class Successors {
   private static final Duration FOR_STORE = Duration.ofSeconds(30);
 
   private static final String RESTORED =
-      ", because the backup store says that the cluster was restored; start those nodes. Only if they are gone for good and you want the older data here, let discovery no longer name them";
+      ", because the backup store says that the cluster was restored; stop e2d here, and start those nodes. Only if they are gone for good and you want the older data here, let discovery no longer name them";
 
   private static final String REMEDY =
       "; if they are gone for good, let discovery no longer name them";
@@ -55,7 +56,19 @@ final class Successors {
         .map(NodeInfo::data)
         .filter(data -> data.isIntact() && data.clusterId() != own)
         .findFirst()
-        .map(other -> DivergedClusters.refuseOther(context, own, other.clusterId()));
+        .map(
+            other ->
+                DivergedClusters.refuseOther(
+                    context, own, other.clusterId(), later(context.data(), other)));
+  }
+
+  /** Helps the operator to choose. It proves nothing, because both may have taken writes since. */
+  private static String later(DataDescriptor here, DataDescriptor there) {
+    if (Math.abs(here.revision() - there.revision()) < RESTORED_REVISION) {
+      return "";
+    }
+    long later = (here.revision() > there.revision() ? here : there).clusterId();
+    return "; the revision of " + HexId.format(later) + " is much higher, as after a restore";
   }
 
   /**

@@ -32,7 +32,7 @@ final class Observer {
   private final DataWatch data;
   private final ClusterWatch cluster;
   private final HeartbeatWatch heartbeat;
-  private final Discovery discovery;
+  private final SeedingDiscovery discovery;
   private final FactWatch<List<HostPort>> discovered;
   private final FactWatch<BackupState> backup;
   private final RestoreOffers offers;
@@ -254,6 +254,7 @@ final class Observer {
       heartbeat.poll(cluster.fact().value(), data.fact().value());
     }
     pollBackup(config, majorityLost);
+    data.fact().value().ifPresent(own -> discovery.members(own.members(), config.gossip().port()));
     discovered.poll(atGoal ? DISCOVERY_IDLE_INTERVAL : DISCOVERY_BUSY_INTERVAL, discovery::ask);
   }
 

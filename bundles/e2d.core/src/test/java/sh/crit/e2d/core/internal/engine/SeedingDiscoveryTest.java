@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
@@ -51,5 +52,20 @@ class SeedingDiscoveryTest {
     }
 
     assertEquals(List.of(at("10.0.0.1", "10.0.0.2"), at("10.0.0.1", "10.0.0.3")), seeded);
+  }
+
+  @Test
+  void membersMeetWithoutAnyAnswerOfDiscovery() {
+    List<HostPort> contacted = new ArrayList<>();
+    SeedingDiscovery down =
+        new SeedingDiscovery(
+            () -> {
+              throw new E2dException(ErrorCode.UNREACHABLE, "discover", "dns", "no answer");
+            },
+            contacted::addAll);
+    down.members(
+        List.of(new Member(2, "n2", List.of("https://10.0.0.2:2380"), List.of(), false)), 7980);
+    assertThrows(E2dException.class, down::ask);
+    assertEquals(List.of(new HostPort("10.0.0.2", 7980)), contacted);
   }
 }
