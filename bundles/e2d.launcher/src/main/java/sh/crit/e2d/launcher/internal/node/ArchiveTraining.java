@@ -76,9 +76,11 @@ public final class ArchiveTraining {
       Thread trainer = new Thread(() -> train(node.files()), "training");
       trainer.start();
       Path plugins = Files.createDirectory(directory.resolve("plugins"));
-      new NodeRun(new ApplianceLayout(layout.home(), plugins), version).run(node, choice);
+      ApplianceLayout withoutPlugins = new ApplianceLayout(layout.home(), plugins);
+      new NodeRun(withoutPlugins, version).run(node, choice);
       trainer.join();
-      startAgain(choice, node);
+      startAgain(
+          choice, node.files(), new NamedPeers(withoutPlugins, version, node.configuration()));
       FileTree.delete(directory);
     } catch (IOException e) {
       throw failed("cannot use the temporary directory: " + e.getMessage(), e);
@@ -104,14 +106,12 @@ public final class ArchiveTraining {
   }
 
   /** As after a power failure, up to the moment when etcd serves. */
-  private void startAgain(ConfigurationChoice choice, ConfigurationChecker.Checked node)
+  private void startAgain(ConfigurationChoice choice, NodeFiles files, NamedPeers peers)
       throws IOException, E2dException, InterruptedException {
-    NodeFiles files = node.files();
     Optional<RestartRecord> record = RestartRecord.parse(Files.readString(files.etcdRestart()));
     Invocation unused = CommandLine.parse(List.of("run", "-c", choice.label()));
     Optional<String> unusedDisk = new DataDisks(files, layout, System.getenv()).awaited();
-    new EtcdFirst(layout.home(), choice, System.getenv())
-        .start(files, new NamedPeers(layout, version, node.configuration())::areOnly);
+    new EtcdFirst(layout.home(), choice, System.getenv()).start(files, peers::areOnly);
     if (record.isPresent()) {
       MemberListCheck question =
           new MemberListCheck(
