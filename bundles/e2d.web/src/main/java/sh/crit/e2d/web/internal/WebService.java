@@ -1,12 +1,9 @@
 package sh.crit.e2d.web.internal;
 
-import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -150,7 +147,7 @@ final class WebService implements Monitoring, AutoCloseable {
     Optional<String> token = remote.flatMap(at -> tokens.issue(end));
     return new PageView(
         local.map(at -> "http://" + at + "/").orElse(""),
-        local.map(at -> "ssh -N -L " + quoted(at.port() + ":" + at) + " " + sshHost()).orElse(""),
+        local.map(at -> Forwarding.command(at, advertisedHost)).orElse(""),
         local.map(at -> "http://localhost:" + at.port() + "/").orElse(""),
         remote
             .map(at -> "https://" + at + "/" + token.map(each -> "?token=" + each).orElse(""))
@@ -165,27 +162,6 @@ final class WebService implements Monitoring, AutoCloseable {
             ? "::1"
             : address.getHostAddress();
     return new HostPort(address.isAnyLocalAddress() ? instead : host, bound.getPort());
-  }
-
-  /** The brackets of an IPv6 address are a pattern to a shell. */
-  private static String quoted(String word) {
-    return word.contains("[") ? "'" + word + "'" : word;
-  }
-
-  /**
-   * A node that serves only its own machine knows no address for others, but the machine has a
-   * name.
-   */
-  private String sshHost() {
-    String host = advertisedHost;
-    if (host.matches("|localhost|127\\..*|::1")) {
-      try {
-        host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-      } catch (IOException e) {
-        host = "";
-      }
-    }
-    return host.matches("\\w[\\w.:-]*") ? host : "THIS-MACHINE";
   }
 
   @Override

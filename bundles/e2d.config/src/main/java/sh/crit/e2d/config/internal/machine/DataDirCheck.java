@@ -6,21 +6,16 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
 import java.util.Set;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.files.Permissions;
 
 /** Checks that the data directory can be used or created, and that its disk has enough space. */
 public final class DataDirCheck {
-  private static final Set<PosixFilePermission> OWNER =
-      EnumSet.of(
-          PosixFilePermission.OWNER_READ,
-          PosixFilePermission.OWNER_WRITE,
-          PosixFilePermission.OWNER_EXECUTE);
 
   private static final Set<String> VIRTUAL = Set.of("proc", "sysfs", "cgroup", "cgroup2", "devpts");
 
@@ -65,7 +60,7 @@ public final class DataDirCheck {
                 + " has the mode "
                 + PosixFilePermissions.toString(mode)
                 + ", so every user can create files there; run chmod 700 on it");
-      } else if (!OWNER.containsAll(mode)) {
+      } else if (Permissions.isOpen(dataDir)) {
         problems.warn(
             origin,
             dataDir

@@ -88,7 +88,7 @@ final class EtcdPreflight {
               + text
               + "); chmod 700 it");
     }
-    if (!text.endsWith("------")) {
+    if (Permissions.isOpen(dir)) {
       LOGGER
           .atWarn()
           .addKeyValue("directory", dir)

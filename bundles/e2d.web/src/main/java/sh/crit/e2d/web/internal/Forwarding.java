@@ -1,0 +1,47 @@
+package sh.crit.e2d.web.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.model.HostPort;
+
+/** The command that forwards a port of this node to the operator's computer. */
+final class Forwarding {
+  /** The name of a pod of a StatefulSet: pod, service, namespace. */
+  private static final Pattern POD =
+      Pattern.compile("([a-z0-9-]+)\\.[a-z0-9-]+\\.([a-z0-9-]+)\\.svc(\\..*)?");
+
+  private Forwarding() {}
+
+  static String command(HostPort local, String advertisedHost) {
+    Matcher pod = POD.matcher(advertisedHost);
+    if (pod.matches()) {
+      return "kubectl -n %s port-forward pod/%s %d"
+          .formatted(pod.group(2), pod.group(1), local.port());
+    }
+    return "ssh -N -L " + quoted(local.port() + ":" + local) + " " + sshHost(advertisedHost);
+  }
+
+  /** The brackets of an IPv6 address are a pattern to a shell. */
+  private static String quoted(String word) {
+    return word.contains("[") ? "'" + word + "'" : word;
+  }
+
+  /**
+   * A node that serves only its own machine knows no address for others, but the machine has a
+   * name.
+   */
+  private static String sshHost(String advertisedHost) {
+    String host = advertisedHost;
+    if (host.matches("|localhost|127\\..*|::1")) {
+      try {
+        host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+      } catch (IOException e) {
+        host = "";
+      }
+    }
+    return host.matches("\\w[\\w.:-]*") ? host : "THIS-MACHINE";
+  }
+}
