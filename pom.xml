@@ -28,8 +28,10 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The etcd that the distribution carries and the tests run against. -->
+    <!-- The older etcd of the distribution, which the tests of the bundles run against. -->
     <etcd.version>3.5.30</etcd.version>
+    <!-- The etcd for new clusters. Debian does not have it, so it is built with Go. -->
+    <etcd.newer.version>3.6.17</etcd.newer.version>
     <!-- A directory with etcd, etcdctl and etcdutl; given as -De2d.etcd.dir=…, nothing is fetched. -->
     <e2d.etcd.dir>${maven.multiModuleProjectDirectory}/target/etcd/${etcd.version}</e2d.etcd.dir>
     <!-- Heap of each JVM that runs a module's tests: memory growing with the data must show. -->

@@ -18,6 +18,8 @@
     <e2d.cds>true</e2d.cds>
     <!-- -De2d.packages=false leaves .deb and .rpm out. -->
     <e2d.packages>true</e2d.packages>
+    <!-- With true, the appliance has only the older etcd, and the build needs no Go. -->
+    <e2d.etcd.newer.skip>false</e2d.etcd.newer.skip>
     <e2d.system>${project.build.directory}/system</e2d.system>
     <debArchitecture>amd64</debArchitecture>
     <rpmArchitecture>x86_64</rpmArchitecture>
@@ -145,6 +147,20 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <id>newer-etcd</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${e2d.etcd.newer.skip}</skip>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/build/add-etcd</argument>
+                <argument>${project.build.directory}/e2d-${project.version}</argument>
+                <argument>${etcd.newer.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>finish</id>
             <phase>prepare-package</phase>
             <goals><goal>exec</goal></goals>
@@ -225,13 +241,13 @@
                 <data>
                   <src>${e2d.system}/usr</src>
                   <type>directory</type>
-                  <excludes>lib/e2d/bin/**,lib/e2d/etcd/etcd*,lib/e2d/lib/make-archives</excludes>
+                  <excludes>lib/e2d/bin/**,lib/e2d/etcd/**/etcd*,lib/e2d/lib/make-archives</excludes>
                   <mapper><type>perm</type><prefix>/usr</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>
                   <src>${e2d.system}/usr</src>
                   <type>directory</type>
-                  <includes>lib/e2d/bin/**,lib/e2d/etcd/etcd*,lib/e2d/lib/make-archives</includes>
+                  <includes>lib/e2d/bin/**,lib/e2d/etcd/**/etcd*,lib/e2d/lib/make-archives</includes>
                   <mapper><type>perm</type><prefix>/usr</prefix><filemode>755</filemode></mapper>
                 </data>
                 <data>
@@ -286,6 +302,7 @@
                     <rule><when><type>directory</type></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/bin/</prefix></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/etcd/etcd</prefix></when><mode>0755</mode></rule>
+                    <rule><when><type>file</type><prefix>/usr/lib/e2d/etcd/3.6/etcd</prefix></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/lib/make-archives</prefix></when><mode>0755</mode></rule>
                   </rules>
                 </ruleset>
@@ -352,12 +369,13 @@
       </properties>
     </profile>
     <profile>
-      <!-- Compressing the packages takes a minute, which the quick tests do not have. -->
+      <!-- Compressing the packages and building etcd take minutes, which the quick tests do not have. -->
       <id>with-tests</id>
       <activation><property><name>!skipTests</name></property></activation>
       <properties>
         <rpm.skip>${e2d.quick}</rpm.skip>
         <jdeb.skip>${e2d.quick}</jdeb.skip>
+        <e2d.etcd.newer.skip>${e2d.quick}</e2d.etcd.newer.skip>
       </properties>
     </profile>
     <profile>

@@ -9,6 +9,8 @@ home=${BENCHMARK_HOME:-$(find "$top/distribution/target" -maxdepth 1 -type d -na
 }
 etcd=$home/etcd/etcd
 etcdctl=$home/etcd/etcdctl
+# The appliances run the etcd that they are compared with, which earlier releases have too.
+export E2D_ETCD_BINARY=$etcd
 work=$(mktemp -d)
 pids=()
 

@@ -1,12 +1,13 @@
 # Part of fetch-etcd: etcd built from its own Go modules, which hold the main packages of all three programs.
 #
 # The go on PATH does the work with the machine's own settings: its module proxy, checksum database and caches.
+# Without one, micromamba installs Go into the cache.
 #
 # Uses from fetch-etcd: wanted, cache, say, note, new_stage, keep.
 
 from_go() {
   case $wanted in 3.[0-4].*) note "Go modules can be built from etcd 3.5 on"; return 0 ;; esac
-  command -v go >/dev/null || { note "no go on PATH, which could build etcd $wanted"; return 0; }
+  command -v go >/dev/null || go_from_conda || { note "no go on PATH, which could build etcd $wanted"; return 0; }
   say "etcd $wanted is built from its Go modules, which takes minutes (kept in $cache/$wanted)"
   new_stage
   mkdir "$stage/module"
@@ -16,6 +17,17 @@ from_go() {
   else
     note "go: $(grep -v '^go: \(downloading\|added\|upgraded\)' "$stage/log" | head -n 1 | cut -c1-300)"
   fi
+}
+
+go_from_conda() {
+  command -v micromamba >/dev/null || return 1
+  prefix=${cache%/*}/go
+  if [ ! -e "$prefix/.complete" ]; then
+    rm -rf "$prefix"
+    micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge go-nocgo >&2 || return 1
+    touch "$prefix/.complete"
+  fi
+  PATH=$prefix/bin:$PATH
 }
 
 # In an empty module of its own, so that nothing but etcd's requirements decides on the versions of its dependencies.

@@ -87,7 +87,7 @@ bitnami:
   enabled: false
   # The secret with the key that signs etcd's tokens, usually FULLNAME-jwt-token.
   tokenSecret: ""
-  # The minor version of the etcd in your image. It must be the one that the members run.
+  # The minor version of an etcd that you have added to the image, if the members run neither 3.5 nor 3.6.
   etcdVersion: "3.5"
 
 # Any other key of e2d's configuration, such as {etcd: {flags: {quota-backend-bytes: 8GB}}}. If one holds a secret, such as

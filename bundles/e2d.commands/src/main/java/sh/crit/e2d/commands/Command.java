@@ -57,7 +57,7 @@ public enum Command {
   PAGE(
       Group.QUESTION,
       "page",
-      "shows the address of the status page, and how to reach it by ssh",
+      "shows the address of the status page, and how to reach it from elsewhere",
       ""),
   TEST_ALERT(Group.QUESTION, "test-alert", "sends a test alert to the configured receivers", ""),
   PLUGINS(Group.QUESTION, "plugins", "lists the files in plugins/ and their state", ""),
@@ -169,8 +169,8 @@ public enum Command {
   UPGRADE(
       Group.ORDER,
       "upgrade",
-      "changes the node's etcd to the configured version, or to BINARY",
-      "[BINARY]",
+      "changes the node's etcd to a version like 3.6, to a path, or to the configured one",
+      "[ETCD]",
       Flag.CONFIRM,
       Flag.WITHOUT_BACKUP),
   DEFRAG(

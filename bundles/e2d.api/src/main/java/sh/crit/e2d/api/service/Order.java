@@ -46,7 +46,8 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
       case REMOVE -> new Remove(subject);
       case MOVE_LEADER -> new MoveLeader(named);
       case RESTART -> new Restart(named);
-      case UPGRADE -> new Upgrade(binary());
+      case UPGRADE ->
+          Upgrade.isVersion(subject) ? new Upgrade(Optional.empty(), named) : new Upgrade(binary());
       case DEFRAG -> new Defrag(all());
       case BOOTSTRAP -> new Bootstrap();
       case RECOVER -> new Recover(subject);
@@ -62,7 +63,10 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
       return Optional.empty();
     }
     if (!subject.startsWith("/")) {
-      throw refused("'" + subject + "' is not absolute; give the full path of the new etcd");
+      throw refused(
+          "'"
+              + subject
+              + "' is not absolute; give the full path of the new etcd, or a version like 3.6");
     }
     return Optional.of(Path.of(subject).normalize());
   }
@@ -208,11 +212,23 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
     }
   }
 
-  /** Changes to the etcd at an absolute path; without one, to the configured etcd. */
-  public record Upgrade(Optional<Path> binary) implements Intent {
+  /**
+   * Changes to the etcd at an absolute path, or to a version that comes with e2d. Without either,
+   * it changes to the configured etcd.
+   */
+  public record Upgrade(Optional<Path> binary, Optional<String> version) implements Intent {
+    public Upgrade(Optional<Path> binary) {
+      this(binary, Optional.empty());
+    }
+
+    /** Whether a word is a version like {@code 3.6} or {@code v3.6.17}, and so not a path. */
+    public static boolean isVersion(String word) {
+      return word.matches("v?\\d+\\.\\d+(\\.\\d+)?");
+    }
+
     @Override
     public Order order() {
-      return new Order(Kind.UPGRADE, binary.map(Path::toString).orElse(""), "");
+      return new Order(Kind.UPGRADE, binary.map(Path::toString).or(() -> version).orElse(""), "");
     }
   }
 

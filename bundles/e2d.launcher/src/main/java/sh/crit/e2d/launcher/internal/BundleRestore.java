@@ -329,14 +329,14 @@ final class BundleRestore {
                 + plan.formerStore()
                 + ", whose credentials are not in the bundle");
     notes.addAll(plan.moved().notes());
-    String etcd = Versions.of(around.layout()).etcd();
+    List<String> etcds = Versions.of(around.layout()).etcds();
     String formerEtcd = of.versions().getOrDefault("etcd", "");
-    if (!formerEtcd.isEmpty() && !formerEtcd.equals(etcd)) {
+    if (!formerEtcd.isEmpty() && !etcds.contains(formerEtcd)) {
       notes.add(
           "the cluster ran etcd "
               + formerEtcd
               + ", and this e2d comes with "
-              + etcd
+              + (etcds.isEmpty() ? "none" : String.join(" and ", etcds))
               + "; etcd.binary selects another");
     }
     of.plugins()

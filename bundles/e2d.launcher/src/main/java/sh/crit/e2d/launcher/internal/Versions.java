@@ -1,15 +1,17 @@
 package sh.crit.e2d.launcher.internal;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import sh.crit.e2d.files.BundledEtcds;
 import sh.crit.e2d.launcher.Main;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 
@@ -18,9 +20,9 @@ import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
  *
  * @param e2d of the appliance
  * @param java of the running JVM
- * @param etcd of the bundled etcd; "none" if there is none
+ * @param etcds of the etcds that come with e2d, the oldest first
  */
-record Versions(String e2d, String java, String etcd) {
+record Versions(String e2d, String java, List<String> etcds) {
   private static final Pattern ETCD = Pattern.compile("etcd Version: (\\S+)");
   private static final String NONE = "none";
 
@@ -36,13 +38,13 @@ record Versions(String e2d, String java, String etcd) {
   }
 
   static Versions of(ApplianceLayout layout) {
-    return new Versions(own(), System.getProperty("java.version"), carriedEtcd(layout.etcd()));
+    return new Versions(
+        own(),
+        System.getProperty("java.version"),
+        BundledEtcds.in(layout.home()).stream().map(Versions::ask).toList());
   }
 
-  private static String carriedEtcd(Path binary) {
-    if (!Files.isExecutable(binary)) {
-      return NONE;
-    }
+  private static String ask(Path binary) {
     try {
       Process process =
           new ProcessBuilder(binary.toString(), "--version").redirectErrorStream(true).start();
@@ -56,13 +58,19 @@ record Versions(String e2d, String java, String etcd) {
   }
 
   String format(boolean json) {
+    String etcd = etcds.isEmpty() ? NONE : etcds.get(etcds.size() - 1);
     if (json) {
       JsonObject object = new JsonObject();
       object.addProperty("e2d", e2d);
       object.addProperty("java", java);
       object.addProperty("etcd", etcd);
+      JsonArray all = new JsonArray();
+      etcds.forEach(all::add);
+      object.add("etcds", all);
       return object + System.lineSeparator();
     }
-    return String.format("e2d  %s%njava %s%netcd %s%n", e2d, java, etcd);
+    return String.format(
+        "e2d  %s%njava %s%netcd %s%n",
+        e2d, java, etcds.isEmpty() ? NONE : String.join(", ", etcds));
   }
 }

@@ -13,9 +13,15 @@ import sh.crit.e2d.api.model.Ballot;
  * @param token the initial cluster token; ignored by etcd if it has data
  * @param readOnly whether only this appliance may write. etcd then listens on a port that nobody
  *     else can use, and the appliance passes the reads of clients on
+ * @param clusterVersion for a join, the version of the oldest member; empty if it is unknown
  */
 public record EtcdLaunch(
-    String name, Mode mode, List<Ballot.Founder> initialCluster, String token, boolean readOnly) {
+    String name,
+    Mode mode,
+    List<Ballot.Founder> initialCluster,
+    String token,
+    boolean readOnly,
+    String clusterVersion) {
   /** The kinds of start. */
   public enum Mode {
     /** Begin a new cluster; the data directory must be absent. */
@@ -35,6 +41,12 @@ public record EtcdLaunch(
 
   public EtcdLaunch {
     initialCluster = List.copyOf(initialCluster);
+  }
+
+  /** A start that knows no version of a cluster. */
+  public EtcdLaunch(
+      String name, Mode mode, List<Ballot.Founder> initialCluster, String token, boolean readOnly) {
+    this(name, mode, initialCluster, token, readOnly, "");
   }
 
   /** A start of an etcd that takes writes. */

@@ -56,6 +56,29 @@ public interface EtcdProgram {
   Path configured() throws E2dException;
 
   /**
+   * The program that comes with e2d in a version like {@code 3.6}.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  default Path bundled(String version) throws E2dException {
+    throw new E2dException(
+        ErrorCode.ETCD_MISSING,
+        "etcd.locate",
+        version,
+        "the bundle that runs etcd knows only paths; give the full path of the new etcd");
+  }
+
+  /**
+   * The version with which this node would join a cluster.
+   *
+   * @param clusterVersion as {@link EtcdLaunch#clusterVersion}
+   * @throws E2dException ETCD_MISSING
+   */
+  default String versionToJoin(String clusterVersion) throws E2dException {
+    return nextVersion();
+  }
+
+  /**
    * The version that etcd would have after a restart.
    *
    * @throws E2dException ETCD_MISSING

@@ -57,7 +57,12 @@ final class GuardedProcess implements EtcdProcess {
         standby.isReadOnlyAtStart(launch.mode(), endpoints.get(), changingRole.getAsBoolean());
     process.start(
         new EtcdLaunch(
-            launch.name(), launch.mode(), launch.initialCluster(), launch.token(), readOnly));
+            launch.name(),
+            launch.mode(),
+            launch.initialCluster(),
+            launch.token(),
+            readOnly,
+            launch.clusterVersion()));
   }
 
   @Override

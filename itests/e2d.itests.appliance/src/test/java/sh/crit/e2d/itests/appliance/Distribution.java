@@ -66,4 +66,10 @@ final class Distribution {
   static String etcd(String tool) {
     return home().resolve("etcd").resolve(tool).toString();
   }
+
+  /** The etcd that a new cluster gets. */
+  static Path newestEtcd() {
+    Path newer = Path.of(etcd("3.6/etcd"));
+    return Files.exists(newer) ? newer : Path.of(etcd("etcd"));
+  }
 }

@@ -31,6 +31,7 @@ class ForeignBackupIT {
   private Path store;
   private Node node;
   private String content;
+  private String version;
   private Path saved;
   private Path savedWithUsers;
   private Path savedWhenFull;
@@ -49,7 +50,7 @@ class ForeignBackupIT {
                 store.resolve("etcd.snapshot").toUri());
     node = new Node(dir.resolve("node"), HOST, Ports.free(List.of(HOST)), settings);
     node.run();
-    node.awaitServing(1);
+    version = node.awaitServing(1).get("etcdVersion").getAsString();
     await("the missing folder to be made").atMost(Node.PATIENCE).until(() -> Files.exists(store));
     Content.fill(node);
     content = Content.of(node);
@@ -91,6 +92,7 @@ class ForeignBackupIT {
   private void assertRestored() {
     node.awaitServing(1);
     assertEquals(content, Content.of(node));
+    assertEquals(version, node.status().orElseThrow().get("etcdVersion").getAsString());
     node.put("/_e2d/written", "afterwards");
   }
 

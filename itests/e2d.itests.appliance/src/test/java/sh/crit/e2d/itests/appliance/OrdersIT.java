@@ -186,7 +186,7 @@ class OrdersIT {
   @Test
   @Order(6)
   void aChangedConfigurationIsTakenOverByOneAfterTheOther() throws IOException {
-    Path other = Files.copy(Path.of(Distribution.etcd("etcd")), dir.resolve("etcd"));
+    Path other = Files.copy(Distribution.newestEtcd(), dir.resolve("etcd"));
 
     configure("etcd: {binary: " + other + "}\n");
 
@@ -214,21 +214,24 @@ class OrdersIT {
   void anEtcdThatDoesNotComeUpGivesWayToTheFormerOne() throws IOException {
     Node node = cluster.all().get(1);
     Path broken = dir.resolve("broken");
+    String version = node.awaitServing(3).get("etcdVersion").getAsString().substring(0, 4) + "99";
     Files.writeString(
         broken,
         """
         #!/bin/sh
-        [ "$1" = --version ] && echo 'etcd Version: 3.5.99' && exit
+        [ "$1" = --version ] && echo 'etcd Version: %s' && exit
         echo '{"level":"fatal","msg":"crc mismatch"}'
         exit 1
-        """);
+        """
+            .formatted(version));
     Files.setPosixFilePermissions(broken, PosixFilePermissions.fromString("rwx------"));
     String member = ThreeNodes.memberId(node, node);
 
     Commands.Result order = node.bin("e2d", "upgrade", broken.toString());
 
     assertEquals(1, order.exit(), order.out());
-    assertTrue(order.err().contains("etcd 3.5.99 did not start: crc mismatch"), order.err());
+    assertTrue(
+        order.err().contains("etcd " + version + " did not start: crc mismatch"), order.err());
     JsonObject status = node.awaitServing(3);
     assertTrue(runs(node, dir.resolve("etcd")), status.toString());
     assertEquals(member, ThreeNodes.memberId(node, node));

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.files.BundledEtcds;
 import sh.crit.e2d.files.EtcdTrial;
 import sh.crit.e2d.files.ProgramOutput;
 
@@ -45,19 +46,27 @@ public final class EtcdBinaryCheck {
    */
   public void checkFlags(
       Optional<Path> configured, List<String> flags, ValueOrigin origin, Problems problems) {
-    Optional<Path> binary =
-        configured.or(this::own).or(this::onPath).filter(EtcdBinaryCheck::usable);
-    if (flags.isEmpty() || binary.isEmpty()) {
+    if (flags.isEmpty()) {
       return;
     }
     List<String> arguments = flags.stream().map(flag -> "--" + flag).toList();
-    noEtcd(binary.get(), arguments)
-        .map(OtherOutput::text)
-        .or(() -> refusal(binary.get(), arguments))
-        .ifPresent(
-            what ->
-                problems.error(
-                    origin, binary.get() + " refuses a flag: " + what + "; correct or remove it"));
+    String complaint = "";
+    // Which of several will run depends on the data and on the cluster, so one has to accept them.
+    for (Path binary : configured.map(List::of).orElseGet(this::found)) {
+      Optional<String> what =
+          usable(binary)
+              ? noEtcd(binary, arguments)
+                  .map(OtherOutput::text)
+                  .or(() -> refusal(binary, arguments))
+              : Optional.empty();
+      if (what.isEmpty()) {
+        return;
+      }
+      complaint = binary + " refuses a flag: " + what.get() + "; correct or remove it";
+    }
+    if (!complaint.isEmpty()) {
+      problems.error(origin, complaint);
+    }
   }
 
   private static Optional<String> refusal(Path binary, List<String> arguments) {
@@ -74,7 +83,7 @@ public final class EtcdBinaryCheck {
   /** Reports a problem if there is none. */
   public void check(Optional<Path> configured, ValueOrigin origin, Problems problems) {
     if (configured.isEmpty()) {
-      if (own().isEmpty() && onPath().isEmpty()) {
+      if (found().isEmpty()) {
         problems.error(
             ErrorCode.ETCD_MISSING,
             origin,
@@ -150,8 +159,11 @@ public final class EtcdBinaryCheck {
                 + (said.ended() ? " and ended with code " + said.exitCode() : " and did not end")));
   }
 
-  private Optional<Path> own() {
-    return e2dHome.map(home -> home.resolve(NAME).resolve(NAME)).filter(EtcdBinaryCheck::usable);
+  private List<Path> found() {
+    return e2dHome
+        .map(BundledEtcds::in)
+        .filter(own -> !own.isEmpty())
+        .orElseGet(() -> onPath().stream().toList());
   }
 
   private Optional<Path> onPath() {

@@ -23,17 +23,25 @@ final class JoiningVersion {
 
   private JoiningVersion() {}
 
+  /** Tells the version with which this node would join a cluster of a version. */
+  interface Offer {
+    String versionToJoin(String clusterVersion) throws E2dException;
+  }
+
   /**
-   * Compares the version with those of the members that answer.
+   * Compares this node's version with those of the members that answer.
    *
-   * @param version the version of the new member
+   * @return the version of the oldest member; empty if none answers
    * @throws E2dException REFUSED_FOR_NOW when it must not join, with the reason
    */
-  static void require(EtcdCluster client, String version, List<Member> members)
+  static String require(EtcdCluster client, Offer program, List<Member> members)
       throws E2dException {
-    List<String> versions = new ArrayList<>();
-    for (MemberStatus status : answers(client, members)) {
-      versions.add(status.version());
+    List<MemberStatus> answers = answers(client, members);
+    List<String> versions = answers.stream().map(MemberStatus::version).toList();
+    String oldest =
+        versions.stream().reduce((a, b) -> Lineage.isLaterLine(a, b) ? b : a).orElse("");
+    String version = program.versionToJoin(oldest);
+    for (MemberStatus status : answers) {
       if (!status.downgrade().isEmpty()) {
         throw refused(
             version,
@@ -48,6 +56,7 @@ final class JoiningVersion {
     if (objection.isPresent()) {
       throw refused(version, objection.get());
     }
+    return oldest;
   }
 
   private static List<MemberStatus> answers(EtcdCluster client, List<Member> members) {

@@ -86,7 +86,7 @@ final class MembershipSteps {
     List<Member> members = confirm(add).members();
     TlsMembers.require(parts.cluster(), add.peerUrl(), members);
     MemberNames.require(parts.questions(), add.peerUrl(), members, parts.heard());
-    JoiningVersion.require(parts.cluster(), parts.process().version(), members);
+    JoiningVersion.require(parts.cluster(), parts.process().program()::versionToJoin, members);
     return parts.cluster().addLearner(endpoints(add), add.peerUrl(), CHANGE_DEADLINE);
   }
 

@@ -75,13 +75,17 @@ final class StartSteps {
   }
 
   private void join(Step.Join join, StepRun run) throws E2dException {
-    JoiningVersion.require(parts.cluster(), parts.process().version(), join.basis().members());
+    String version =
+        JoiningVersion.require(
+            parts.cluster(), parts.process().program()::versionToJoin, join.basis().members());
     mustBeKnown(join);
     run.save(run.state().withRewind(Optional.empty()));
     moveLeftoversAside();
     parts
         .process()
-        .start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.JOIN, join.initialCluster(), ""));
+        .start(
+            new EtcdLaunch(
+                run.name(), EtcdLaunch.Mode.JOIN, join.initialCluster(), "", false, version));
     parts.restorer().tidy();
   }
 

@@ -104,7 +104,7 @@ final class EtcdOrders {
 
   /** Prepares the change to another etcd program. */
   PreparedOrder upgrade(Order.Upgrade order) throws E2dException {
-    Path target = order.binary().isPresent() ? order.binary().get() : program.configured();
+    Path target = target(order);
     String next = program.version(target);
     RollingChange.Others others = rolling.check();
     program.check();
@@ -133,6 +133,13 @@ final class EtcdOrders {
           return Lineage.isSameLine(now, next) ? done : withRest(done, others.cluster(), next);
         },
         !Lineage.isSameLine(now, next));
+  }
+
+  private Path target(Order.Upgrade order) throws E2dException {
+    if (order.version().isPresent()) {
+      return program.bundled(order.version().get().replace("v", ""));
+    }
+    return order.binary().isPresent() ? order.binary().get() : program.configured();
   }
 
   private String requireVersion() throws E2dException {
@@ -190,13 +197,20 @@ final class EtcdOrders {
         rest.isEmpty()
             ? "all members run etcd " + minor
             : "to be changed next: " + CurrentCluster.labels(rest));
+    if (rest.isEmpty()) {
+      all.add(
+          "run e2d snapshot in a minute, because a restore uses the version of its backup unless etcd.binary is set");
+    }
     return all;
   }
 
   private void requireDifference(String now, String next) throws E2dException {
     EtcdProgram.Difference difference = program.difference();
     if (now.equals(next) && difference.wanted().isEmpty() && difference.found().isEmpty()) {
-      throw NodeControl.refused("etcd " + next + " runs already; there is nothing to upgrade");
+      throw NodeControl.refused(
+          "etcd "
+              + next
+              + " runs already; there is nothing to upgrade, unless you name another version");
     }
   }
 }

@@ -79,6 +79,6 @@ class JoiningVersionTest {
   }
 
   private void require(String version) throws E2dException {
-    JoiningVersion.require(bench.etcds, version, reading.members());
+    JoiningVersion.require(bench.etcds, any -> version, reading.members());
   }
 }

@@ -42,6 +42,22 @@ public final class DatabaseReader {
     }
   }
 
+  /**
+   * Returns the version of the cluster that a database is from, which is that of its oldest member.
+   * It is empty if the database has none or cannot be read; whoever uses it then tells why.
+   */
+  public static String clusterVersion(Path path) {
+    try (BoltFile file = BoltFile.open(path)) {
+      Optional<BoltBucket> cluster = file.root().bucket("cluster");
+      return cluster.isEmpty()
+          ? ""
+          : new String(
+              cluster.get().get("clusterVersion").orElse(new byte[0]), StandardCharsets.UTF_8);
+    } catch (IOException | CorruptDataException e) {
+      return "";
+    }
+  }
+
   private DatabaseMetadata read(BoltBucket root) throws IOException, CorruptDataException {
     Optional<BoltBucket> meta = root.bucket("meta");
     return new DatabaseMetadata(

@@ -5,17 +5,26 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.files.BundledEtcds;
 import sh.crit.e2d.files.FileIdentity;
 import sh.crit.e2d.files.SearchPath;
+import sh.crit.e2d.spi.etcd.Lineage;
 
 /**
- * Finds the etcd to execute: the configured one, else the distribution's, else the one on PATH.
- * Safe for use by several threads.
+ * Finds the etcd to execute: the configured one, else one of those that come with e2d, else the one
+ * on PATH. Safe for use by several threads.
  */
 public final class BinaryLocator {
+  private static final Logger LOGGER = LoggerFactory.getLogger(BinaryLocator.class);
   private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(5);
   private static final String KEY = "etcd.binary";
   private static final String RIGHT = "; name an etcd, 3.4 or newer";
@@ -24,7 +33,7 @@ public final class BinaryLocator {
   private final Optional<Path> home;
   private final SearchPath searchPath;
   private final Path launchRecord;
-  private EtcdBinary known;
+  private final Map<Path, EtcdBinary> known = new HashMap<>();
 
   /**
    * Asks no etcd yet.
@@ -42,44 +51,121 @@ public final class BinaryLocator {
     this.launchRecord = launchRecord;
   }
 
+  boolean isConfigured() {
+    return configured.isPresent();
+  }
+
   /** Always returns this file. */
   BinaryLocator of(Path binary) {
     return new BinaryLocator(Optional.of(binary), home, searchPath, launchRecord);
   }
 
   /**
-   * Returns the binary to execute. It asks for the version only if the file has changed, because
-   * every round of the appliance calls this.
+   * Returns the configured etcd, or else the oldest at hand.
    *
    * @throws E2dException ETCD_MISSING
    */
-  public synchronized EtcdBinary locate() throws E2dException {
-    Path path = find();
+  public EtcdBinary locate() throws E2dException {
+    return at(find().get(0));
+  }
+
+  /**
+   * Returns the configured etcd, or else the oldest at hand that is not older than a minor version.
+   * If all are older, it is the newest, which the caller may have to refuse.
+   *
+   * @param needed the version of data or of a cluster; empty if it is unknown
+   * @throws E2dException ETCD_MISSING
+   */
+  public EtcdBinary locate(String needed) throws E2dException {
+    List<Path> paths = find();
+    for (Path path : paths.subList(0, paths.size() - 1)) {
+      EtcdBinary binary = at(path);
+      if (!Lineage.isLaterLine(needed, binary.version().text())) {
+        return binary;
+      }
+    }
+    return at(paths.get(paths.size() - 1));
+  }
+
+  /**
+   * Returns the configured etcd, or else the newest at hand that accepts these flags.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  EtcdBinary newest(List<String> flags) throws E2dException {
+    List<Path> paths = find();
+    for (int index = paths.size() - 1; index > 0; index--) {
+      try {
+        VersionQuery.mustTake(paths.get(index), flags);
+        return at(paths.get(index));
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.BAD_CONFIGURATION) {
+          throw e;
+        }
+        LOGGER.warn("an older etcd is used, because of {}", e.getMessage());
+      }
+    }
+    return at(paths.get(0));
+  }
+
+  /**
+   * Returns the etcd that comes with e2d in a version like {@code 3.6} or {@code 3.6.17}.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  EtcdBinary bundled(String version) throws E2dException {
+    List<String> versions = new ArrayList<>();
+    for (Path path : bundled()) {
+      EtcdBinary binary = at(path);
+      if ((binary.version() + ".").startsWith(version + ".")) {
+        return binary;
+      }
+      versions.add(binary.version().text());
+    }
+    throw missing(
+        Path.of(version),
+        "e2d comes with "
+            + (versions.isEmpty() ? "no etcd" : "etcd " + String.join(" and ", versions))
+            + "; install etcd "
+            + version
+            + " and give its full path",
+        null);
+  }
+
+  private List<Path> bundled() {
+    return home.map(BundledEtcds::in).orElse(List.of());
+  }
+
+  /** Asks for the version only if the file has changed, because every round calls this. */
+  private synchronized EtcdBinary at(Path path) throws E2dException {
     try {
       String identity = FileIdentity.of(path);
-      if (known == null || !identity.equals(known.identity())) {
-        known = new EtcdBinary(path, identity, version(path, identity));
+      if (!known.containsKey(path) || !identity.equals(known.get(path).identity())) {
+        known.put(path, new EtcdBinary(path, identity, version(path, identity)));
       }
-      return known;
+      return known.get(path);
     } catch (IOException e) {
       throw missing(path, named(path) + " cannot be read: " + e.getMessage() + RIGHT, e);
     }
   }
 
-  private Path find() throws E2dException {
+  /** Returns at least one, the oldest first. */
+  private List<Path> find() throws E2dException {
     if (configured.isPresent()) {
       Path path = configured.get().toAbsolutePath().normalize();
       if (!Files.isRegularFile(path) || !Files.isExecutable(path)) {
         String what = Files.exists(path) ? "is not an executable file" : "does not exist";
         throw missing(path, named(path) + " " + what + RIGHT, null);
       }
-      return path;
+      return List.of(path);
     }
-    Optional<Path> carried =
-        home.map(dir -> dir.resolve("etcd").resolve("etcd").toAbsolutePath().normalize())
-            .filter(Files::isExecutable);
-    return carried
-        .or(() -> searchPath.find("etcd"))
+    List<Path> bundled = bundled();
+    if (!bundled.isEmpty()) {
+      return bundled;
+    }
+    return searchPath
+        .find("etcd")
+        .map(List::of)
         .orElseThrow(
             () ->
                 missing(

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.files.FileIdentity;
+import sh.crit.e2d.spi.etcd.Lineage;
 
 /**
  * An executable etcd.
@@ -27,6 +30,26 @@ public record EtcdBinary(Path path, String identity, EtcdVersion version) {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /**
+   * Returns this program, unless it is too old for data.
+   *
+   * @param what names the data
+   * @throws E2dException ETCD_MISSING, for which no data is given up and no older backup restored
+   */
+  public EtcdBinary mustRun(String what, String dataVersion) throws E2dException {
+    if (Lineage.isLaterLine(dataVersion, version.text())) {
+      throw new E2dException(
+          ErrorCode.ETCD_MISSING,
+          "etcd.version",
+          dataVersion,
+          String.format(
+              "%1$s is of etcd %2$s, and etcd %3$s cannot start on it; install etcd %2$s, and set"
+                  + " etcd.binary to its path",
+              what, Lineage.line(dataVersion), version));
+    }
+    return this;
   }
 
   /** The program beside this one that works on data directories: etcdutl, or etcdctl before 3.6. */

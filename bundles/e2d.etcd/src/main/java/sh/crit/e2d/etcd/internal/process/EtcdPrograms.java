@@ -107,6 +107,7 @@ final class EtcdPrograms implements EtcdProgram {
         record = new LaunchRecord(before, binary, record.trust(), record.flags());
       }
       record.write(settings.files().etcdLaunch(), pid);
+      selector.endNeedlessOrder(binary);
     } catch (IOException | E2dException e) {
       LOGGER.debug("what etcd was started with cannot be recorded", e);
     }
@@ -187,7 +188,7 @@ final class EtcdPrograms implements EtcdProgram {
     try {
       EtcdBinary found = selector.configured();
       EtcdSettings next = withEnoughQuota(was);
-      Optional<EtcdSelector.Replacement> instead = selector.replacement(found);
+      Optional<EtcdSelector.Replacement> instead = selector.replacement();
       EtcdBinary wanted = instead.isPresent() ? selector.wanted() : found;
       Difference difference = was.get().differenceTo(LaunchRecord.of(next, wanted));
       List<String> lines = new ArrayList<>(difference.found());
@@ -228,6 +229,16 @@ final class EtcdPrograms implements EtcdProgram {
   @Override
   public Path configured() throws E2dException {
     return selector.configured().path();
+  }
+
+  @Override
+  public Path bundled(String version) throws E2dException {
+    return locator.bundled(version).path();
+  }
+
+  @Override
+  public String versionToJoin(String clusterVersion) throws E2dException {
+    return selector.joining(clusterVersion).version().text();
   }
 
   @Override

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.etcd.internal.data.DatabaseReader;
 import sh.crit.e2d.files.DurableFile;
 import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileIdentity;
@@ -20,7 +21,8 @@ import sh.crit.e2d.spi.etcd.Lineage;
 /**
  * Selects the etcd to start next: the configured one, or the one that an order has put in its
  * place. But data that another minor version has written stays with the program that ran last,
- * until an order says otherwise.
+ * until an order says otherwise. Without a configured one, the data or the cluster decides among
+ * those that come with e2d.
  *
  * <p>The order has a file of its own beside the {@link LaunchRecord}: it must survive when the
  * record is deleted together with the data, and older appliances look for it there.
@@ -48,12 +50,22 @@ final class EtcdSelector {
   record Replacement(Path binary, String identity, String why) {}
 
   /**
-   * Returns the configured etcd, or the one that was found if none is configured.
+   * Returns the configured etcd, or else the one at hand that fits the data.
    *
    * @throws E2dException ETCD_MISSING
    */
   EtcdBinary configured() throws E2dException {
-    return configured.locate();
+    if (!Files.exists(files.member())) {
+      return configured.newest(List.of());
+    }
+    return configured.locate(
+        LaunchRecord.last(files.etcdLaunch())
+            .map(record -> record.binary().version().text())
+            .orElseGet(this::dataVersion));
+  }
+
+  private String dataVersion() {
+    return DatabaseReader.clusterVersion(files.database());
   }
 
   /**
@@ -62,9 +74,30 @@ final class EtcdSelector {
    * @throws E2dException ETCD_MISSING
    */
   EtcdBinary wanted() throws E2dException {
-    EtcdBinary found = configured();
-    Optional<Replacement> other = replacement(found);
+    return unlessReplaced(configured());
+  }
+
+  private EtcdBinary unlessReplaced(EtcdBinary found) throws E2dException {
+    Optional<Replacement> other = replacement();
     return other.isPresent() ? at(other.get().binary()) : found;
+  }
+
+  /**
+   * Returns the etcd that founds a cluster.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  EtcdBinary founding(List<String> flags) throws E2dException {
+    return unlessReplaced(configured.newest(flags));
+  }
+
+  /**
+   * Returns the etcd that joins a cluster of this version.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  EtcdBinary joining(String clusterVersion) throws E2dException {
+    return unlessReplaced(configured.locate(clusterVersion));
   }
 
   /**
@@ -110,6 +143,11 @@ final class EtcdSelector {
    */
   EtcdBinary nextOnData() throws E2dException {
     EtcdBinary next = next();
+    String data = dataVersion();
+    if (Lineage.isLaterLine(data, next.version().text())) {
+      // The record of the last start may be that of other data.
+      return configured.locate(data).mustRun("the data in " + files.member(), data);
+    }
     Optional<EtcdVersion> last =
         LaunchRecord.last(files.etcdLaunch())
             .map(record -> record.binary().version())
@@ -148,7 +186,7 @@ final class EtcdSelector {
 
   /** Whether an order names this file, and the file has not changed since. */
   private boolean isOrdered(EtcdBinary next) throws E2dException {
-    return replacement(configured())
+    return replacement()
         .filter(r -> r.binary().equals(next.path()))
         .filter(r -> EtcdBinary.isUnchanged(r.binary(), r.identity()))
         .isPresent();
@@ -158,14 +196,15 @@ final class EtcdSelector {
    * Returns the program that an order has put in the place of the configured one, perhaps that
    * program itself. The order ends when another file is configured, or the configured one changes.
    */
-  Optional<Replacement> replacement(EtcdBinary of) {
+  Optional<Replacement> replacement() throws E2dException {
     Path file = files.etcdInstead();
     try {
       if (!Files.isRegularFile(file)) {
         return Optional.empty();
       }
       List<String> lines = Files.readAllLines(file);
-      return lines.size() == REPLACEMENT_LINES && lines.get(0).equals(of.identity())
+      return lines.size() == REPLACEMENT_LINES
+              && lines.get(0).equals(configured.locate().identity())
           ? Optional.of(new Replacement(Path.of(lines.get(1)), lines.get(2), lines.get(3)))
               .filter(other -> Files.isExecutable(other.binary()))
           : Optional.empty();
@@ -176,12 +215,24 @@ final class EtcdSelector {
   }
 
   /**
+   * Ends an order for a program that is now selected anyway. It would outlast the data otherwise,
+   * and this node would differ from the others after a restore.
+   */
+  void endNeedlessOrder(EtcdBinary started) throws E2dException, IOException {
+    if (!configured.isConfigured()
+        && isOrdered(started)
+        && configured.locate(started.version().text()).path().equals(started.path())) {
+      Files.delete(files.etcdInstead());
+    }
+  }
+
+  /**
    * Orders another program in the place of the configured one.
    *
    * @throws E2dException ETCD_MISSING, STORAGE_UNUSABLE
    */
   void replace(Path binary, String why) throws E2dException {
-    EtcdBinary found = configured();
+    EtcdBinary found = configured.locate();
     Path file = files.etcdInstead();
     try {
       DurableFile.replace(

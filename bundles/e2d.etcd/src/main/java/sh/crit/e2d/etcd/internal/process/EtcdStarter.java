@@ -52,7 +52,12 @@ final class EtcdStarter {
   /** Checks that etcd can start on this machine, and returns the program to start. */
   EtcdBinary check(EtcdLaunch launch) throws E2dException {
     EtcdSelector selector = program.selector();
-    EtcdBinary binary = launch.mode().continues() ? selector.nextOnData() : selector.next();
+    EtcdBinary binary =
+        switch (launch.mode()) {
+          case FOUND -> selector.founding(settings.flags());
+          case JOIN -> selector.joining(launch.clusterVersion());
+          case RESTART, RECOVER -> selector.nextOnData();
+        };
     new EtcdPreflight(settings, room).check(launch);
     record.mustBeWritable();
     return binary;

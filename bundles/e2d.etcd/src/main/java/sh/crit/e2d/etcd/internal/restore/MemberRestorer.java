@@ -11,9 +11,11 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
+import sh.crit.e2d.etcd.internal.data.DatabaseReader;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.data.bbolt.BucketEraser;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
+import sh.crit.e2d.etcd.internal.process.EtcdBinary;
 import sh.crit.e2d.etcd.internal.process.PeerNames;
 import sh.crit.e2d.etcd.internal.writer.RevisionRaiser;
 import sh.crit.e2d.files.DurableFile;
@@ -21,6 +23,7 @@ import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.files.FileTree;
 import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.spi.etcd.Lineage;
 
 /** Creates member data with etcd's tool, either complete and durable or not at all. */
 final class MemberRestorer {
@@ -85,7 +88,9 @@ final class MemberRestorer {
   }
 
   private void make(Order order, Path into) throws E2dException, IOException, InterruptedException {
-    RestoreTool tool = RestoreTool.beside(etcd.locate());
+    String dataVersion = DatabaseReader.clusterVersion(order.database());
+    EtcdBinary binary = etcd.locate(dataVersion);
+    RestoreTool tool = RestoreTool.beside(binary);
     if (FileTree.exists(into)) {
       throw refusal(into, "already exists; a restore never overwrites data");
     }
@@ -103,7 +108,12 @@ final class MemberRestorer {
           throw ToolFailure.of(run, order.database(), into, full(into));
         }
       }
-      if (clearedAlarms(order, restored)) {
+      if (Lineage.isLaterLine(dataVersion, binary.version().text())) {
+        // etcd 3.5 starts on a backup of 3.6, and makes a cluster of its own version of it.
+        cleared(order, restored, "cluster");
+      }
+      // An alarm names members of the former cluster, and would make the new one refuse writes.
+      if (cleared(order, restored, "alarm")) {
         makeRoom(order, tool, temporary.product());
       }
       raiseRevision(order, restored);
@@ -146,11 +156,10 @@ final class MemberRestorer {
     }
   }
 
-  /** An alarm names members of the former cluster, and would make the new one refuse writes. */
-  private static boolean clearedAlarms(Order order, Path restored)
+  private static boolean cleared(Order order, Path restored, String bucket)
       throws IOException, E2dException {
     try {
-      return BucketEraser.empty(restored, "alarm");
+      return BucketEraser.empty(restored, bucket);
     } catch (CorruptDataException e) {
       throw damaged(order.database(), e);
     }

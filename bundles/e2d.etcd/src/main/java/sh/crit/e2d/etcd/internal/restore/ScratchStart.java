@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit;
+import sh.crit.e2d.etcd.internal.data.DatabaseReader;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
 import sh.crit.e2d.etcd.internal.process.ExitDiagnosis;
@@ -50,7 +51,7 @@ final class ScratchStart {
    */
   void serve(Path database, boolean hashed, Pace pace, ScratchHandle scratch)
       throws E2dException, IOException, InterruptedException {
-    EtcdBinary binary = etcd.locate();
+    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
     ScratchFiles files = scratch.files();
     String peerUrl = "https://127.0.0.1:" + ScratchProcess.freePort();
     // With a random token, this etcd and a real member would refuse each other if they ever

@@ -4,21 +4,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
+import sh.crit.e2d.etcd.internal.process.EtcdBinary;
 import sh.crit.e2d.etcd.internal.process.EtcdVersion;
 import sh.crit.e2d.files.FileErrors;
 
 /** From 3.6 on, etcd refuses a later storage version, although its tool accepts it. */
 final class StorageVersion {
   private static final String OPERATION = "etcd.restore";
-  private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.\\d+");
 
   private StorageVersion() {}
 
@@ -39,20 +37,9 @@ final class StorageVersion {
 
   /** The backup is good, so the error is none for which an older one would be restored. */
   static void requireSupported(BinaryLocator etcd, String storage) throws E2dException {
-    Matcher parts = VERSION.matcher(storage);
-    if (!parts.matches()) {
-      return;
-    }
-    int major = Integer.parseInt(parts.group(1));
-    int minor = Integer.parseInt(parts.group(2));
-    EtcdVersion own = etcd.locate().version();
-    if (refuses(own, major, minor)) {
-      throw new E2dException(
-          ErrorCode.ETCD_MISSING,
-          OPERATION,
-          storage,
-          "the backup is of etcd %1$s, and etcd %2$s cannot start on it; install etcd %1$s"
-              .formatted(major + "." + minor, own));
+    EtcdBinary own = etcd.locate(storage);
+    if (own.version().atLeast(3, 6)) {
+      own.mustRun("the backup", storage);
     }
   }
 

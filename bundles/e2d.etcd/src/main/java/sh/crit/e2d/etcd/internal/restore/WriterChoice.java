@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.etcd.internal.data.DatabaseReader;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
 import sh.crit.e2d.etcd.internal.writer.DirectWriter;
@@ -23,7 +24,7 @@ record WriterChoice(BinaryLocator etcd, FreeSpace space) {
   Optional<DirectWriter> open(
       Path database, Path directory, long quota, boolean gentle, DoubleConsumer progress)
       throws E2dException {
-    EtcdBinary binary = etcd.locate();
+    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
     RestoreTool unused = RestoreTool.beside(binary);
     Optional<DirectWriter> writer =
         DirectWriter.open(database, directory, quota, space, gentle, progress);

@@ -162,6 +162,8 @@ class RealClusterTest {
     RealEtcd first = member(binaries, "first").found().awaitSettled();
     String peerUrl = "http://127.0.0.1:9";
     addLearner(first, peerUrl);
+    // From 3.6 on, the log says only with its next entry that this one was committed.
+    first.put("after", new byte[1]);
     first.kill();
 
     Member stranger = byName(inspect(first)).get("");

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Flag;
 
@@ -48,8 +49,7 @@ public record Invocation(Command command, Map<Flag, String> flags, List<String> 
    */
   public List<String> words(Function<String, Path> place) {
     List<String> words = new ArrayList<>(List.of(command.fullName().split(" ", -1)));
-    boolean paths = command == Command.UPGRADE || command == Command.BUNDLE;
-    arguments.forEach(word -> words.add(paths ? place.apply(word).toString() : word));
+    arguments.forEach(word -> words.add(isPath(word) ? place.apply(word).toString() : word));
     List<Flag> known = command.nodeFlags();
     for (Flag flag : Flag.values()) {
       if (has(flag) && known.contains(flag) && isPassedOn(flag)) {
@@ -62,6 +62,11 @@ public record Invocation(Command command, Map<Flag, String> flags, List<String> 
       }
     }
     return words;
+  }
+
+  private boolean isPath(String argument) {
+    return command == Command.BUNDLE
+        || (command == Command.UPGRADE && !Order.Upgrade.isVersion(argument));
   }
 
   /**

@@ -33,11 +33,6 @@ public record ApplianceLayout(Path home, Path plugins) {
     return home.resolve("lib").resolve("available-plugins");
   }
 
-  /** The bundled etcd binary; may be absent. */
-  public Path etcd() {
-    return home.resolve("etcd").resolve("etcd");
-  }
-
   /** A user's own logging configuration; may be absent. */
   public Path loggingSetup() {
     return home.resolve("config").resolve("logback.xml");

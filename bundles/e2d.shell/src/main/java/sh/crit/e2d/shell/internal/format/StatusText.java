@@ -10,6 +10,9 @@ import sh.crit.e2d.api.service.StatusView.SnapshotView;
 
 /** Formats the state of a node: who is sick, what it does, what it waits for, then the details. */
 public final class StatusText {
+  /** etcd supports its two newest minor versions. */
+  private static final String UNSUPPORTED = "3\\.[0-5]\\..*";
+
   private StatusText() {}
 
   /** The text, without a line end after the last line. */
@@ -90,7 +93,13 @@ public final class StatusText {
   private static String etcd(StatusView view) {
     String version = view.etcdVersion().isEmpty() ? "version unknown" : view.etcdVersion();
     String process = view.etcdPid() == 0 ? "not running" : "pid " + view.etcdPid();
-    return version + ", " + process + (view.etcdAdopted() ? " (adopted)" : "");
+    return version
+        + ", "
+        + process
+        + (view.etcdAdopted() ? " (adopted)" : "")
+        + (view.etcdPid() != 0 && version.matches(UNSUPPORTED)
+            ? "; no longer supported, see e2d upgrade"
+            : "");
   }
 
   private static String gossip(StatusView view) {

@@ -43,7 +43,11 @@ public record Abilities(
     }
     Map<String, Path> etcds = new TreeMap<>();
     for (Path etcd :
-        Stream.concat(cached().stream(), Stream.of(home.resolve("etcd/etcd"))).toList()) {
+        Stream.concat(
+                cached().stream(),
+                Stream.of(home.resolve("etcd/etcd"), home.resolve("etcd/3.6/etcd"))
+                    .filter(Files::isExecutable))
+            .toList()) {
       String version = Commands.attempt(List.of(etcd.toString(), "--version")).output();
       VERSION.matcher(version).results().forEach(minor -> etcds.put(minor.group(1), etcd));
     }

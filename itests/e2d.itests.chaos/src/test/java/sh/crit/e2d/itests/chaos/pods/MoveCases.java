@@ -105,9 +105,8 @@ final class MoveCases {
     assertRefused("size=1", "bitnami.enabled=true");
     assertRefused("fullnameOverride=other", "an empty cluster other would replace");
     assertRefused(
-        "bitnami.enabled=true,bitnami.etcdVersion=3.6,clusterDomain=other,config.etcd.flags.election-timeout=900",
+        "bitnami.enabled=true,clusterDomain=other,config.etcd.flags.election-timeout=900",
         "preStop",
-        "the members run etcd 3.5",
         "size must be 1",
         "tls.enabled must be false",
         "bitnami.tokenSecret must",
