@@ -1,30 +1,45 @@
-# The image of one node. Build it from the directory that holds the packed appliance:
+# The image of one node. docs/install.md tells how to build and run it.
 #
-#   docker build -f distribution/Dockerfile --build-arg VERSION=0.1.0-SNAPSHOT -t e2d distribution/target
-#   docker run -d --name etcd --network host -v /etc/e2d.yaml:/etc/e2d.yaml:ro -v /var/lib/e2d:/var/lib/e2d e2d
-#
-# Without a configuration of yours it serves whoever reaches the container. /etc/e2d.yaml is a link into
-# /etc/e2d/config, where a directory can be mounted whose changes the node follows, such as a ConfigMap.
-# /var/lib/e2d has to belong to the user 7980 there. A container ends with its first process, and its
-# etcd with it: an exchange of the image restarts etcd, other than an exchange of the package.
-FROM debian:bookworm-slim
+# /etc/e2d.yaml is a link into /etc/e2d/config, where a directory can be mounted whose changes the node follows, such as a
+# ConfigMap. Without a configuration of yours, the node serves whoever reaches the container.
+ARG VERSION=0.1.0-SNAPSHOT
+
+FROM debian:bookworm-slim AS build
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils
+# All of Java SE, so that plugins can rely on it, and what e2d and its libraries use beyond it.
+ARG JAVA_MODULES=java.se,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.unsupported,jdk.zipfs
+# e2d's class archives extend that of the runtime. Debian keeps the trusted authorities outside of Java's modules.
+RUN jlink --add-modules "$JAVA_MODULES" --compress=2 --strip-debug --no-header-files --no-man-pages --output /opt/java \
+ && /opt/java/bin/java -Xshare:dump \
+ && cp --remove-destination /etc/ssl/certs/java/cacerts /opt/java/lib/security/cacerts
 ARG VERSION
-RUN apt-get update \
- && apt-get install -y --no-install-recommends openjdk-17-jre-headless \
- && rm -rf /var/lib/apt/lists/* \
- && groupadd --gid 7980 e2d \
+ADD e2d-${VERSION}.tar.gz /build/
+RUN mv "/build/e2d-$VERSION" /usr/lib/e2d \
+ && { test -x /usr/lib/e2d/etcd/3.6/etcd || { echo 'This archive has no etcd 3.6; build it with ./mvnw package -DskipTests.' && false; }; }
+
+FROM debian:bookworm-slim
+COPY --from=build /opt/java /opt/java
+COPY --from=build /usr/lib/e2d /usr/lib/e2d
+ENV JAVA_HOME=/opt/java
+RUN groupadd --gid 7980 e2d \
  && useradd --uid 7980 --gid e2d --home-dir /var/lib/e2d --no-create-home --shell /usr/sbin/nologin e2d \
- && install -d -o e2d -g e2d -m 0700 /var/lib/e2d
-ADD e2d-${VERSION}.tar.gz /usr/lib/
-RUN mv /usr/lib/e2d-${VERSION} /usr/lib/e2d \
+ && install -d -o e2d -g e2d -m 0700 /var/lib/e2d \
  && mkdir -p /etc/e2d/config \
  && sed -e 's,^dataDir: .*,dataDir: /var/lib/e2d,' -e 's,^\(  [a-z]*: \)127\.0\.0\.1:,\10.0.0.0:,' \
     /usr/lib/e2d/config/e2d.yaml > /etc/e2d/config/e2d.yaml \
  && ln -s e2d/config/e2d.yaml /etc/e2d.yaml \
- && ln -s ../lib/e2d/bin/e2d /usr/bin/e2d \
+ && ln -s /usr/lib/e2d/bin/e2d /usr/lib/e2d/bin/etcdctl /usr/lib/e2d/etcd/3.6/etcdutl /opt/java/bin/java /opt/java/bin/keytool /usr/bin/ \
  && /usr/lib/e2d/lib/make-archives
+ARG VERSION
+LABEL org.opencontainers.image.title=e2d \
+      org.opencontainers.image.description="Runs highly available etcd clusters by itself" \
+      org.opencontainers.image.version=$VERSION \
+      org.opencontainers.image.licenses=Apache-2.0 \
+      org.opencontainers.image.base.name=debian:bookworm-slim
 # By number, or Kubernetes could not tell that it is not root.
 USER 7980:7980
+# Commands such as "e2d report" write into the working directory.
+WORKDIR /tmp
 VOLUME /var/lib/e2d
 EXPOSE 2379 2380 7980
 # 80 s for etcd and e2d to end in order: docker stop --time 90, terminationGracePeriodSeconds: 90.

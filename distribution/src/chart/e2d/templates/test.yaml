@@ -25,20 +25,27 @@ spec:
           export ETCDCTL_CACERT="$pki/ca.crt" ETCDCTL_CERT="$pki/client.crt" ETCDCTL_KEY="$pki/client.key"
           {{- end }}
           key=/e2d-helm-test/$(date +%s)
+          end=$(($(date +%s) + 240))
+          # The pods may still be starting.
+          patiently() {
+            until etcdctl "$@" 2>/dev/null; do
+              [ "$(date +%s)" -lt "$end" ] || { etcdctl "$@"; return; }
+              sleep 1
+            done
+          }
           {{- if .Values.standby.follow }}
-          etcdctl get "$key"
+          patiently get "$key"
           echo "The cluster answers reads. A standby takes no writes."
           {{- else }}
-          etcdctl put "$key" written
-          found=$(etcdctl get "$key" --print-value-only)
-          etcdctl del "$key"
+          patiently put "$key" written
+          found=$(patiently get "$key" --print-value-only)
+          patiently del "$key"
           test "$found" = written
           echo "A key was written, read and deleted."
           {{- end }}
       env:
         - {name: ETCDCTL_ENDPOINTS, value: {{ include "e2d.url" . | quote }}}
-        - {name: ETCDCTL_DIAL_TIMEOUT, value: 120s}
-        - {name: ETCDCTL_COMMAND_TIMEOUT, value: 120s}
+        - {name: ETCDCTL_DIAL_TIMEOUT, value: 10s}
         {{- if include "e2d.rootSecret" . }}
         - {name: ETCDCTL_USER, value: root}
         - name: ETCDCTL_PASSWORD
