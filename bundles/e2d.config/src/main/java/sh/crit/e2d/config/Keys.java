@@ -280,7 +280,8 @@ public final class Keys {
 
   public static final Key<Optional<Path>> ETCD_BINARY =
       key("etcd.binary", "E2D_ETCD_BINARY", Syntax.PATH)
-          .defaultInWords("the etcd that comes with e2d, or else the one on `PATH`")
+          .defaultInWords(
+              "[one that comes with e2d](etcd-upgrades.md#which-version-runs), or else the one on `PATH`")
           .inAlpha()
           .effect(Effect.IN_TURN)
           .property("binary", Pid.ETCD)
