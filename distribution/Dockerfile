@@ -28,7 +28,8 @@ RUN groupadd --gid 7980 e2d \
  && sed -e 's,^dataDir: .*,dataDir: /var/lib/e2d,' -e 's,^\(  [a-z]*: \)127\.0\.0\.1:,\10.0.0.0:,' \
     /usr/lib/e2d/config/e2d.yaml > /etc/e2d/config/e2d.yaml \
  && ln -s e2d/config/e2d.yaml /etc/e2d.yaml \
- && ln -s /usr/lib/e2d/bin/e2d /usr/lib/e2d/bin/etcdctl /usr/lib/e2d/etcd/3.6/etcdutl /opt/java/bin/java /opt/java/bin/keytool /usr/bin/ \
+ && install /usr/lib/e2d/lib/node-etcdctl /usr/bin/etcdctl \
+ && ln -s /usr/lib/e2d/bin/e2d /usr/lib/e2d/etcd/3.6/etcdutl /opt/java/bin/java /opt/java/bin/keytool /usr/bin/ \
  && /usr/lib/e2d/lib/make-archives
 ARG VERSION
 LABEL org.opencontainers.image.title=e2d \

@@ -148,6 +148,10 @@ final class EtcdSelector {
       // The record of the last start may be that of other data.
       return configured.locate(data).mustRun("the data in " + files.member(), data);
     }
+    return afterLast(next);
+  }
+
+  private EtcdBinary afterLast(EtcdBinary next) throws E2dException {
     Optional<EtcdVersion> last =
         LaunchRecord.last(files.etcdLaunch())
             .map(record -> record.binary().version())
