@@ -199,7 +199,7 @@ final class EtcdOrders {
             : "to be changed next: " + CurrentCluster.labels(rest));
     if (rest.isEmpty()) {
       all.add(
-          "run e2d snapshot in a minute, because a restore uses the version of its backup unless etcd.binary is set");
+          "if you make backups, run e2d snapshot in a minute, because a restore uses the version of its backup unless etcd.binary is set");
     }
     return all;
   }

@@ -2,6 +2,8 @@ package sh.crit.e2d.shell.internal.format;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.service.RestoreView;
@@ -11,7 +13,7 @@ import sh.crit.e2d.api.service.StatusView.SnapshotView;
 /** Formats the state of a node: who is sick, what it does, what it waits for, then the details. */
 public final class StatusText {
   /** etcd supports its two newest minor versions. */
-  private static final String UNSUPPORTED = "3\\.[0-5]\\..*";
+  private static final Pattern UNSUPPORTED = Pattern.compile("3\\.([0-5])\\..*");
 
   private StatusText() {}
 
@@ -97,9 +99,14 @@ public final class StatusText {
         + ", "
         + process
         + (view.etcdAdopted() ? " (adopted)" : "")
-        + (view.etcdPid() != 0 && version.matches(UNSUPPORTED)
-            ? "; no longer supported, see e2d upgrade"
-            : "");
+        + (view.etcdPid() == 0 ? "" : support(version));
+  }
+
+  private static String support(String version) {
+    Matcher old = UNSUPPORTED.matcher(version);
+    return old.matches()
+        ? "; no longer supported, see e2d upgrade 3." + (Integer.parseInt(old.group(1)) + 1)
+        : "";
   }
 
   private static String gossip(StatusView view) {

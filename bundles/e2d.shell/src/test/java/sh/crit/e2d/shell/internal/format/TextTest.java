@@ -26,7 +26,7 @@ class TextTest {
         warnings
           - backups are not encrypted
         cluster        cdf818194e3a8c32, 2 of 3 members, leader alpha
-        etcd           3.5.30, pid 4242 (adopted); no longer supported, see e2d upgrade
+        etcd           3.5.30, pid 4242 (adopted); no longer supported, see e2d upgrade 3.6
         peer URL       https://10.0.0.1:2380
         client URL     https://10.0.0.1:2379
         gossip         10.0.0.1:7980 (encrypted)
