@@ -82,7 +82,12 @@ class PeersByTlsTest {
     return await()
         .atMost(TestNode.TIMEOUT)
         .ignoreExceptionsMatching(AssertionError.class::isInstance)
-        .until(() -> etcdctl("member", "list"), line -> line.contains("started"));
+        .until(() -> etcdctl("member", "list"), said -> said.contains("started"))
+        // etcdctl also prints a warning for each attempt that it repeats.
+        .lines()
+        .filter(line -> line.contains("started"))
+        .findFirst()
+        .orElseThrow();
   }
 
   private String etcdctl(String... arguments) throws Exception {
