@@ -56,8 +56,8 @@ spec:
       securityContext: {fsGroup: 1001, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: etcd
-          image: registry.example/etcd:3.5.21-debian-12-r0
-          command: [/usr/lib/e2d/etcd/etcd]
+          image: registry.example/etcd:{{ .Values.image.tag }}-debian-12-r0
+          command: ["/usr/lib/e2d/etcd/{{ .Values.program }}"]
           securityContext: {runAsUser: 1001, runAsGroup: 1001, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env:
             - {name: ETCD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

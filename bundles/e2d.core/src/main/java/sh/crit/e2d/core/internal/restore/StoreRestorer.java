@@ -187,6 +187,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   /** Reads the backup from this node's store or, if that fails, from a node that can read it. */
   @Override
   public void prepare(Ballot ballot, String name) throws E2dException {
+    requireSupported(ballot.backup());
     running.follow(
         ballot.backup(),
         Phase.CREATING,
@@ -231,7 +232,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     if (!fetched.hashed() && !ballot.backup().contains("@")) {
       LOG.warn("backup {} has no etcd hash, so that check is skipped", ballot.backup());
     }
-    restore.requireSupported(restore.storageVersion(database));
+    versions.put(ballot.backup(), restore.storageVersion(database));
+    requireSupported(ballot.backup());
     progress.expectDatabase(fetched.bytes());
     progress.begin(Phase.CREATING, 0);
     // Its hash was checked while it was written. Checking again would cost as much as all the
@@ -250,6 +252,13 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             leases.obtain(ballot.terms().leases())));
     marker(ballot).writeTo(directory.prepared(ballot));
     listener.restoring(ballot.backup(), database, fetched);
+  }
+
+  /** Refuses a backup that is known to need a later etcd, so that no retry downloads it again. */
+  private void requireSupported(String backup) throws E2dException {
+    if (versions.containsKey(backup)) {
+      restore.requireSupported(versions.get(backup));
+    }
   }
 
   /** etcd's tool refused a backup that looked good when it was fetched. */
@@ -308,6 +317,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public void prove(String backup) throws E2dException {
+    requireSupported(backup);
     directory.clear();
     LOG.info("verifying backup {} before any data is moved aside", backup);
     Optional<E2dException> unreadable =
@@ -318,7 +328,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     if (unreadable.isPresent()) {
       versions.put(backup, peers.prove(backup, unreadable.get()));
     }
-    restore.requireSupported(versions.get(backup));
+    requireSupported(backup);
     // The data that is moved aside for it may have revisions that no store knows of.
     survey.note(seen.get().map(StoreRestorer::revision).orElse(0L), unreadable.isEmpty());
   }

@@ -53,6 +53,7 @@ class StoreRestorerTest {
   private final Map<String, Questions.Responder> answers = new HashMap<>();
   private final List<EtcdRestore.Order> orders = new ArrayList<>();
   private final List<NodeInfo> heard = new ArrayList<>();
+  private int downloads;
   private boolean everything;
   private boolean supported = true;
   private Optional<Instant> asOf = Optional.empty();
@@ -152,6 +153,21 @@ class StoreRestorerTest {
     assertThrows(E2dException.class, () -> restorer().prepare(BALLOT, "n1"));
 
     assertEquals(List.of("b1: page 2 is none"), rejected);
+  }
+
+  @Test
+  void aBackupOfALaterEtcdIsNotDownloadedAgainUntilThatEtcdIsThere() throws Exception {
+    StoreRestorer restorer = restorer();
+    supported = false;
+
+    assertThrows(E2dException.class, () -> restorer.prepare(BALLOT, "n1"));
+    assertThrows(E2dException.class, () -> restorer.prepare(BALLOT, "n1"));
+    assertThrows(E2dException.class, () -> restorer.prove("b1"));
+    assertEquals(1, downloads);
+
+    supported = true;
+    restorer.prepare(BALLOT, "n1");
+    assertEquals(1, orders.size());
   }
 
   @Test
@@ -317,6 +333,7 @@ class StoreRestorerTest {
 
     @Override
     public Fetched fetch(String id, Path to) {
+      downloads++;
       try {
         Files.writeString(to, "database of " + id);
       } catch (IOException e) {

@@ -30,6 +30,7 @@ public final class BinaryLocator {
   private static final String RIGHT = "; name an etcd, 3.4 or newer";
 
   private final Optional<Path> configured;
+  private final String origin;
   private final Optional<Path> home;
   private final SearchPath searchPath;
   private final Path launchRecord;
@@ -45,7 +46,17 @@ public final class BinaryLocator {
    */
   public BinaryLocator(
       Optional<Path> configured, Optional<Path> home, SearchPath searchPath, Path launchRecord) {
+    this(configured, KEY + ": ", home, searchPath, launchRecord);
+  }
+
+  private BinaryLocator(
+      Optional<Path> configured,
+      String origin,
+      Optional<Path> home,
+      SearchPath searchPath,
+      Path launchRecord) {
     this.configured = configured;
+    this.origin = origin;
     this.home = home;
     this.searchPath = searchPath;
     this.launchRecord = launchRecord;
@@ -57,7 +68,7 @@ public final class BinaryLocator {
 
   /** Always returns this file. */
   BinaryLocator of(Path binary) {
-    return new BinaryLocator(Optional.of(binary), home, searchPath, launchRecord);
+    return new BinaryLocator(Optional.of(binary), "", home, searchPath, launchRecord);
   }
 
   /**
@@ -231,7 +242,7 @@ public final class BinaryLocator {
 
   /** Describes the file, and its origin if the user named it. */
   private String named(Path path) {
-    return configured.isPresent() ? KEY + ": " + path : "the etcd that was found, " + path + ",";
+    return configured.isPresent() ? origin + path : "the etcd that was found, " + path + ",";
   }
 
   private static E2dException missing(Path path, String message, Throwable cause) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,7 @@ class FullDatabaseTest {
   void fill(@TempDir Path dir) {
     etcd = new RealEtcd("a", dir, "http").with("--quota-backend-bytes=" + QUOTA);
     etcd.foundAlone().awaitServing();
+    etcd.putMany("small", 50);
     assertThrows(
         AssertionError.class,
         () -> {
@@ -60,12 +62,14 @@ class FullDatabaseTest {
   @Test
   void takesWritesAgainWhenItWasDefragmented() throws Exception {
     // etcd counts pages as free only after later commits, and a full database takes deletions.
+    // etcd 3.4 commits nothing for a key that does not exist.
+    AtomicInteger deleted = new AtomicInteger();
     MemberStatus full =
         await()
             .atMost(TIME)
             .until(
                 () -> {
-                  etcd.delete("key");
+                  etcd.delete("small" + deleted.getAndIncrement());
                   return status();
                 },
                 status -> status.dbInUse() < status.dbSize() / 2);

@@ -97,8 +97,8 @@ class EtcdSelectorTest {
     assertEquals(
         "the data in "
             + files.member()
-            + " is of etcd 3.7, and etcd 3.6.17 cannot start on it; install etcd 3.7, and set"
-            + " etcd.binary to its path",
+            + " is of etcd 3.7, and etcd 3.6.17 cannot start on it; download etcd 3.7 from"
+            + " etcd.io, and set etcd.binary to its path",
         refusal.getMessage());
   }
 

@@ -58,7 +58,7 @@ class RestartFileTest {
     try {
       await()
           .atMost(TestNode.TIMEOUT)
-          .until(() -> Files.readString(log).contains("ready to serve client requests"));
+          .until(() -> Files.readString(log).contains("serving client traffic"));
     } finally {
       again.destroyForcibly();
     }

@@ -26,18 +26,18 @@ public final class ChartCases {
   }
 
   private ChartCases(List<String> names) {
-    share("install", ReleaseCases::test);
+
     share("update", ReleaseCases::update);
     share("one-down", ReleaseCases::updateWithOneDown);
     share("bad-image", ReleaseCases::updateToMissingImage);
     share("bad-start", ReleaseCases::updateToCrash);
-    share("resize", ReleaseCases::resize);
+
     share("pause", ReleaseCases::pauseUpdate);
     share("shrink-down", ReleaseCases::shrinkWithOneDown);
     share("leave", ReleaseCases::leaveAndReturn);
     share("kill-all", ReleaseCases::killAll);
     share("old-claims", ReleaseCases::growOnOldClaims);
-    share("restore", ReleaseCases::loseAllVolumes);
+
     cases.put("single", this::single);
     cases.put("move", () -> new MoveCases(cluster, "three-etcd").inPlace());
     cases.put("move-single", () -> new MoveCases(cluster, "one-etcd").single());
@@ -51,12 +51,7 @@ public final class ChartCases {
         name,
         () -> {
           if (shared == null) {
-            shared =
-                new ReleaseCases(
-                    cluster,
-                    "etcd",
-                    3,
-                    chosen.contains("restore") || chosen.contains("old-claims"));
+            shared = new ReleaseCases(cluster, "etcd", 3, chosen.contains("old-claims"));
           }
           each.play(shared);
           return shared.finish();

@@ -99,14 +99,18 @@ final class MoveCases {
     Waits.pass(cluster.seconds(60));
   }
 
-  /** Moves the single member that is the default there, after values that must be refused. */
+  /**
+   * Moves the single member that is the default there, with etcd 3.6, after values that must be
+   * refused.
+   */
   String single() {
-    installFormer("removeMemberOnContainerTermination=true");
+    installFormer("removeMemberOnContainerTermination=true,image.tag=3.7.4,program=3.6/etcd");
     assertRefused("size=1", "bitnami.enabled=true");
     assertRefused("fullnameOverride=other", "an empty cluster other would replace");
     assertRefused(
         "bitnami.enabled=true,clusterDomain=other,config.etcd.flags.election-timeout=900",
         "preStop",
+        "the members run etcd 3.7",
         "size must be 1",
         "tls.enabled must be false",
         "bitnami.tokenSecret must",
@@ -119,7 +123,7 @@ final class MoveCases {
         formerChart,
         "--reuse-values",
         "--set",
-        "removeMemberOnContainerTermination=false");
+        "removeMemberOnContainerTermination=false,image.tag=3.6.4");
     release.awaitSettled();
     move(values + ",size=1");
     release.awaitSettled();

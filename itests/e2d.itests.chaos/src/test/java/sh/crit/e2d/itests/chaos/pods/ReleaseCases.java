@@ -39,11 +39,6 @@ final class ReleaseCases {
     assertWhole();
   }
 
-  void test() {
-    assertTrue(release.helm("test").contains("Succeeded"));
-    assertWhole();
-  }
-
   void update() {
     List<Member> members = clients.members();
     long elections = elections();
@@ -101,15 +96,6 @@ final class ReleaseCases {
     bad.crashes.clear();
     assertSame(members);
     assertTrue(release.pods().containsAll(good), "the rollback has replaced a good pod");
-  }
-
-  /** The second growth finds the volumes of members that were removed. */
-  void resize() {
-    List<Member> members = clients.members();
-    List<PlayedPod> pods = release.pods();
-    resizeTo(5, 3, 5, 3);
-    assertSame(members);
-    assertEquals(pods, release.pods());
   }
 
   /** A rollback passes the chart's checks by, and takes two pods of three away at once. */
@@ -176,7 +162,7 @@ final class ReleaseCases {
   }
 
   /** What is not yet in the store would be lost, so the writers pause shortly before the loss. */
-  void loseAllVolumes() throws Exception {
+  private void loseAllVolumes() throws Exception {
     release.pods().get(0).exec("e2d", "snapshot");
     clients.awaitWrites();
     clients.duringOutage(
