@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Member;
@@ -16,7 +19,9 @@ import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** Orders about members of a cluster that has a quorum. */
 final class MemberOrders {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberOrders.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
+  private static final Duration BEFORE_STOP = Duration.ofSeconds(2);
   private static final int ATTEMPTS = 30;
   private static final long BETWEEN_ATTEMPTS_MILLIS = 500;
 
@@ -153,6 +158,26 @@ final class MemberOrders {
     return cluster.healthyVotersBut(leader).stream()
         .min(Comparator.comparing(control::isSick))
         .orElseThrow(() -> refused("", "there is no other healthy voter"));
+  }
+
+  /**
+   * Transfers the leadership if this node's etcd has it. A stopping etcd does that only as it cuts
+   * off its clients, so their watches would reach the other members during the election, and end.
+   */
+  void handOverBeforeStop() {
+    String url = control.config().clientUrl();
+    try {
+      EtcdCluster.MemberStatus own = client.status(url, BEFORE_STOP);
+      if (own.leaderId() == own.memberId()) {
+        CurrentCluster cluster = control.cluster();
+        Optional<Member> leader = cluster.leader().filter(member -> member.id() == own.memberId());
+        if (leader.isPresent()) {
+          client.handOver(url, anyBut(cluster, leader.get()).id(), BEFORE_STOP);
+        }
+      }
+    } catch (E2dException e) {
+      LOG.debug("etcd is stopped without a transfer of the leadership: {}", e.getMessage());
+    }
   }
 
   private void moveTo(CurrentCluster cluster, Member to) throws E2dException {

@@ -106,6 +106,12 @@ public final class OrderService {
     return updates;
   }
 
+  /** Prepares the cluster for the end of this node's etcd. */
+  public void beforeStop() {
+    updates.beforeStop();
+    members.handOverBeforeStop();
+  }
+
   /** Ends a defragmentation, so that the node can stop soon, and answers other nodes no more. */
   public void close() {
     defrag.close();

@@ -324,7 +324,7 @@ public final class ApplianceService implements Appliance {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    orders.updates().beforeStop();
+    orders.beforeStop();
     parts.process().stop(STOP_TIMEOUT);
   }
 }

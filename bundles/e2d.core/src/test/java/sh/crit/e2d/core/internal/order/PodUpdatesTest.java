@@ -155,6 +155,17 @@ class PodUpdatesTest {
   }
 
   @Test
+  void onlyALeaderHandsOverWhenItsPodIsDeleted() {
+    bench.etcds.leaderId = 1;
+    bench.orders().beforeStop();
+    assertEquals(List.of(2L), bench.etcds.led);
+
+    bench.etcds.leaderId = 2;
+    bench.orders().beforeStop();
+    assertEquals(List.of(2L), bench.etcds.led);
+  }
+
+  @Test
   void aStopIsDelayedOnlyWhileTheSetShrinks() {
     PodUpdates updates = bench.orders().updates();
     updates.beforeStop();
