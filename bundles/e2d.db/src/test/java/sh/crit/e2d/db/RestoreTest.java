@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,7 @@ import sh.crit.e2d.db.lock.HeldLock;
 import sh.crit.e2d.db.testing.SharedEtcd;
 import sh.crit.e2d.db.watch.Changes;
 import sh.crit.e2d.db.watch.Watch;
+import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** A cluster is restored from a backup while programs use it. */
@@ -51,6 +54,11 @@ class RestoreTest {
   private RealEtcd etcd;
   private E2db db;
   private E2dbTable<Patient> patients;
+
+  @BeforeAll
+  static void requireTheTool() {
+    assumeTrue(EtcdBinaries.provided().has("etcdutl"), "etcd 3.4 cannot raise the revision");
+  }
 
   @BeforeEach
   void open() {

@@ -131,7 +131,6 @@ public final class RealEtcd implements AutoCloseable {
       builder.redirectError(errors.toFile());
     }
     builder.environment().keySet().removeIf(key -> key.startsWith("ETCD"));
-    builder.environment().put("ETCDCTL_API", "3");
     try {
       return builder.start();
     } catch (IOException e) {

@@ -191,6 +191,6 @@ class CertificatesIT {
                 "--key",
                 pki.resolve("client.key").toString()));
     line.addAll(List.of(arguments));
-    return Commands.run(line, Map.of("ETCDCTL_API", "3"), "");
+    return Commands.run(line, Map.of(), "");
   }
 }

@@ -50,7 +50,7 @@ final class Content {
   private static void txn(Node node, String text) {
     Commands.run(
             List.of(Distribution.etcd("etcdctl"), "--endpoints", node.clientUrl(), "txn"),
-            Map.of("ETCDCTL_API", "3"),
+            Map.of(),
             text)
         .orFail();
   }

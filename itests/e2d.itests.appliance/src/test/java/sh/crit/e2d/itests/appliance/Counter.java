@@ -41,7 +41,7 @@ final class Counter implements AutoCloseable {
         long next = acknowledged + 1;
         List<String> put = new ArrayList<>(etcdctl);
         put.addAll(List.of("put", key, Long.toString(next)));
-        if (Commands.run(put, Map.of("ETCDCTL_API", "3"), "").exit() == 0) {
+        if (Commands.run(put, Map.of(), "").exit() == 0) {
           acknowledged = next;
         }
       }

@@ -68,7 +68,7 @@ class KilledBackupIT {
     random.nextBytes(bytes);
     Commands.run(
             List.of(Distribution.etcd("etcdctl"), "--endpoints", node.clientUrl(), "put", key),
-            Map.of("ETCDCTL_API", "3"),
+            Map.of(),
             Base64.getEncoder().encodeToString(bytes))
         .orFail();
   }

@@ -287,7 +287,7 @@ final class Node implements AutoCloseable {
                 "--dial-timeout=20s",
                 "--command-timeout=20s"));
     line.addAll(List.of(arguments));
-    return Commands.run(line, Map.of("ETCDCTL_API", "3"), "");
+    return Commands.run(line, Map.of(), "");
   }
 
   /** Simulates a power failure. */

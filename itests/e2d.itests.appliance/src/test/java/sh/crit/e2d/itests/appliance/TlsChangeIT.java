@@ -113,7 +113,7 @@ class TlsChangeIT {
   private String read(String key) {
     List<String> line = new ArrayList<>(etcdctl("https"));
     line.addAll(List.of("get", key, "--print-value-only"));
-    return Commands.run(line, Map.of("ETCDCTL_API", "3"), "").orFail().trim();
+    return Commands.run(line, Map.of(), "").orFail().trim();
   }
 
   private List<String> etcdctl(String scheme) {

@@ -79,6 +79,8 @@ public final class EtcdErrors {
           NO_USER,
           "etcdserver: permission denied",
           NO_USER,
+          "auth: permission denied",
+          NO_USER,
           WRONG_PASSWORD,
           "correct etcd.user and etcd.password, or the password in etcd.rootPasswordFile");
 

@@ -163,7 +163,8 @@ final class RootUser implements WarningSource {
             "etcd.rootPasswordFile: "
                 + file
                 + " has changed, but etcd still has the former password, which this node forgets"
-                + " when it restarts; run etcdctl user passwd root, or put the former one back")
+                + " when it restarts; run etcdctl --user root user passwd root with the former"
+                + " password, or put the former one back")
         : List.of();
   }
 }

@@ -60,7 +60,8 @@ public final class ExitDiagnosis {
                   + "|failed to recover from snapshot|failed to recover KV store"
                   + "|failed to get all reachable pages|multiple references"
                   + "|unexpected (?:branch|leaf) flags|invalid page type|page already freed"
-                  + "|: unexpected EOF|: proto: |unmarshal should never fail"
+                  // Go's protobuf library may put a no-break space after its name.
+                  + "|: unexpected EOF|: proto:\\h|unmarshal should never fail"
                   + "|signal SIGBUS|failed to restore .*snapshot|unknown bucket"),
           Rule.of(
               Reason.BAD_FLAGS,

@@ -107,7 +107,7 @@ class AuthenticationTest {
 
   private static boolean answers(EtcdClient client, RealEtcd etcd) {
     try {
-      return client.cluster().status(etcd.clientUrl, Duration.ofSeconds(1)).term() > 0;
+      return client.cluster().read(List.of(etcd.clientUrl), Duration.ofSeconds(1)).voters() > 0;
     } catch (E2dException e) {
       return false;
     }
@@ -193,7 +193,8 @@ class AuthenticationTest {
     try (client) {
       for (int call = 0; call < 2; call++) {
         E2dException refusal =
-            assertThrows(E2dException.class, () -> client.cluster().status(etcd.clientUrl, TIME));
+            assertThrows(
+                E2dException.class, () -> client.cluster().defragment(etcd.clientUrl, TIME));
         assertEquals(ErrorCode.FAILED, refusal.code());
         assertTrue(refusal.getMessage().contains(remedy), refusal.getMessage());
         assertEquals(1, refusal.getMessage().lines().count());

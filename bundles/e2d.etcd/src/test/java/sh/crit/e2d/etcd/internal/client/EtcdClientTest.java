@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -25,6 +26,7 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
 
@@ -172,6 +174,7 @@ class EtcdClientTest {
 
   @Test
   void asksForADowngrade() throws Exception {
+    assumeTrue(EtcdBinaries.provided().has("etcdutl"), "etcd 3.4 has no downgrades");
     List<String> endpoints = List.of(single().clientUrl);
 
     assertCode(ErrorCode.REFUSED_FOR_NOW, () -> client.cluster().downgrade(endpoints, "3.0", TIME));

@@ -194,7 +194,9 @@ class EtcdProgramsTest {
   void withoutACopyOnlyACompatibleVersionIsStarted() throws Exception {
     node = new TestNode("a", dir.resolve("data"));
     node.binary = Files.copy(EtcdBinaries.provided().etcd(), dir.resolve("etcd"));
-    node.serving().stop(TestNode.TIMEOUT);
+    EtcdSupervisor first = node.serving();
+    int minor = Integer.parseInt(first.program().version(node.binary).split("\\.", -1)[1]);
+    first.stop(TestNode.TIMEOUT);
     says("3.9.0", node.binary);
 
     for (int attempt = 0; attempt < 2; attempt++) {
@@ -206,7 +208,7 @@ class EtcdProgramsTest {
           refused.getMessage());
       assertTrue(refused.getMessage().endsWith(" as etcd.binary"), refused.getMessage());
     }
-    says("3.6.0", node.binary);
+    says("3." + (minor + 1) + ".0", node.binary);
     node.supervisor().start(node.launch(Mode.RESTART));
     node.awaitServing();
   }
@@ -215,12 +217,12 @@ class EtcdProgramsTest {
   @Test
   void aProgramThatRefusesTheFlagsIsNoVersionToUpgradeTo() throws Exception {
     node = new TestNode("a", dir.resolve("data"));
-    node.flags = List.of("--experimental-warning-apply-duration=1s");
+    node.flags = List.of("--max-txn-ops=200");
     Path next = dir.resolve("etcd-next");
     Files.writeString(
         next,
-        "#!/bin/sh\ncase \"$*\" in *experimental*)"
-            + " echo 'flag provided but not defined: -experimental-warning-apply-duration' >&2;"
+        "#!/bin/sh\ncase \"$*\" in *max-txn-ops*)"
+            + " echo 'flag provided but not defined: -max-txn-ops' >&2;"
             + " exit 2;; esac\nexec "
             + EtcdBinaries.provided().etcd()
             + " \"$@\"\n");

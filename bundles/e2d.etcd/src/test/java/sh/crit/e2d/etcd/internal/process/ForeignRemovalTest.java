@@ -83,16 +83,24 @@ class ForeignRemovalTest {
     return a.log().lines().filter(line -> line.contains("is starting a new election")).count();
   }
 
+  private boolean serves() throws Exception {
+    return !a.etcdctl("put", "k", "v").isEmpty();
+  }
+
   @Test
   void aRecoveryContinuesWithItsData() throws Exception {
     EtcdSupervisor restarted = a.supervisor();
     restarted.start(a.launch(Mode.RESTART));
     long before = elections();
-    await().atMost(TIMEOUT).until(() -> elections() >= before + ASKED_IN_VAIN);
+    // etcd 3.7 takes its members from the database, so it knows of the removal and elects itself.
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> elections() >= before + ASKED_IN_VAIN || serves());
     restarted.stop(TIMEOUT);
 
     a.supervisor().start(a.launch(Mode.RECOVER));
-    await().atMost(TIMEOUT).ignoreExceptions().until(() -> !a.etcdctl("put", "k", "v").isEmpty());
+    await().atMost(TIMEOUT).ignoreExceptions().until(this::serves);
 
     String members = a.etcdctl("member", "list");
     assertEquals(1, members.lines().count(), members);

@@ -30,6 +30,9 @@ class RecoverTest {
   private static final String DROPPED = "discarding uncommitted WAL entries";
   private static final String REPAIRED = "\"repaired\"";
 
+  private static final int TYPE_IN_FRAME = 9;
+  private static final byte HARD_STATE = 3;
+
   @TempDir Path dir;
   private TestNode node;
 
@@ -51,7 +54,10 @@ class RecoverTest {
     List<Long> frames = DataTree.frames(segment);
     long end = frames.get(frames.size() - 1);
     long last = frames.get(frames.size() - 2);
-    DataTree.zero(segment, last, (int) (end - last));
+    // From 3.6 on, etcd has usually not even flushed the commit index.
+    if (Files.readAllBytes(segment)[(int) last + TYPE_IN_FRAME] == HARD_STATE) {
+      DataTree.zero(segment, last, (int) (end - last));
+    }
   }
 
   @AfterEach

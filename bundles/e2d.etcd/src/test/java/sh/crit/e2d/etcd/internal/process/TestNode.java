@@ -153,7 +153,6 @@ final class TestNode {
     line.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
     builder.environment().keySet().removeIf(key -> key.startsWith("ETCD"));
-    builder.environment().put("ETCDCTL_API", "3");
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {

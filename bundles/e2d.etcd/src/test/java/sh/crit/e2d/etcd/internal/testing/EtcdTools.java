@@ -41,7 +41,6 @@ public final class EtcdTools {
     try {
       ProcessBuilder builder = new ProcessBuilder(line).redirectError(complaints.toFile());
       builder.environment().keySet().removeIf(key -> key.startsWith("ETCD"));
-      builder.environment().put("ETCDCTL_API", "3");
       Process process = builder.start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.waitFor() != 0) {
