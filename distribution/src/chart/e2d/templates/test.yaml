@@ -21,7 +21,7 @@ spec:
           {{- if $tls }}
           pki=$(mktemp -d)
           cp /etc/e2d/pki/ca.crt /etc/e2d/pki/ca.key "$pki"
-          e2d certs init --dir "$pki" --hosts localhost --days 1 >/dev/null
+          e2d certs init --dir "$pki" --hosts localhost --days 1 >"$pki/log" 2>&1 || { cat "$pki/log"; exit 1; }
           export ETCDCTL_CACERT="$pki/ca.crt" ETCDCTL_CERT="$pki/client.crt" ETCDCTL_KEY="$pki/client.key"
           {{- end }}
           key=/e2d-helm-test/$(date +%s)
