@@ -20,7 +20,7 @@ RUN mv "/build/e2d-$VERSION" /usr/lib/e2d \
 FROM debian:bookworm-slim
 COPY --from=build /opt/java /opt/java
 COPY --from=build /usr/lib/e2d /usr/lib/e2d
-ENV JAVA_HOME=/opt/java
+ENV JAVA_HOME=/opt/java LANG=C.UTF-8
 RUN groupadd --gid 7980 e2d \
  && useradd --uid 7980 --gid e2d --home-dir /var/lib/e2d --no-create-home --shell /usr/sbin/nologin e2d \
  && install -d -o e2d -g e2d -m 0700 /var/lib/e2d \
