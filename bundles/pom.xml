@@ -14,7 +14,7 @@
   <description>What every OSGi bundle of e2d shares: annotations, bnd, the test stack</description>
 
   <modules>
-    <module>e2d.files</module>
+    <module>e2d.common</module>
     <module>e2d.api</module>
     <module>e2d.spi</module>
     <module>e2d.contracts</module>
@@ -28,7 +28,7 @@
     <module>e2d.gossip</module>
     <module>e2d.crypto</module>
     <module>e2d.snapshot</module>
-    <module>e2d.recovery</module>
+    <module>e2d.recoverybundle</module>
     <module>e2d.config</module>
     <module>e2d.discovery.digitalocean</module>
     <module>e2d.discovery.aws</module>
@@ -50,6 +50,7 @@
     <module>e2d.web</module>
     <module>e2d.vitals</module>
     <module>e2d.keyspace</module>
+    <module>e2d.report</module>
     <module>e2d.launcher</module>
     <module>e2d.testkit</module>
   </modules>
@@ -81,7 +82,7 @@
 # To inflate classes would cost each start time.
 -compression: STORE
 # Who uses it carries it.
--conditionalpackage.files: sh.crit.e2d.files
+-conditionalpackage.common: sh.crit.e2d.common.*
 ]]></bnd>
         </configuration>
       </plugin>

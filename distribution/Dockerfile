@@ -1,4 +1,4 @@
-# The image of one node. docs/install.md tells how to build and run it.
+# The image of one node. docs/start/install.md tells how to build and run it.
 #
 # /etc/e2d.yaml is a link into /etc/e2d/config, where a directory can be mounted whose changes the node follows, such as a
 # ConfigMap. Without a configuration of yours, the node serves whoever reaches the container.

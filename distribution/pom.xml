@@ -57,8 +57,9 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.web</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.vitals</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.keyspace</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.report</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.snapshot</artifactId></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.recovery</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.recoverybundle</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.storage.file</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.storage.s3</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.function</artifactId></dependency>

@@ -13,7 +13,7 @@
   <description>PEM files, TLS and connections for clients of etcd; embedded by the bundles that use it, never installed</description>
 
   <dependencies>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.files</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.common</artifactId></dependency>
     <!-- For the package of the connections; bundles that use only PEM files and TLS need none of it. -->
     <dependency>
       <groupId>io.etcd</groupId>

@@ -1,4 +1,4 @@
-# An etcd cluster of three pods; see ../kubernetes.md. It needs the secret etcd-ca. ChartIT generates this file.
+# An etcd cluster of three pods; see chart.md. It needs the secret etcd-ca. ChartIT generates this file.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-# The page "Running as pods" of e2d's manual (docs/kubernetes.md) explains these values with examples.
+# The page "Running as pods" of e2d's manual (docs/kubernetes/chart.md) explains these values with examples.
 
 image:
   # The name of the image that you have built and pushed. It may end in a tag or a digest.
@@ -82,7 +82,7 @@ standby:
   # The backup.url of the primary. A new cluster with this value becomes its standby.
   follow: ""
 
-# These values take over a release of Bitnami's chart with its volumes; see docs/bitnami.md. Keep them after the move.
+# These values take over a release of Bitnami's chart with its volumes; see docs/kubernetes/bitnami.md. Keep them after the move.
 bitnami:
   enabled: false
   # The secret with the key that signs etcd's tokens, usually FULLNAME-jwt-token.

@@ -1,5 +1,5 @@
 {{/*
-A release of Bitnami's chart is taken over in place; see docs/bitnami.md. Both charts keep etcd's data in the directory "data" of
+A release of Bitnami's chart is taken over in place; see docs/kubernetes/bitnami.md. Both charts keep etcd's data in the directory "data" of
 the claim "data", so no file is moved.
 */}}
 
@@ -25,7 +25,7 @@ the claim "data", so no file is moved.
 {{- $container := include "e2d.bitnamiContainer" $set -}}
 {{- $theirs := or $container (eq (get $labels "app.kubernetes.io/name") (include "e2d.word" .) | and (ne (include "e2d.word" .) "e2d")) (eq (get $labels "app.kubernetes.io/component") "etcd") -}}
 {{- if and $theirs (not .Values.bitnami.enabled) }}
-  {{ $name }} or its volumes come from Bitnami's chart; set bitnami.enabled=true and keep it so, as docs/bitnami.md describes
+  {{ $name }} or its volumes come from Bitnami's chart; set bitnami.enabled=true and keep it so, as docs/kubernetes/bitnami.md describes
 {{- else if and $set (not $theirs) .Values.bitnami.enabled }}
   bitnami.enabled would rename the members of {{ $name }}, which does not come from Bitnami's chart; remove it
 {{- else if $container }}

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.brain.internal.EventMemory;
-import sh.crit.e2d.brain.internal.RuleContext;
 import sh.crit.e2d.brain.internal.RuleSelector;
+import sh.crit.e2d.brain.internal.context.EventMemory;
+import sh.crit.e2d.brain.internal.context.RuleContext;
 
 /** Makes the decisions. Stateless and pure: the same arguments always give the same decision. */
 public final class Brain {

@@ -15,7 +15,7 @@ public record DatabaseFile(long size, long inUse, long quota) {
   private static final long MIB = 1 << 20;
 
   /** Defragmentation stops the member for a moment, which less free space is not worth. */
-  private static final long LEAST = 64 * MIB;
+  private static final long MIN = 64 * MIB;
 
   private static final long MUCH = 200 * MIB;
 
@@ -43,7 +43,7 @@ public record DatabaseFile(long size, long inUse, long quota) {
 
   /** Whether the file should be defragmented. */
   public boolean isFragmented() {
-    long least = quota > 0 ? Math.min(LEAST, quota / 10) : LEAST;
+    long least = quota > 0 ? Math.min(MIN, quota / 10) : MIN;
     return free() >= least && (free() > MUCH || free() >= size / 2 || nearQuota());
   }
 

@@ -19,7 +19,7 @@ public record DatabaseGrowth(List<Sample> samples) {
   private static final long WINDOW = Duration.ofHours(12).toNanos();
 
   /** Each compaction frees space, so that a shorter time shows no trend. */
-  private static final long LEAST = Duration.ofHours(2).toNanos();
+  private static final long MIN = Duration.ofHours(2).toNanos();
 
   /** A pace is expected to last for so many times as long as it was observed. */
   private static final long TRUST = 24;
@@ -61,7 +61,7 @@ public record DatabaseGrowth(List<Sample> samples) {
     }
     long observed = last().nanos() - samples.get(0).nanos();
     double pace = pace();
-    if (observed < LEAST || pace <= 0) {
+    if (observed < MIN || pace <= 0) {
       return Optional.empty();
     }
     double left = Math.max(0, quota - last().inUse()) / pace;

@@ -1,6 +1,8 @@
 package sh.crit.e2d.brain;
 
-/** The situations that the rules recognise, as {@code docs/behaviour.md} describes them. */
+/**
+ * The situations that the rules recognise, as {@code docs/reference/behaviour.md} describes them.
+ */
 public enum Situation {
   /** None of the manual's situations, for example a healthy member. */
   NONE(0),

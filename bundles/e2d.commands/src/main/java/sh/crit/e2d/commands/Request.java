@@ -24,7 +24,7 @@ public record Request(Mode mode, TerminalInfo terminal, boolean json, List<Strin
   public static final String CONTENT = "data:;base64,";
 
   private static final byte[] MAGIC = "\0\4E2D1".getBytes(StandardCharsets.US_ASCII);
-  private static final int MOST_WORDS = 256;
+  private static final int MAX_WORDS = 256;
   private static final int LARGEST_SCREEN = 10_000;
 
   /** What to run. */
@@ -87,8 +87,8 @@ public record Request(Mode mode, TerminalInfo terminal, boolean json, List<Strin
           case LINES -> 1;
           case SHELL -> 0;
         };
-    if (count < 0 || count > MOST_WORDS) {
-      throw new IOException("more than " + MOST_WORDS + " words");
+    if (count < 0 || count > MAX_WORDS) {
+      throw new IOException("more than " + MAX_WORDS + " words");
     }
     List<String> words = new ArrayList<>();
     for (int i = 0; i < count; i++) {

@@ -40,8 +40,9 @@ import sh.crit.e2d.config.internal.values.Syntax;
  * Declares the configuration keys, in the order in which commands print them.
  *
  * <p>A key is declared only here. Its parsing, its default, its variable, its properties in Config
- * Admin, the effect of a change and its row in {@code docs/configuration.md} follow from the
- * declaration. {@code ManualTest} rewrites the rows if it is run with {@code -De2d.manual.write}.
+ * Admin, the effect of a change and its row in {@code docs/reference/configuration.md} follow from
+ * the declaration. {@code ManualTest} rewrites the rows if it is run with {@code
+ * -De2d.manual.write}.
  */
 public final class Keys {
   private static final List<Key<?>> ALL = new ArrayList<>();
@@ -136,7 +137,7 @@ public final class Keys {
           .means(
               "With `automatic`, the nodes recover by themselves after a majority has lost"
                   + " its data. With `manual`, they wait for [`e2d"
-                  + " recover`](recovery.md#quorum-lost). If one node says `manual`, no node"
+                  + " recover`](../repair/recovery.md#quorum-lost). If one node says `manual`, no node"
                   + " recovers by itself.");
 
   public static final Key<String> HEALING =
@@ -144,7 +145,7 @@ public final class Keys {
           .byDefault("automatic")
           .property("healing", Pid.CORE)
           .means(
-              "With `automatic`, the node acts on [sick members](sick-members.md). With `manual`,"
+              "With `automatic`, the node acts on [sick members](../repair/sick-members.md). With `manual`,"
                   + " it only warns about them. Set it on all nodes.");
 
   public static final Key<Listener> LISTEN_CLIENT =
@@ -173,7 +174,7 @@ public final class Keys {
           .defaultInWords("port 7979 on loopback only")
           .inAlpha("webAddr")
           .means(
-              "The node serves [health and metrics](monitoring.md#health-and-metrics) here"
+              "The node serves [health and metrics](../operate/monitoring.md#health-and-metrics) here"
                   + " over HTTP. An address without a port gets port 7981. `off` also closes the"
                   + " port on loopback.");
 
@@ -182,7 +183,7 @@ public final class Keys {
           .defaultInWords("closed")
           .property("secureAddress", Pid.WEB)
           .means(
-              "The node serves the [status page](monitoring.md#who-sees-it) here with TLS."
+              "The node serves the [status page](../operate/monitoring.md#who-sees-it) here with TLS."
                   + " An address without a port gets port 7982.");
 
   public static final Key<Optional<Path>> CA_CERT =
@@ -259,13 +260,13 @@ public final class Keys {
           .effect(Effect.RESTART)
           .means(
               "With `true`, etcd also serves [clients without"
-                  + " TLS](security.md#clients-without-tls). Members and gossip keep it.");
+                  + " TLS](../operate/security.md#clients-without-tls). Members and gossip keep it.");
 
   public static final Key<Map<String, String>> CLIENTS =
       key("tls.clients", "E2D_CLIENTS", new Syntax<>(PAIRS, CertificateValues::clients))
           .property("clients", Pid.CERTIFICATES)
           .means(
-              "The node makes these [certificates for clients](security.md#clients-on-a-node) and"
+              "The node makes these [certificates for clients](../operate/security.md#clients-on-a-node) and"
                   + " keeps them renewed. Each entry is a common name with the certificate's file.");
 
   public static final Key<Boolean> ALLOW_PLAINTEXT =
@@ -276,18 +277,18 @@ public final class Keys {
           .means(
               "With `true`, the node also accepts nodes and clients without certificates."
                   + " Use it while a cluster [changes to"
-                  + " TLS](security.md#change-a-running-cluster-to-tls).");
+                  + " TLS](../operate/security.md#change-a-running-cluster-to-tls).");
 
   public static final Key<Optional<Path>> ETCD_BINARY =
       key("etcd.binary", "E2D_ETCD_BINARY", Syntax.PATH)
           .defaultInWords(
-              "[one that comes with e2d](etcd-upgrades.md#which-version-runs), or else the one on `PATH`")
+              "[one that comes with e2d](../operate/etcd-upgrades.md#which-version-runs), or else the one on `PATH`")
           .inAlpha()
           .effect(Effect.IN_TURN)
           .property("binary", Pid.ETCD)
           .means(
               "The node runs this program as its etcd. Changing to another version is an"
-                  + " [upgrade](etcd-upgrades.md).");
+                  + " [upgrade](../operate/etcd-upgrades.md).");
 
   public static final Key<Map<String, String>> ETCD_FLAGS =
       key("etcd.flags", "E2D_ETCD_FLAGS", new Syntax<>(OPTIONS, EtcdFlags::read))
@@ -308,7 +309,7 @@ public final class Keys {
           .property("user", Pid.ETCD, Pid.DB)
           .means(
               "The node logs in as this user if [etcd's"
-                  + " authentication](security.md#users-and-roles-of-etcd) is enabled.");
+                  + " authentication](../operate/security.md#users-and-roles-of-etcd) is enabled.");
 
   public static final Key<String> ETCD_PASSWORD =
       key("etcd.password", "E2D_ETCD_PASSWORD", Syntax.parsed(SECRET, String::toString))
@@ -323,7 +324,7 @@ public final class Keys {
               new Syntax<>(TEXT, PathValues::passwordFile))
           .property("rootPasswordFile", Pid.ETCD, Pid.DB)
           .means(
-              "This file holds the [password of etcd's user `root`](security.md#a-root-password)."
+              "This file holds the [password of etcd's user `root`](../operate/security.md#a-root-password)."
                   + " The node enables authentication with it, and logs in as `root`.");
 
   public static final Key<String> DISCOVERY_TYPE =
@@ -363,7 +364,7 @@ public final class Keys {
           .property("follow", Pid.CORE)
           .means(
               "If you set this to the `snapshot.file` of another cluster, nodes without"
-                  + " data become a [standby](standby.md) of that cluster.");
+                  + " data become a [standby](../operate/standby.md) of that cluster.");
 
   public static final Key<Optional<String>> SNAPSHOT_FILE =
       key("snapshot.file", "E2D_SNAPSHOT_FILE", Syntax.STORE_URL)
@@ -386,7 +387,7 @@ public final class Keys {
           .property("intervalMillis", Pid.SNAPSHOT)
           .property("backupIntervalMillis", Pid.WEB)
           .means(
-              "With `auto`, changes are stored all the time, and a full backup is made [when it pays](backups.md#when-a-full-backup-is-made)."
+              "With `auto`, changes are stored all the time, and a full backup is made [when it pays](../operate/backups.md#when-a-full-backup-is-made)."
                   + " With a duration, a full backup is made this often. With `0`, backups are made only on"
                   + " request. If `deltaInterval` is 5 minutes or more, the default is twice `deltaInterval`.");
 
@@ -435,7 +436,7 @@ public final class Keys {
           .property("compressEncrypted", Pid.SNAPSHOT)
           .means(
               "With `true`, backups and changes are compressed before they are encrypted. Their sizes"
-                  + " can then [reveal something about their content](backups.md#compression).");
+                  + " can then [reveal something about their content](../operate/backups.md#compression).");
 
   public static final Key<Format> SNAPSHOT_FORMAT =
       key("snapshot.format", "E2D_SNAPSHOT_FORMAT", Syntax.parsed(TEXT, SnapshotValues::format))
@@ -541,7 +542,8 @@ public final class Keys {
       key("bundle.url", "E2D_BUNDLE_URL", Syntax.STORE_URL)
           .property("url", Pid.RECOVERY)
           .means(
-              "Recovery bundles are written to this folder in a second" + " [store](storage.md).");
+              "Recovery bundles are written to this folder in a second"
+                  + " [store](../operate/storage.md).");
 
   public static final Key<Optional<Path>> BUNDLE_PASSPHRASE_FILE =
       key(
@@ -596,7 +598,8 @@ public final class Keys {
       key("alerts.massDeletions", "E2D_ALERTS_MASS_DELETIONS", Syntax.BOOLEAN)
           .byDefault("false")
           .property("alertMassDeletions", Pid.WEB)
-          .means("With `true`, each [mass deletion](monitoring.md#mass-deletions) is an alert.");
+          .means(
+              "With `true`, each [mass deletion](../operate/monitoring.md#mass-deletions) is an alert.");
 
   public static final Key<Boolean> PAGE_KEY_NAMES =
       key("page.keyNames", "E2D_PAGE_KEY_NAMES", Syntax.BOOLEAN)
@@ -612,7 +615,7 @@ public final class Keys {
           .property("signers", Pid.PLUGINS)
           .means(
               "If this is set, the node accepts only [plugins that are"
-                  + " signed](plugins.md#signatures) by the owner of a certificate in this file.");
+                  + " signed](../operate/plugins.md#signatures) by the owner of a certificate in this file.");
 
   private Keys() {}
 

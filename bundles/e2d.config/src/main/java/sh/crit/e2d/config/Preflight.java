@@ -15,6 +15,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.internal.machine.AddressCheck;
@@ -27,7 +28,6 @@ import sh.crit.e2d.config.internal.machine.OtherWriters;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 import sh.crit.e2d.config.internal.values.LocalHostAddresses;
-import sh.crit.e2d.files.ProcessInfo;
 
 /**
  * Checks whether this machine can run a configuration, before anything is started. Changes nothing

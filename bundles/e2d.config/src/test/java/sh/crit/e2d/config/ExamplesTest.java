@@ -69,7 +69,8 @@ class ExamplesTest {
   @Test
   void loadsTheExamplesOfTheManual() throws IOException {
     int found = 0;
-    for (String page : List.of("README.md", "docs/configuration.md", "docs/examples.md")) {
+    for (String page :
+        List.of("README.md", "docs/reference/configuration.md", "docs/start/examples.md")) {
       String text = Files.readString(CONFIG.resolveSibling(page));
       for (MatchResult block : BLOCK.matcher(text).results().toList()) {
         found++;

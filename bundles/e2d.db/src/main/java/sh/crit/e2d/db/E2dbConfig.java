@@ -54,7 +54,7 @@ public record E2dbConfig(
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final int RETRIES = 50;
   private static final int OPERATIONS = 128;
-  private static final int LEAST_OPERATIONS = 8;
+  private static final int MIN_OPERATIONS = 8;
   private static final int BYTES = 1536 * 1024;
 
   /**
@@ -149,7 +149,7 @@ public record E2dbConfig(
         timeout + " is too short; give some seconds");
     check(retries >= 0, "retries", retries + " is negative; 0 means no retries");
     check(
-        operationLimit >= LEAST_OPERATIONS,
+        operationLimit >= MIN_OPERATIONS,
         "operationLimit",
         operationLimit + " is too low; etcd's default is " + OPERATIONS);
     check(byteLimit > 0, "byteLimit", byteLimit + " is too low; etcd's default is " + BYTES);

@@ -17,7 +17,7 @@ import sh.crit.e2d.db.internal.ArgumentChecks;
  * message contains the secret. Immutable.
  */
 public final class Secret {
-  private static final int LEAST_BYTES = 32;
+  private static final int MIN_BYTES = 32;
   private static final int ID_BYTES = 6;
   private static final String HMAC = "HmacSHA256";
 
@@ -40,14 +40,14 @@ public final class Secret {
    */
   public static Secret of(byte[] bytes) {
     ArgumentChecks.notNull(bytes, Reason.BAD_CONFIGURATION, "Secret", "32 bytes or more");
-    if (bytes.length < LEAST_BYTES) {
+    if (bytes.length < MIN_BYTES) {
       throw new E2dbException(
           Reason.BAD_CONFIGURATION,
           "Secret",
           "of "
               + bytes.length
               + " bytes is too short; use "
-              + LEAST_BYTES
+              + MIN_BYTES
               + " or more that nobody can guess, for example from openssl rand -hex 32");
     }
     return new Secret(mac(SALT, bytes));

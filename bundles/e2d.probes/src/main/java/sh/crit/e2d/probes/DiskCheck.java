@@ -20,9 +20,9 @@ import java.util.concurrent.TimeoutException;
 import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
-import sh.crit.e2d.files.DaemonThreads;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.SyncTime;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.machine.SyncTime;
 
 /**
  * Measures how long the disk of the data needs to sync. It leaves no file or directory behind.

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
-import sh.crit.e2d.files.ControlGroups;
-import sh.crit.e2d.files.EtcdQuota;
+import sh.crit.e2d.common.etcd.EtcdQuota;
+import sh.crit.e2d.common.machine.ControlGroups;
 
 /**
  * Checks the limits of memory and of open files.

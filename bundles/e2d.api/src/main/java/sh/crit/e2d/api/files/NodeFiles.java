@@ -27,7 +27,7 @@ import java.util.HexFormat;
  */
 public record NodeFiles(Path dataDir) {
   /** Some kernels reject longer paths of Unix sockets. */
-  private static final int LONGEST_SOCKET_PATH = 100;
+  private static final int MAX_SOCKET_PATH_LENGTH = 100;
 
   public NodeFiles {
     dataDir = dataDir.toAbsolutePath().normalize();
@@ -204,7 +204,7 @@ public record NodeFiles(Path dataDir) {
    */
   public Path controlSocket() {
     Path inHome = home().resolve("control.sock");
-    if (inHome.toString().getBytes(StandardCharsets.UTF_8).length <= LONGEST_SOCKET_PATH) {
+    if (inHome.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_SOCKET_PATH_LENGTH) {
       return inHome;
     }
     String user = System.getProperty("user.name", "user");

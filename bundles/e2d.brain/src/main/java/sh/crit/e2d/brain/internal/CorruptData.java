@@ -10,6 +10,11 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.MemberElsewhere;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
+import sh.crit.e2d.brain.internal.recovery.Recovery;
 
 /**
  * Local data that etcd cannot use (situation 8). A cluster with a quorum does not need it: this

@@ -15,6 +15,17 @@ import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.DuplicateMembers;
+import sh.crit.e2d.brain.internal.context.MeasuredNode;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
+import sh.crit.e2d.brain.internal.healing.Healing;
+import sh.crit.e2d.brain.internal.recovery.AbandonedCopies;
+import sh.crit.e2d.brain.internal.recovery.AddressChange;
+import sh.crit.e2d.brain.internal.recovery.DataMembers;
+import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
+import sh.crit.e2d.brain.internal.recovery.Recovery;
 
 /** Rules while the local etcd runs. Usually nothing is to be done, except to promote a learner. */
 final class EtcdRunningRules {

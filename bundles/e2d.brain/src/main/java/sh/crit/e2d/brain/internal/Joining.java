@@ -11,6 +11,16 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.FailureDetector;
+import sh.crit.e2d.brain.internal.context.MemberElsewhere;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.founding.Founding;
+import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
+import sh.crit.e2d.brain.internal.healing.Healing;
+import sh.crit.e2d.brain.internal.healing.UselessMember;
+import sh.crit.e2d.brain.internal.recovery.AddressChange;
 
 /** Rules for a node without data while a cluster has a quorum (situations 5, 9, 19). */
 final class Joining {

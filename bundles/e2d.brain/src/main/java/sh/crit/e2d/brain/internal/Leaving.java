@@ -12,6 +12,10 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.FailureDetector;
+import sh.crit.e2d.brain.internal.context.MemberElsewhere;
+import sh.crit.e2d.brain.internal.context.RuleContext;
 
 /**
  * Rules for a node that the operator ordered to leave. It moves leadership away, removes its

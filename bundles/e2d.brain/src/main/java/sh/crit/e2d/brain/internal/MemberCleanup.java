@@ -13,6 +13,10 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.FailureDetector;
+import sh.crit.e2d.brain.internal.context.RuleContext;
 
 /**
  * Maintains a cluster that has a quorum. Only the leader's node does this. It removes dead members,

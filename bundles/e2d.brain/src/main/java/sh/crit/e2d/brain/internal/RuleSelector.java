@@ -8,6 +8,14 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.FailureDetector;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.founding.BackupChoice;
+import sh.crit.e2d.brain.internal.founding.InPlaceRestore;
+import sh.crit.e2d.brain.internal.healing.Healing;
+import sh.crit.e2d.brain.internal.recovery.NoClusterRules;
+import sh.crit.e2d.brain.internal.recovery.Recovery;
 
 /** Chooses the rules for the state of the local etcd and its data. */
 public final class RuleSelector {

@@ -13,6 +13,16 @@ import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.DuplicateMembers;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.recovery.AddressChange;
+import sh.crit.e2d.brain.internal.recovery.DataMembers;
+import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
+import sh.crit.e2d.brain.internal.recovery.ForeignData;
+import sh.crit.e2d.brain.internal.recovery.QuorumLossDetector;
+import sh.crit.e2d.brain.internal.recovery.Recovery;
+import sh.crit.e2d.brain.internal.recovery.Successors;
 
 /** Rules for intact data without a running etcd (situations 2, 6, 7, 10, 14, 15). */
 final class StoppedMemberRules {

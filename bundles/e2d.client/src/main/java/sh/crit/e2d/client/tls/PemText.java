@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.files.SavedText;
+import sh.crit.e2d.common.files.SavedText;
 
 /**
  * Finds the blocks of a PEM file, whatever people and programs have made of it: another encoding,

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import sh.crit.e2d.common.text.Spelling;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
@@ -16,7 +17,6 @@ import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.model.TypedText;
 import sh.crit.e2d.config.internal.schema.ValueShape;
-import sh.crit.e2d.files.Spelling;
 
 /**
  * Reads the variables {@code E2D_…} for keys that the file does not set. An empty variable counts

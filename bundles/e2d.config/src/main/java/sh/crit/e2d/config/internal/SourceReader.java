@@ -12,11 +12,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import sh.crit.e2d.common.files.SavedText;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.yaml.YamlReader;
-import sh.crit.e2d.files.SavedText;
 
 /** Reads the text of a source, up to a maximum size. */
 public final class SourceReader {
@@ -35,7 +35,7 @@ public final class SourceReader {
   }
 
   private Optional<String> bounded(ConfigurationSource.StandardInput input) {
-    return input.yaml().length() > YamlReader.LONGEST
+    return input.yaml().length() > YamlReader.MAX
         ? refuse(input, tooLong())
         : Optional.of(input.yaml());
   }
@@ -46,8 +46,8 @@ public final class SourceReader {
       return refuse(source, "is a directory; write the path of a YAML file");
     }
     try (InputStream in = Files.newInputStream(path)) {
-      byte[] bytes = in.readNBytes(YamlReader.LONGEST + 1);
-      return bytes.length > YamlReader.LONGEST ? refuse(source, tooLong()) : decoded(source, bytes);
+      byte[] bytes = in.readNBytes(YamlReader.MAX + 1);
+      return bytes.length > YamlReader.MAX ? refuse(source, tooLong()) : decoded(source, bytes);
     } catch (NoSuchFileException e) {
       // Does not suggest to omit -c, because a command without it uses the file of the last
       // start.

@@ -35,7 +35,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.OrderService;
 import sh.crit.e2d.core.internal.order.OrderWait;
-import sh.crit.e2d.core.internal.order.PodWatch;
+import sh.crit.e2d.core.internal.order.PodSetReader;
 import sh.crit.e2d.core.internal.order.SpaceMaintenance;
 import sh.crit.e2d.core.internal.service.ApplianceService;
 import sh.crit.e2d.core.internal.state.StateStore;
@@ -86,7 +86,7 @@ public final class OrderBench {
   public final List<String> progress = new ArrayList<>();
 
   public Optional<Orchestrator> orchestrator = Optional.empty();
-  public final PodWatch pods = new PodWatch(() -> orchestrator, Map::of, scheduler::nanos);
+  public final PodSetReader pods = new PodSetReader(() -> orchestrator, Map::of, scheduler::nanos);
   private final LocalEtcd process = new LocalEtcd();
   private Engine latest;
 

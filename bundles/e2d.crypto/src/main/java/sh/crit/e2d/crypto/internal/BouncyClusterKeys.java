@@ -25,7 +25,7 @@ public final class BouncyClusterKeys implements ClusterKeys {
   /** Separates the TLS key from other secrets of the same purpose. */
   private static final String TLS = "/tls-p256";
 
-  private static final int LONGEST = 255 * 32;
+  private static final int MAX = 255 * 32;
   private static final int SESSIONS = 64;
 
   @Override
@@ -44,7 +44,7 @@ public final class BouncyClusterKeys implements ClusterKeys {
 
   private static byte[] derive(AsymmetricKeyParameter key, Path caKey, String purpose, int length)
       throws E2dException {
-    if (length < 1 || length > LONGEST) {
+    if (length < 1 || length > MAX) {
       throw new IllegalArgumentException(length + " bytes cannot be derived");
     }
     byte[] canonical =

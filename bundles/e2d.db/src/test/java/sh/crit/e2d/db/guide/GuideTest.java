@@ -56,7 +56,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 /** Runs the examples of the guide, and checks that the guide contains them. */
 @ExtendWith(SharedEtcd.class)
 class GuideTest {
-  private static final String GUIDE = "docs/e2db.md";
+  private static final String GUIDE = "docs/extend/e2db.md";
   private static final String EXAMPLES =
       "bundles/e2d.db/src/test/java/sh/crit/e2d/db/guide/GuideTest.java";
 

@@ -22,7 +22,7 @@ final class RepeatedStates {
   private static final int KEPT = 12;
 
   /** Limits the memory that peers can use up here. */
-  private static final int LONGEST = 16 << 10;
+  private static final int MAX = 16 << 10;
 
   /** The newest comes first. */
   private final Deque<Known> known = new ArrayDeque<>();
@@ -84,7 +84,7 @@ final class RepeatedStates {
   }
 
   private synchronized void keep(NodeInfo node, byte[] bytes, int rest, int end) {
-    if (rest >= 0 && end - rest <= LONGEST) {
+    if (rest >= 0 && end - rest <= MAX) {
       known.addFirst(new Known(node, Arrays.copyOfRange(bytes, rest, end)));
       if (known.size() > KEPT) {
         known.removeLast();

@@ -41,10 +41,10 @@ import sh.crit.e2d.spi.crypto.CertificateIssuer.Terms;
  * node. A running node is then told of the certificate, but never of its key.
  */
 final class CertificateCommands {
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   /** Longer chains do not occur, and a file may end with all authorities of a system. */
-  private static final int LONGEST_CHAIN = 6;
+  private static final int MAX_CHAIN = 6;
 
   private final ProcessEnvironment around;
   private final ConfigurationChecker checker;
@@ -221,7 +221,7 @@ final class CertificateCommands {
   }
 
   private static String word(List<X509Certificate> chain) throws CertificateEncodingException {
-    String text = PemFile.text(chain.stream().limit(LONGEST_CHAIN).toList());
+    String text = PemFile.text(chain.stream().limit(MAX_CHAIN).toList());
     return Request.CONTENT + Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 
@@ -238,7 +238,7 @@ final class CertificateCommands {
 
   private byte[] input() throws E2dException {
     try {
-      byte[] content = around.in().readNBytes(MOST_BYTES);
+      byte[] content = around.in().readNBytes(MAX_BYTES);
       if (content.length == 0) {
         throw usage(
             "standard input is empty; kubectl exec and docker exec pass it on only with -i");

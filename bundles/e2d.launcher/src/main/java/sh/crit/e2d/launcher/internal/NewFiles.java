@@ -15,9 +15,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileTree;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * Creates files and directories for the user of the service, and takes them back unless they are

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.Flag;
-import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.launcher.internal.certs.CertsInit;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.cli.Invocation;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.files.BundledEtcds;
+import sh.crit.e2d.common.etcd.BundledEtcds;
 import sh.crit.e2d.launcher.Main;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.launcher.internal.cli.CommandLine;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.spi.recovery.RecoveryFiles;

@@ -19,7 +19,7 @@ public final class OwnHosts {
   /** Read first, because Java resolves the host name, which may take long. */
   private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
 
-  private static final int LONGEST = 253;
+  private static final int MAX = 253;
   private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 
   /** A name of digits and dots only is a mistyped address or the id of a container. */
@@ -30,7 +30,7 @@ public final class OwnHosts {
 
   /** Whether a certificate can contain this host name; addresses are no names. */
   public static boolean isName(String host) {
-    return host.length() <= LONGEST && NAME.matcher(host).matches();
+    return host.length() <= MAX && NAME.matcher(host).matches();
   }
 
   /** Loopback, the host name, and the addresses of interfaces that are up, as far as known. */

@@ -19,7 +19,7 @@ public final class Lineage {
    * Earlier ones cause problems later: etcd 3.6 takes voters for learners if an early 3.5 has not
    * recorded their promotion, and only late versions of 3.6 are prepared for 3.7.
    */
-  private static final Map<String, Version> LEAST =
+  private static final Map<String, Version> MIN =
       Map.of("3.6", new Version(3, 5, 26, "3.5.26"), "3.7", new Version(3, 6, 11, "3.6.11"));
 
   /** What etcd's guide asks for before 3.6, because of members that once were learners. */
@@ -112,7 +112,7 @@ public final class Lineage {
               + " can join it any more; "
               + wayBack(next, lowest));
     }
-    return Optional.ofNullable(LEAST.get(next.line()))
+    return Optional.ofNullable(MIN.get(next.line()))
         .filter(least -> lowest.compareTo(least) < 0)
         .map(
             least ->
@@ -212,7 +212,7 @@ public final class Lineage {
     if (now.line().equals("3.4")) {
       return Optional.of("upgrade to " + BEST.text() + " or a later " + next);
     }
-    return Optional.ofNullable(next.equals("3.6") ? BEST : LEAST.get(next))
+    return Optional.ofNullable(next.equals("3.6") ? BEST : MIN.get(next))
         .map(
             least ->
                 now.compareTo(least) < 0

@@ -40,7 +40,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 public final class HttpApi implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
   private static final Duration ENDLESS = Duration.ofDays(1000);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
   private static final int ATTEMPTS = 5;
   private static final int PATIENT_ATTEMPTS = 10;
   // The first pause between attempts is this part of the timeout, half a second; each further one
@@ -289,7 +289,7 @@ public final class HttpApi implements AutoCloseable {
         // What was refused as too frequent has had no effect.
         unclear |= status != 429;
         response.body().close();
-        Duration asked = RetryAfter.of(response.headers(), LONGEST_PAUSE);
+        Duration asked = RetryAfter.of(response.headers(), MAX_PAUSE);
         pause = asked.compareTo(pause) > 0 ? asked : pause;
       } catch (IOException e) {
         E2dException failure = failure(request, e);

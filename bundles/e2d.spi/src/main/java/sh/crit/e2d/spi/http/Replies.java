@@ -11,7 +11,7 @@ final class Replies {
   // Limits the memory that a server can use up here.
   private static final int LARGEST_BODY = 16 << 20;
   // Shorter texts are no secrets and may appear in normal answers.
-  private static final int SHORTEST_TOKEN = 12;
+  private static final int MIN_TOKEN_LENGTH = 12;
 
   private Replies() {}
 
@@ -32,7 +32,7 @@ final class Replies {
         .headers()
         .firstValue("Authorization")
         .map(value -> value.substring(value.indexOf(' ') + 1))
-        .filter(token -> token.length() >= SHORTEST_TOKEN)
+        .filter(token -> token.length() >= MIN_TOKEN_LENGTH)
         .map(token -> text.replace(token, "…"))
         .orElse(text);
   }

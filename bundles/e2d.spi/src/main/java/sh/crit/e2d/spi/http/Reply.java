@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 public record Reply(int status, HttpHeaders headers, String body, boolean repeated) {
   private static final Logger LOG = System.getLogger(Reply.class.getName());
-  private static final int LONGEST_LINE = 200;
+  private static final int MAX_LINE_LENGTH = 200;
 
   public Reply {
     Objects.requireNonNull(headers, "headers");
@@ -61,6 +61,6 @@ public record Reply(int status, HttpHeaders headers, String body, boolean repeat
         text == null
             ? ""
             : text.strip().lines().findFirst().orElse("").replaceAll("\\p{Cntrl}", "?");
-    return first.length() <= LONGEST_LINE ? first : first.substring(0, LONGEST_LINE) + "…";
+    return first.length() <= MAX_LINE_LENGTH ? first : first.substring(0, MAX_LINE_LENGTH) + "…";
   }
 }

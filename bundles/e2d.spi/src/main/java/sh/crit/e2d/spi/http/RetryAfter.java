@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /** The pauses that servers have asked for, by address. Safe for several threads. */
 final class RetryAfter {
   /** A server's mistake must not end discovery for good. */
-  private static final Duration LONGEST = Duration.ofMinutes(10);
+  private static final Duration MAX = Duration.ofMinutes(10);
 
   private final LongSupplier nanos;
   private final Map<String, Pause> pauses = new ConcurrentHashMap<>();
@@ -57,8 +57,7 @@ final class RetryAfter {
   /** Begins a pause if the answer asks for one. */
   void note(String address, Reply reply) {
     if (reply.status() == 429 || reply.status() == 503) {
-      pauses.put(
-          address, new Pause(reply, nanos.getAsLong() + of(reply.headers(), LONGEST).toNanos()));
+      pauses.put(address, new Pause(reply, nanos.getAsLong() + of(reply.headers(), MAX).toNanos()));
     }
   }
 }

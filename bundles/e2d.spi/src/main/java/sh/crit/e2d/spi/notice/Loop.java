@@ -46,7 +46,7 @@ public final class Loop implements AutoCloseable {
   private static final int FAILURES = 3;
 
   private static final long WITHOUT_MEMORY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final int LONGEST_CAUSE = 200;
+  private static final int MAX_CAUSE = 200;
 
   /** Of the whole process, because all bundles share this class. Guarded by itself. */
   private static final Set<Loop> ALL = Collections.newSetFromMap(new WeakHashMap<>());
@@ -378,7 +378,7 @@ public final class Loop implements AutoCloseable {
     return Optional.of(
         name
             + " keeps failing with "
-            + cause.substring(0, Math.min(cause.length(), LONGEST_CAUSE))
+            + cause.substring(0, Math.min(cause.length(), MAX_CAUSE))
             + remedy);
   }
 

@@ -12,6 +12,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.standby.StandbyHost;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
 
 /** The real node, where the simulator has a model: core, etcd and the system's clocks. */
 final class HostedNode implements StandbyNode {

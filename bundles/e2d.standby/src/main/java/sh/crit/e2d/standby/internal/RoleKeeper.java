@@ -8,7 +8,15 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
-import sh.crit.e2d.standby.internal.Succession.Stage;
+import sh.crit.e2d.standby.internal.follow.FollowedBackups;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Promotion;
+import sh.crit.e2d.standby.internal.state.StandbyMemory;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbySpace;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
+import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
  * Makes this node's etcd what the role of its cluster says: read-only or not, and with the leases

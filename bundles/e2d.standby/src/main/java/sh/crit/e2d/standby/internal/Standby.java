@@ -15,6 +15,18 @@ import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.standby.Standbys;
+import sh.crit.e2d.standby.internal.follow.FollowOrder;
+import sh.crit.e2d.standby.internal.follow.FollowedBackups;
+import sh.crit.e2d.standby.internal.follow.StandbyDuties;
+import sh.crit.e2d.standby.internal.primary.PrimaryDuties;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.StandbyMemory;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbySpace;
+import sh.crit.e2d.standby.internal.state.Succession;
+import sh.crit.e2d.standby.internal.takeover.TakeBackOrder;
+import sh.crit.e2d.standby.internal.takeover.TakeoverOrder;
 
 /**
  * A node's part in standbys: two loops, the orders, and what is decided before etcd starts. It has

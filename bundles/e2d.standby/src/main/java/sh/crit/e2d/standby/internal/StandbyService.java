@@ -25,6 +25,10 @@ import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.standby.StandbyControl;
 import sh.crit.e2d.spi.standby.StandbyHost;
+import sh.crit.e2d.standby.internal.follow.FollowedBackups;
+import sh.crit.e2d.standby.internal.state.StandbyMemory;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
 
 /** Runs the two loops of {@link Standby}, and wakes them when etcd or another node has news. */
 final class StandbyService implements StandbyControl {

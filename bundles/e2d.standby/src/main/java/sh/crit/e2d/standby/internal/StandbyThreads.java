@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
 
 /** The real threads and waits of a node. Once this is closed, calls and pauses are CANCELLED. */
 final class StandbyThreads implements StandbyStore.Timer, AutoCloseable {

@@ -12,7 +12,7 @@
  * cluster write again.
  *
  * <p><b>No clock decides who lives.</b> A primary lives if its heartbeat changes ({@code
- * PrimaryWatch}), and is lost only if it does not answer a {@code PrimaryQuestion}. Each node
+ * PrimaryMonitor}), and is lost only if it does not answer a {@code PrimaryQuestion}. Each node
  * measures waiting times from its own first sight of something.
  *
  * <p><b>A cluster keeps its role in its own etcd</b> ({@code ClusterRole}), and each step is a

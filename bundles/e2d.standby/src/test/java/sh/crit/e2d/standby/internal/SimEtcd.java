@@ -22,6 +22,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.snapshot.Replication.History;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
 
 /** The model of a cluster. Each write makes a key of its own, whose name says where it was made. */
 final class SimEtcd {

@@ -15,6 +15,12 @@ import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.snapshot.Replication.History;
 import sh.crit.e2d.spi.snapshot.Replication.Note;
 import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Heartbeat;
+import sh.crit.e2d.standby.internal.state.StandbyMemory;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
 
 /** What the code sees of its node and of stores from one start to the next end. */
 final class SimLife implements StandbyNode, Replication {

@@ -7,6 +7,8 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.standby.internal.state.StandbyMemory;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
 
 /** A node: the real {@link Standby}, with its disk, and an etcd that ends with it. */
 final class SimMachine {

@@ -10,6 +10,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.standby.internal.follow.FollowedBackups;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
 
 /** Three nodes with their cluster, their store, and clients that write to any node. */
 final class SimRegion {

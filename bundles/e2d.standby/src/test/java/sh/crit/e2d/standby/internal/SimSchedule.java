@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.standby.internal.follow.FollowedBackups;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
 
 /** One schedule of faults and orders, and the invariants. */
 final class SimSchedule {

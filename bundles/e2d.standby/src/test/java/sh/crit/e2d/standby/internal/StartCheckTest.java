@@ -14,6 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.standby.internal.state.StandbyMemory;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
+import sh.crit.e2d.standby.internal.state.Succession;
 
 /** A primary starts again after a standby has taken over, and has not heard of that yet. */
 class StartCheckTest {

@@ -19,6 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 
 /** A primary and a new standby in the simulator, with one kind of trouble at a time. */
 class TakeoverTest {

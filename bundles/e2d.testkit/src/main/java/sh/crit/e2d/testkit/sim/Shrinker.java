@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  */
 public final class Shrinker {
   private static final int LUCKS = 3;
-  private static final int MOST_RUNS = 600;
+  private static final int MAX_RUNS = 600;
 
   /** A failing schedule with its failure. */
   public record Failing(FaultSchedule schedule, Violation violation) {}
@@ -101,7 +101,7 @@ public final class Shrinker {
   }
 
   private Optional<Failing> attempt(FaultSchedule schedule, int invariant) {
-    for (int i = 0; i < LUCKS && played.size() < MOST_RUNS; i++) {
+    for (int i = 0; i < LUCKS && played.size() < MAX_RUNS; i++) {
       FaultSchedule other = schedule.withLuck((schedule.luck() + i) % LUCKS);
       Optional<Violation> violation =
           played

@@ -24,9 +24,9 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.vitals.DataComparison;
 import sh.crit.e2d.spi.vitals.VitalsSource;
-import sh.crit.e2d.vitals.internal.content.ContentWatch;
+import sh.crit.e2d.vitals.internal.content.ConsistencyMonitor;
 import sh.crit.e2d.vitals.internal.links.ClusterDoctor;
-import sh.crit.e2d.vitals.internal.links.LinkWatch;
+import sh.crit.e2d.vitals.internal.links.LinkMonitor;
 import sh.crit.e2d.vitals.internal.local.EtcdAsker;
 import sh.crit.e2d.vitals.internal.local.LocalVitals;
 
@@ -46,9 +46,9 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
 
   private Vitals.Timers timers;
   private LocalVitals local;
-  private LinkWatch links;
+  private LinkMonitor links;
   private ClusterDoctor doctor;
-  private ContentWatch content;
+  private ConsistencyMonitor content;
   private ServiceRegistration<DataComparison> comparison;
 
   @Activate
@@ -57,7 +57,7 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
     EtcdAsker asker = new EtcdAsker(cluster, statistics, config.clientUrl());
     local =
         new LocalVitals(new NodeFiles(Path.of(config.dataDir())), timers, process, asker, gossip);
-    links = LinkWatch.start(gossip, questions);
+    links = LinkMonitor.start(gossip, questions);
     doctor =
         new ClusterDoctor(
             gossip,
@@ -66,8 +66,8 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
                 new NodeFiles(Path.of(config.dataDir())), timers, config.quotaBytes()),
             () -> process.state().pid());
     content =
-        new ContentWatch(
-            new ContentWatch.Parts(
+        new ConsistencyMonitor(
+            new ConsistencyMonitor.Parts(
                 cluster,
                 records,
                 gossip,

@@ -12,10 +12,8 @@ import sh.crit.e2d.web.internal.monitor.Viewers;
 
 /** Sends one page its overviews as server-sent events. */
 final class EventStream {
-  /**
-   * The server ends any answer after {@link WebServer#LONGEST_ANSWER}; the browser then asks again.
-   */
-  private static final Duration LIFE = WebServer.LONGEST_ANSWER.minusSeconds(10);
+  /** The server ends any answer after {@link WebServer#MAX_ANSWER}; the browser then asks again. */
+  private static final Duration LIFE = WebServer.MAX_ANSWER.minusSeconds(10);
 
   /**
    * By these the page knows that the node lives, and its time; and the node that the page is open.
@@ -32,7 +30,7 @@ final class EventStream {
       new Answer(Answer.OK, type, "").send(exchange);
     } else if (!viewers.enter()) {
       Answer.text(
-              Answer.UNAVAILABLE, Viewers.MOST + " pages are open on this node; use another node")
+              Answer.UNAVAILABLE, Viewers.MAX + " pages are open on this node; use another node")
           .send(exchange);
     } else {
       try {

@@ -25,8 +25,8 @@ import sh.crit.e2d.web.internal.monitor.Sources;
  * counting.
  */
 final class UsageAnswers {
-  private static final int MOST_IDS = 2048;
-  private static final int LONGEST_PREFIX = 500;
+  private static final int MAX_IDS = 2048;
+  private static final int MAX_PREFIX_LENGTH = 500;
 
   private final Sources sources;
 
@@ -139,7 +139,7 @@ final class UsageAnswers {
   private Part part(Share share, NameFilter names) {
     String prefix = share.prefix();
     return new Part(
-        prefix.endsWith("/") && prefix.length() <= LONGEST_PREFIX ? idOf(prefix) : "",
+        prefix.endsWith("/") && prefix.length() <= MAX_PREFIX_LENGTH ? idOf(prefix) : "",
         name(prefix, names),
         name(share.resource(), names),
         name(share.namespace(), names),
@@ -157,7 +157,7 @@ final class UsageAnswers {
   private synchronized String idOf(String prefix) {
     String id = ids.computeIfAbsent(prefix, any -> UUID.randomUUID().toString());
     prefixes.put(id, prefix);
-    if (ids.size() > MOST_IDS) {
+    if (ids.size() > MAX_IDS) {
       prefixes.remove(ids.remove(ids.keySet().iterator().next()));
     }
     return id;

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
 /**
@@ -27,7 +27,7 @@ import sh.crit.e2d.web.internal.monitor.Viewers;
 final class WebServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
 
-  static final Duration LONGEST_ANSWER = Duration.ofMinutes(1);
+  static final Duration MAX_ANSWER = Duration.ofMinutes(1);
 
   /** The JDK's server has no timeouts by default, and checks those that it gets every second. */
   private static final Map<String, Long> PROPERTIES =
@@ -35,7 +35,7 @@ final class WebServer implements AutoCloseable {
           "sun.net.httpserver.maxReqTime",
           10L,
           "sun.net.httpserver.maxRspTime",
-          LONGEST_ANSWER.toSeconds(),
+          MAX_ANSWER.toSeconds(),
           "sun.net.httpserver.timerMillis",
           5000L);
 
@@ -50,8 +50,8 @@ final class WebServer implements AutoCloseable {
   private final Duration retry;
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
-          Viewers.MOST + THREADS,
-          Viewers.MOST + THREADS,
+          Viewers.MAX + THREADS,
+          Viewers.MAX + THREADS,
           5,
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),

@@ -61,7 +61,7 @@ class MetricsPageTest {
 
   @Test
   void thePageListsEveryMetricWithItsLabels() throws IOException {
-    String page = Files.readString(DOCS.resolve("monitoring.md"));
+    String page = Files.readString(DOCS.resolve("operate/monitoring.md"));
     String table = page.substring(page.indexOf("\n| metric |"), page.indexOf("\n## Prometheus"));
     assertEquals(shapes(SAMPLE.matcher(metrics).results()), shapes(TOLD.matcher(table).results()));
   }

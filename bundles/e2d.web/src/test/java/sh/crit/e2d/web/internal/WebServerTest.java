@@ -214,7 +214,7 @@ class WebServerTest {
       sources.there = false;
       skipTo(overviews, "e2d is starting");
 
-      IntStream.range(1, Viewers.MOST).forEach(i -> assertTrue(monitor.viewers().enter()));
+      IntStream.range(1, Viewers.MAX).forEach(i -> assertTrue(monitor.viewers().enter()));
       assertEquals(503, get("/events").statusCode());
       assertEquals(200, get("/metrics").statusCode());
     }

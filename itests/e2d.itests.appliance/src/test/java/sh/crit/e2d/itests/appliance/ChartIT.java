@@ -301,7 +301,7 @@ class ChartIT {
     String rendered =
         helm3.onChart("template etcd --skip-tests", "--set", "tls.existingSecret=etcd-ca").orFail();
     String manifest =
-        "# An etcd cluster of three pods; see ../kubernetes.md. It needs the secret etcd-ca. ChartIT generates this file.\n"
+        "# An etcd cluster of three pods; see chart.md. It needs the secret etcd-ca. ChartIT generates this file.\n"
             + rendered.replaceAll("(?m)\\A---\n|^(# Source: .*|  namespace: .*)?\n", "");
     Path file = Distribution.sources().resolve("docs/kubernetes/etcd.yaml");
     if (System.getProperty("e2d.manual.write") != null) {

@@ -23,45 +23,46 @@ import java.util.TreeMap;
  */
 final class LayerTable {
 
-  private static final Set<String> PROVIDER = Set.of("api", "spi", "files");
+  private static final Set<String> PROVIDER = Set.of("api", "spi", "common");
 
   /** The client library is embedded, so these bundles still only need api and spi. */
-  private static final Set<String> PROVIDER_WITH_CLIENT = Set.of("api", "spi", "files", "client");
+  private static final Set<String> PROVIDER_WITH_CLIENT = Set.of("api", "spi", "common", "client");
 
   private static final Map<String, Set<String>> MAY_IMPORT =
       new TreeMap<>(
           Map.ofEntries(
-              Map.entry("files", Set.of()),
+              Map.entry("common", Set.of()),
               Map.entry("api", Set.of()),
               Map.entry("spi", Set.of("api")),
               Map.entry("brain", Set.of("api")),
-              Map.entry("core", Set.of("api", "spi", "files", "brain")),
+              Map.entry("core", Set.of("api", "spi", "common", "brain")),
               Map.entry("standby", PROVIDER),
               Map.entry("contracts", PROVIDER),
-              Map.entry("client", Set.of("files")),
+              Map.entry("client", Set.of("common")),
               Map.entry("commands", Set.of("api")),
               Map.entry("etcd", PROVIDER_WITH_CLIENT),
               Map.entry("gossip", PROVIDER),
               Map.entry("crypto", PROVIDER_WITH_CLIENT),
               Map.entry("snapshot", PROVIDER),
-              Map.entry("recovery", PROVIDER),
+              Map.entry("recoverybundle", PROVIDER),
               Map.entry("config", PROVIDER_WITH_CLIENT),
               Map.entry("plugins", PROVIDER_WITH_CLIENT),
               Map.entry("shell", Set.of("api", "commands")),
               Map.entry("web", PROVIDER_WITH_CLIENT),
-              Map.entry("probes", Set.of("api", "files")),
-              Map.entry("vitals", Set.of("api", "spi", "files", "client", "probes")),
-              Map.entry("keyspace", Set.of("api", "spi", "files")),
+              Map.entry("probes", Set.of("api", "common")),
+              Map.entry("vitals", Set.of("api", "spi", "common", "client", "probes")),
+              Map.entry("keyspace", PROVIDER),
+              Map.entry("report", PROVIDER),
               Map.entry("db", Set.of("client")),
               Map.entry("db.service", Set.of("api", "db")),
               Map.entry("db.test", Set.of("db")),
               Map.entry(
                   "launcher",
-                  Set.of("api", "spi", "files", "client", "config", "commands", "probes")),
+                  Set.of("api", "spi", "common", "client", "config", "commands", "probes")),
               Map.entry("testkit", Set.of("api", "spi", "brain", "core"))));
 
   /** Bundles that only use Java, so that everything else can be built on them. */
-  private static final Set<String> JAVA_ONLY = Set.of("files", "api", "spi", "brain");
+  private static final Set<String> JAVA_ONLY = Set.of("common", "api", "spi", "brain");
 
   /** Packages of Java's base module, and annotations without an effect at run time. */
   private static final List<String> OF_JAVA =
@@ -95,7 +96,7 @@ final class LayerTable {
               "io.prometheus.",
               Set.of("web"),
               "org.apache.commons.",
-              Set.of("snapshot", "recovery"),
+              Set.of("snapshot", "recoverybundle"),
               "com.github.luben.",
               Set.of("snapshot")));
 

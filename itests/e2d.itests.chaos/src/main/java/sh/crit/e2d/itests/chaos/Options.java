@@ -36,7 +36,7 @@ record Options(
   private static final List<String> KEYS =
       List.of("--seconds", "--seed", "--set", "--play", "--slack", "--overload", "--ledger");
 
-  private static final int MOST = 9;
+  private static final int MAX = 9;
 
   /**
    * Parses the command line.
@@ -68,8 +68,8 @@ record Options(
             .flatMap(text -> Stream.of(text.split(",", -1)))
             .map(Round::parse)
             .toList(),
-        number(given, "--slack", 1, MOST),
-        number(given, "--overload", 0, MOST),
+        number(given, "--slack", 1, MAX),
+        number(given, "--overload", 0, MAX),
         Optional.ofNullable(given.get("--ledger")).map(Path::of));
   }
 

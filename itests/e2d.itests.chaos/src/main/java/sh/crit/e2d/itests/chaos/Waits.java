@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 
 /** Waits for conditions, and for the duration of a fault. */
 public final class Waits {
-  private static final Duration LONGEST = Duration.ofMinutes(3);
+  private static final Duration MAX = Duration.ofMinutes(3);
   private static final Duration LOOK = Duration.ofMillis(50);
 
   private Waits() {}
@@ -21,9 +21,8 @@ public final class Waits {
    */
   public static Duration until(String what, BooleanSupplier condition) {
     long start = System.nanoTime();
-    if (!within(LONGEST, condition)) {
-      throw new IllegalStateException(
-          "still waiting after " + LONGEST.toSeconds() + " s for " + what);
+    if (!within(MAX, condition)) {
+      throw new IllegalStateException("still waiting after " + MAX.toSeconds() + " s for " + what);
     }
     return since(start);
   }

@@ -27,7 +27,7 @@ final class Campaign {
     }
   }
 
-  private static final int MOST_SEEDS = 100;
+  private static final int MAX_SEEDS = 100;
 
   private final int nodes;
   private final List<Run> runs;
@@ -75,7 +75,7 @@ final class Campaign {
 
   /** Returns the first seeds that did not end with a complete cluster. */
   private List<Long> seeds(Predicate<Run> which) {
-    return runs.stream().filter(which).map(Run::seed).limit(MOST_SEEDS).toList();
+    return runs.stream().filter(which).map(Run::seed).limit(MAX_SEEDS).toList();
   }
 
   private int violations() {

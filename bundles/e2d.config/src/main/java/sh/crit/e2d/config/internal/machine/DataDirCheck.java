@@ -9,10 +9,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.files.FreeSpace;
-import sh.crit.e2d.files.Permissions;
 
 /** Checks that the data directory can be used or created, and that its disk has enough space. */
 public final class DataDirCheck {

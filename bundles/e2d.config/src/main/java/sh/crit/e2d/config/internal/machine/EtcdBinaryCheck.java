@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.etcd.BundledEtcds;
+import sh.crit.e2d.common.etcd.EtcdTrial;
+import sh.crit.e2d.common.process.ProgramOutput;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.files.BundledEtcds;
-import sh.crit.e2d.files.EtcdTrial;
-import sh.crit.e2d.files.ProgramOutput;
 
 /**
  * Finds the etcd that would be executed: the configured one, the appliance's own, or the one on
@@ -27,7 +27,7 @@ public final class EtcdBinaryCheck {
   private static final String NAME = "etcd";
   private static final Pattern VERSION = Pattern.compile("etcd Version: \\d{1,4}\\.\\d{1,4}\\.");
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int MOST_BYTES = 4096;
+  private static final int MAX_BYTES = 4096;
   private static final int QUOTED = 80;
 
   private final Optional<Path> e2dHome;
@@ -133,7 +133,7 @@ public final class EtcdBinaryCheck {
               .redirectErrorStream(true)
               .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
               .start();
-      return judge(ProgramOutput.of(process, TIMEOUT, MOST_BYTES));
+      return judge(ProgramOutput.of(process, TIMEOUT, MAX_BYTES));
     } catch (IOException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       return Optional.of(OtherOutput.of("does not run: " + reason));

@@ -15,7 +15,7 @@ public final class Problems {
   /**
    * Limits the messages, because a file that is not a configuration has a mistake in every line.
    */
-  private static final int MOST = 50;
+  private static final int MAX = 50;
 
   private SchemaVersion version = SchemaVersion.V1ALPHA1;
   private int untold;
@@ -61,7 +61,7 @@ public final class Problems {
 
   /** Whether further mistakes are only counted. */
   public boolean isFull() {
-    return errors.size() >= MOST;
+    return errors.size() >= MAX;
   }
 
   /** Adds a warning. */

@@ -61,8 +61,8 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
   private final Providers providers;
   private final ConfigAdminWriter writer;
   private final HandoverState successor;
-  private final Optional<ConfigFileWatch> watch;
-  private final AddressWatch address = new AddressWatch(this::readdress);
+  private final Optional<ConfigFilePoller> watch;
+  private final AddressMonitor address = new AddressMonitor(this::readdress);
   private final Poller poller;
   private final BundleContext context;
   private final BundleListener bundles = this::changed;
@@ -95,7 +95,7 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
     this.inForce = inherited();
     this.watch =
         source instanceof ConfigurationSource.File file
-            ? Optional.of(new ConfigFileWatch(file.path(), this::reload))
+            ? Optional.of(new ConfigFilePoller(file.path(), this::reload))
             : Optional.empty();
     reload();
     context.addBundleListener(bundles);
@@ -147,7 +147,7 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
   @Override
   public List<String> warnings() {
     return watch
-        .flatMap(ConfigFileWatch::problem)
+        .flatMap(ConfigFilePoller::problem)
         .map(problem -> List.of(Notices.gone(source.label(), problem)))
         .orElseGet(() -> Stream.concat(address.warning().stream(), notices.stream()).toList());
   }

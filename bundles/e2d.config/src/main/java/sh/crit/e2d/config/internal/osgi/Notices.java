@@ -10,7 +10,7 @@ import sh.crit.e2d.config.internal.model.LiveUpdate;
 /** Warnings about a configuration that is not, or not fully, active; one line each. */
 final class Notices {
   /** The maximum number of mistakes that are shown. */
-  private static final int MOST = 10;
+  private static final int MAX = 10;
 
   private Notices() {}
 
@@ -26,8 +26,8 @@ final class Notices {
             : "; rejected, and no configuration is active until this is corrected";
     List<String> lines =
         new ArrayList<>(
-            problems.stream().limit(MOST).map(problem -> problem + consequence).toList());
-    if (problems.size() > MOST) {
+            problems.stream().limit(MAX).map(problem -> problem + consequence).toList());
+    if (problems.size() > MAX) {
       lines.add(
           problems.get(0).origin().source()
               + ": there are more mistakes; correct the first ones to see them");

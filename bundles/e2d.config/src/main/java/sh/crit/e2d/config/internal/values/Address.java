@@ -12,7 +12,7 @@ import sh.crit.e2d.config.internal.model.MessageText;
  * @param port 1 to 65535
  */
 public record Address(String host, int port) {
-  private static final int LONGEST_HOST = 253;
+  private static final int MAX_HOST_LENGTH = 253;
   private static final int LARGEST_PORT = 65535;
 
   private static final Pattern URL = Pattern.compile("^[A-Za-z]+://([^/]*)/*$");
@@ -101,7 +101,7 @@ public record Address(String host, int port) {
 
   /** Whether the text is a host name, an IPv4 address, or an IPv6 address without brackets. */
   public static boolean isHost(String text) {
-    if (text.isEmpty() || text.length() > LONGEST_HOST) {
+    if (text.isEmpty() || text.length() > MAX_HOST_LENGTH) {
       return false;
     }
     if (text.indexOf(':') >= 0) {

@@ -14,7 +14,7 @@ import sh.crit.e2d.config.Keys;
 
 /** Finds settings of backups that contradict each other or have no effect. */
 final class BackupContradictions {
-  private static final Duration LONGEST_AUTO_DELTA = Duration.ofHours(1);
+  private static final Duration MAX_AUTO_DELTA = Duration.ofHours(1);
 
   private final ValueParser values;
 
@@ -113,7 +113,7 @@ final class BackupContradictions {
       values.refuse(
           Keys.SNAPSHOT_DELTA_INTERVAL,
           "0 stores no changes, but snapshot.interval auto relies on them; remove it, or set snapshot.interval to a duration such as 5m");
-    } else if (deltas.compareTo(LONGEST_AUTO_DELTA) > 0) {
+    } else if (deltas.compareTo(MAX_AUTO_DELTA) > 0) {
       values.refuse(
           Keys.SNAPSHOT_DELTA_INTERVAL,
           GoDuration.format(deltas)

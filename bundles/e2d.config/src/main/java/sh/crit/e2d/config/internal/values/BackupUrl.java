@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import sh.crit.e2d.common.text.Spelling;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.files.Spelling;
 
 /**
  * Checks the form of {@code snapshot.file}, and that its scheme is known. Otherwise an unusable URL

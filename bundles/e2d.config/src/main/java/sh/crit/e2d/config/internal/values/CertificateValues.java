@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.crypto.OwnHosts;
 /** Determines the certificates that the node uses, and whether it issues them itself. */
 public final class CertificateValues {
   /** A certificate with a shorter life could expire before it is renewed. */
-  private static final Duration SHORTEST = Duration.ofMinutes(1);
+  private static final Duration MIN = Duration.ofMinutes(1);
 
   private CertificateValues() {}
 
@@ -99,7 +99,7 @@ public final class CertificateValues {
 
   public static Duration life(ValueParser values, Key<?> key) {
     Duration life = Syntax.DURATION_OR_OFF.read(values, key);
-    if (!life.isZero() && life.compareTo(SHORTEST) < 0) {
+    if (!life.isZero() && life.compareTo(MIN) < 0) {
       values
           .draft()
           .scalar(key)

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.ProgramOutput;
-import sh.crit.e2d.files.SearchPath;
+import sh.crit.e2d.common.process.ProgramOutput;
+import sh.crit.e2d.common.process.SearchPath;
 
 /**
  * The IPv4 addresses that this machine will give up. Linux tells this only over netlink, so the
@@ -20,7 +20,7 @@ import sh.crit.e2d.files.SearchPath;
 final class DeprecatedAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(DeprecatedAddresses.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int MOST_BYTES = 1 << 18;
+  private static final int MAX_BYTES = 1 << 18;
   private static final Pattern LINE = Pattern.compile("inet ([0-9.]+)\\S* .*\\bdeprecated\\b.*");
 
   private DeprecatedAddresses() {}
@@ -47,7 +47,7 @@ final class DeprecatedAddresses {
     try {
       Process process =
           new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      return Optional.of(ProgramOutput.of(process, TIMEOUT, MOST_BYTES).text());
+      return Optional.of(ProgramOutput.of(process, TIMEOUT, MAX_BYTES).text());
     } catch (IOException e) {
       LOG.debug("{} cannot be run", command[0], e);
     } catch (InterruptedException e) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.common.text.Spelling;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.Draft;
@@ -19,7 +20,6 @@ import sh.crit.e2d.config.internal.model.GivenValue.Pair;
 import sh.crit.e2d.config.internal.model.GivenValue.Pairs;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.files.Spelling;
 
 /** Reads the settings of discovery. */
 public final class DiscoveryValues {

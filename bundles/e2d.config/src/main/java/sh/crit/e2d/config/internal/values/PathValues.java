@@ -6,12 +6,12 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.PasswordFile;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.PasswordFile;
 
 /** Reads the keys that name files and directories. */
 public final class PathValues {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import sh.crit.e2d.common.text.Spelling;
 import sh.crit.e2d.config.Configuration.BackupInterval;
 import sh.crit.e2d.config.Configuration.Compression;
 import sh.crit.e2d.config.Configuration.Format;
@@ -13,7 +14,6 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.schema.ValueShape;
-import sh.crit.e2d.files.Spelling;
 
 /** Reads the settings of backups and of S3. */
 public final class SnapshotValues {

@@ -45,7 +45,7 @@ public record Syntax<T>(ValueShape shape, BiFunction<ValueParser, Key<?>, T> rea
   public static final Syntax<Optional<String>> STORE_URL =
       new Syntax<>(ValueShape.TEXT, (values, key) -> new BackupUrl(key, values).url());
 
-  private static final Duration SHORTEST = Duration.ofMillis(100);
+  private static final Duration MIN = Duration.ofMillis(100);
   private static final Duration MAX_DURATION = Duration.ofDays(365);
 
   /**
@@ -90,7 +90,7 @@ public record Syntax<T>(ValueShape shape, BiFunction<ValueParser, Key<?>, T> rea
     if (duration.isZero() && zeroAllowed) {
       return duration;
     }
-    if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(MAX_DURATION) > 0) {
+    if (duration.compareTo(MIN) < 0 || duration.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(
           "is out of range; write a duration from 100ms to 8760h"
               + (zeroAllowed ? ", or 0 to switch it off" : ""));

@@ -14,13 +14,13 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import sh.crit.e2d.common.text.Spelling;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
-import sh.crit.e2d.files.Spelling;
 
 /** Reads a document according to its schema version, and reports unknown keys. */
 public final class DocumentReader {

@@ -20,7 +20,7 @@ import sh.crit.e2d.config.internal.schema.ValueShape;
 
 /** Reads the value of a key from YAML and checks its shape. */
 final class NodeValues {
-  private static final int MOST_ITEMS = 1000;
+  private static final int MAX_ITEMS = 1000;
 
   private final Problems problems;
 
@@ -96,8 +96,8 @@ final class NodeValues {
     if (!(node instanceof SequenceNode sequence)) {
       return refuse(origin, describe(node) + " is not a list; write it as [a, b, c]");
     }
-    if (sequence.getValue().size() > MOST_ITEMS) {
-      return refuse(origin, "has more than " + MOST_ITEMS + " entries; write fewer");
+    if (sequence.getValue().size() > MAX_ITEMS) {
+      return refuse(origin, "has more than " + MAX_ITEMS + " entries; write fewer");
     }
     List<GivenValue.Scalar> items = new ArrayList<>();
     int index = 0;
@@ -113,8 +113,8 @@ final class NodeValues {
     if (!(node instanceof MappingNode mapping)) {
       return items(node, origin).flatMap(each -> named((GivenValue.Items) each, node, origin));
     }
-    if (mapping.getValue().size() > MOST_ITEMS) {
-      return refuse(origin, "has more than " + MOST_ITEMS + " entries; write fewer");
+    if (mapping.getValue().size() > MAX_ITEMS) {
+      return refuse(origin, "has more than " + MAX_ITEMS + " entries; write fewer");
     }
     Map<String, GivenValue.Pair> pairs = new LinkedHashMap<>();
     for (NodeTuple tuple : mapping.getValue()) {

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import sh.crit.e2d.common.text.Spelling;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.files.Spelling;
 
 /**
  * Tells the user what to write instead of a key that the document's version does not have.

@@ -28,7 +28,7 @@ import sh.crit.e2d.config.internal.model.TypedText;
  */
 public final class YamlReader {
   private static final int DEEPEST = 20;
-  private static final int MOST_ALIASES = 20;
+  private static final int MAX_ALIASES = 20;
   private static final Pattern BARE_V6 = Pattern.compile("\\[[0-9a-fA-F]*:[0-9a-fA-F:.]*\\]");
 
   /** Around text that was copied from a chat or a page in Markdown. */
@@ -40,7 +40,7 @@ public final class YamlReader {
   private static final Pattern INNER_TAB = Pattern.compile("(?<=[^\\s])[\t ]*\t");
 
   /** The maximum length of the text, in characters. */
-  public static final int LONGEST = 1 << 20;
+  public static final int MAX = 1 << 20;
 
   private final String source;
   private final Problems problems;
@@ -94,8 +94,8 @@ public final class YamlReader {
   private static Node compose(String text) {
     LoaderOptions options = new LoaderOptions();
     options.setNestingDepthLimit(DEEPEST);
-    options.setMaxAliasesForCollections(MOST_ALIASES);
-    options.setCodePointLimit(LONGEST);
+    options.setMaxAliasesForCollections(MAX_ALIASES);
+    options.setCodePointLimit(MAX);
     StreamReader reader = new StreamReader(text);
     return new Composer(new ParserImpl(reader, options), new Resolver(), options).getSingleNode();
   }

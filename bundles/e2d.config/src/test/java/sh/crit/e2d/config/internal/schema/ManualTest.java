@@ -28,12 +28,12 @@ import sh.crit.e2d.config.Setting;
 
 /**
  * The manual agrees with the declarations of the keys. With {@code -De2d.manual.write}, the tables
- * in {@code docs/configuration.md} are rewritten first.
+ * in {@code docs/reference/configuration.md} are rewritten first.
  */
 class ManualTest {
   private static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
 
-  private static final String PAGE = "docs/configuration.md";
+  private static final String PAGE = "docs/reference/configuration.md";
 
   /** A comment that names sections of keys, or the first version, and the table below it. */
   private static final Pattern TABLE = Pattern.compile("(<!-- keys: (.*) -->\n\n)(\\|.*\n)*");

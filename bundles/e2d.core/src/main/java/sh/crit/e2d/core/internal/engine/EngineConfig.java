@@ -10,7 +10,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.ClusterSpec;
-import sh.crit.e2d.files.LastMachine;
+import sh.crit.e2d.common.machine.LastMachine;
 
 /**
  * The configuration of the engine.

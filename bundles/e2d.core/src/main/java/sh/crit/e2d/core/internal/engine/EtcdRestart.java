@@ -13,7 +13,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.files.WorkWatch;
+import sh.crit.e2d.common.process.StallDetector;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 
@@ -96,8 +96,8 @@ final class EtcdRestart {
     Semaphore changes = new Semaphore(0);
     EtcdProcess.Subscription subscription = parts.process().onChange(changes::release);
     try {
-      WorkWatch loading =
-          new WorkWatch(STALL, parts.scheduler()::nanos, parts.process().program()::loaded);
+      StallDetector loading =
+          new StallDetector(STALL, parts.scheduler()::nanos, parts.process().program()::loaded);
       while (!loading.isStalled()) {
         EtcdProcessState state = parts.process().state();
         if (!state.running()) {

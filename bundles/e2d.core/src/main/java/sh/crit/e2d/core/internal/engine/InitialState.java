@@ -26,7 +26,7 @@ record InitialState(NodeState state, Optional<DataDescriptor> data) {
     Optional<DataDescriptor> data =
         parts.process().state().running()
             ? Optional.empty()
-            : Optional.of(DataWatch.inspect(parts.data()));
+            : Optional.of(DataPoller.inspect(parts.data()));
     if (data.isPresent() && isTemplate(config, saved, data.get()) && parts.data().isUnused()) {
       return anew(config, parts);
     }
@@ -60,7 +60,7 @@ record InitialState(NodeState state, Optional<DataDescriptor> data) {
     parts.store().save(fresh);
     Path aside = parts.data().moveAside("template");
     LOG.warn("the data is that of another machine, and nobody wrote to it; moved to {}", aside);
-    return new InitialState(fresh, Optional.of(DataWatch.inspect(parts.data())));
+    return new InitialState(fresh, Optional.of(DataPoller.inspect(parts.data())));
   }
 
   /**

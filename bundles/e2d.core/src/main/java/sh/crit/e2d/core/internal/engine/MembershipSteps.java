@@ -165,7 +165,7 @@ final class MembershipSteps {
     if (evict.dead() && isHeard(evict.member(), now.clusterId())) {
       throw doubt(evict, "its node is present again");
     }
-    if (evict.dead() && HeartbeatWatch.answers(parts.cluster(), evict.member())) {
+    if (evict.dead() && HeartbeatPoller.answers(parts.cluster(), evict.member())) {
       throw doubt(evict, "the member answers again");
     }
   }

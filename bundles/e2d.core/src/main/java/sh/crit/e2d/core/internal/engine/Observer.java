@@ -29,14 +29,14 @@ final class Observer {
 
   private final EngineParts parts;
   private final Runnable onNews;
-  private final DataWatch data;
-  private final ClusterWatch cluster;
-  private final HeartbeatWatch heartbeat;
+  private final DataPoller data;
+  private final ClusterPoller cluster;
+  private final HeartbeatPoller heartbeat;
   private final SeedingDiscovery discovery;
-  private final FactWatch<List<HostPort>> discovered;
-  private final FactWatch<BackupState> backup;
+  private final FactPoller<List<HostPort>> discovered;
+  private final FactPoller<BackupState> backup;
   private final RestoreOffers offers;
-  private final SuccessorWatch successors;
+  private final SuccessorPoller successors;
   private final String clientUrl;
   private final DataRefusals refusals;
   private final StoreReading storeReading = new StoreReading();
@@ -60,14 +60,14 @@ final class Observer {
     this.refusals = refusals;
     this.onNews = onNews;
     this.clientUrl = config.clientUrl();
-    this.data = new DataWatch(parts, config.clientUrl(), onNews);
-    this.cluster = new ClusterWatch(parts, config.clientUrl(), onNews);
-    this.heartbeat = new HeartbeatWatch(parts);
+    this.data = new DataPoller(parts, config.clientUrl(), onNews);
+    this.cluster = new ClusterPoller(parts, config.clientUrl(), onNews);
+    this.heartbeat = new HeartbeatPoller(parts);
     this.discovery = new SeedingDiscovery(parts.discovery(), seeds -> parts.gossip().seeds(seeds));
-    this.discovered = new FactWatch<>(parts.scheduler(), "discovery", this::discovered);
-    this.backup = new FactWatch<BackupState>(parts.scheduler(), "backup store", onNews).lasting();
+    this.discovered = new FactPoller<>(parts.scheduler(), "discovery", this::discovered);
+    this.backup = new FactPoller<BackupState>(parts.scheduler(), "backup store", onNews).lasting();
     this.offers = new RestoreOffers(parts, onNews);
-    this.successors = new SuccessorWatch(parts, onNews);
+    this.successors = new SuccessorPoller(parts, onNews);
     EtcdProcessState found = parts.process().state();
     this.process = refusals.judge(found, found.sinceNanos());
   }

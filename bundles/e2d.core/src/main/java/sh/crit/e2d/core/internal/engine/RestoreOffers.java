@@ -25,7 +25,7 @@ public final class RestoreOffers {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
   private final EngineParts parts;
-  private final FactWatch<List<Rewind>> confirmed;
+  private final FactPoller<List<Rewind>> confirmed;
   private boolean warned;
 
   /**
@@ -35,7 +35,7 @@ public final class RestoreOffers {
    */
   RestoreOffers(EngineParts parts, Runnable onNews) {
     this.parts = parts;
-    this.confirmed = new FactWatch<>(parts.scheduler(), "restore order", onNews);
+    this.confirmed = new FactPoller<>(parts.scheduler(), "restore order", onNews);
   }
 
   /** The change that the lock is taken for. */

@@ -44,7 +44,7 @@ final class StaleMemberCheck {
       throw doubt(
           listed, "node " + holder.get().name() + " at " + holder.get().gossip() + " has its data");
     }
-    if (HeartbeatWatch.answers(client, listed)) {
+    if (HeartbeatPoller.answers(client, listed)) {
       throw doubt(listed, "the member answers");
     }
     if (!listed.learner()) {
@@ -60,7 +60,7 @@ final class StaleMemberCheck {
   private void confirmQuorum(ClusterReading now, Member listed) throws E2dException {
     List<Member> rest =
         now.members().stream().filter(m -> !m.learner() && m.id() != listed.id()).toList();
-    long alive = rest.stream().filter(m -> HeartbeatWatch.answers(client, m)).count();
+    long alive = rest.stream().filter(m -> HeartbeatPoller.answers(client, m)).count();
     if (alive < ClusterSpec.quorum(rest.size())) {
       throw doubt(
           listed, "only " + alive + " of the " + rest.size() + " voters that would remain answer");

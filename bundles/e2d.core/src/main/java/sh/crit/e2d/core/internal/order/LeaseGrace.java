@@ -21,7 +21,7 @@ final class LeaseGrace {
   private static final long PAUSE_MILLIS = 500;
 
   /** The longest time that gRPC's clients wait between two attempts to connect. */
-  private static final Duration LONGEST = Duration.ofSeconds(150);
+  private static final Duration MAX = Duration.ofSeconds(150);
 
   private final NodeControl control;
   private final Map<Long, Duration> leases;
@@ -35,7 +35,7 @@ final class LeaseGrace {
   static Optional<LeaseGrace> read(NodeControl control) {
     try {
       String url = control.config().clientUrl();
-      return Optional.of(new LeaseGrace(control, control.client().leases(url, LONGEST, DEADLINE)));
+      return Optional.of(new LeaseGrace(control, control.client().leases(url, MAX, DEADLINE)));
     } catch (E2dException e) {
       LOG.warn("etcd does not list its leases, so e2d cannot renew them: {}", e.getMessage());
       return Optional.empty();
@@ -49,7 +49,7 @@ final class LeaseGrace {
   /** Renews the leases until their clients have had time to return from a pause of this length. */
   void grant(Duration pause) throws E2dException {
     long begin = control.nanos();
-    Duration grace = pause.compareTo(LONGEST) < 0 ? pause.plusSeconds(1) : LONGEST;
+    Duration grace = pause.compareTo(MAX) < 0 ? pause.plusSeconds(1) : MAX;
     List<Long> alive =
         leases.entrySet().stream()
             .filter(lease -> lease.getValue().compareTo(grace) <= 0)

@@ -50,17 +50,17 @@ public final class OrderService {
       Engine engine,
       StandbyOrders standby,
       Supplier<Optional<Undeletions>> undeletions,
-      PodWatch pods) {
+      PodSetReader pods) {
     this(parts, engine, OrderWait.REAL, Optional.of(standby), undeletions, pods);
   }
 
   /** With another way to wait and without standbys, for simulators. */
   public OrderService(EngineParts parts, Engine engine, OrderWait wait) {
-    this(parts, engine, wait, PodWatch.none());
+    this(parts, engine, wait, PodSetReader.none());
   }
 
   /** The same for a node that may be a pod. */
-  public OrderService(EngineParts parts, Engine engine, OrderWait wait, PodWatch pods) {
+  public OrderService(EngineParts parts, Engine engine, OrderWait wait, PodSetReader pods) {
     this(parts, engine, wait, Optional.empty(), Optional::empty, pods);
   }
 
@@ -70,7 +70,7 @@ public final class OrderService {
       OrderWait wait,
       Optional<StandbyOrders> standby,
       Supplier<Optional<Undeletions>> undeletions,
-      PodWatch pods) {
+      PodSetReader pods) {
     this.standby = standby;
     NodeControl control = new NodeControl(parts, engine, wait);
     this.log = new OrderLog(parts.scheduler()::wallClock);

@@ -37,13 +37,13 @@ public final class PodUpdates {
   private final EngineParts parts;
   private final NodeControl control;
   private final RestartTurn turn;
-  private final PodWatch pods;
+  private final PodSetReader pods;
   private final RolloutSurvey survey;
   private final ClusterChangeLock lock;
   private Optional<Long> restingSince = Optional.empty();
   private volatile List<String> waiting = List.of();
 
-  PodUpdates(EngineParts parts, NodeControl control, RestartTurn turn, PodWatch pods) {
+  PodUpdates(EngineParts parts, NodeControl control, RestartTurn turn, PodSetReader pods) {
     this.parts = parts;
     this.control = control;
     this.turn = turn;

@@ -12,11 +12,11 @@ import sh.crit.e2d.spi.order.PreparedOrder;
 final class RestartTurn implements AutoCloseable {
   private final NodeControl control;
   private final Turn turn;
-  private final PodWatch pods;
+  private final PodSetReader pods;
   private final Gossip.Subscription answering;
   private volatile boolean closed;
 
-  RestartTurn(NodeControl control, Turn turn, PodWatch pods) {
+  RestartTurn(NodeControl control, Turn turn, PodSetReader pods) {
     this.pods = pods;
     this.control = control;
     this.turn = turn;

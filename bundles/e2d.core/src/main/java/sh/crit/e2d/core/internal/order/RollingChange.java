@@ -16,10 +16,10 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.common.process.StallDetector;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.core.internal.engine.EngineParts;
-import sh.crit.e2d.files.WorkWatch;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.etcd.Lineage;
@@ -302,7 +302,7 @@ final class RollingChange {
   }
 
   private void awaitServing(Runnable renewal) throws E2dException {
-    WorkWatch loading = new WorkWatch(STALL, control::nanos, process.program()::loaded);
+    StallDetector loading = new StallDetector(STALL, control::nanos, process.program()::loaded);
     long ran = control.nanos();
     while (!loading.isStalled() && !control.isOver(ran, DOWN)) {
       boolean running = process.state().running();

@@ -36,10 +36,10 @@ final class RolloutSurvey implements AutoCloseable {
 
   private final EngineParts parts;
   private final NodeControl control;
-  private final PodWatch pods;
+  private final PodSetReader pods;
   private final Gossip.Subscription responder;
 
-  RolloutSurvey(EngineParts parts, NodeControl control, PodWatch pods) {
+  RolloutSurvey(EngineParts parts, NodeControl control, PodSetReader pods) {
     this.parts = parts;
     this.control = control;
     this.pods = pods;

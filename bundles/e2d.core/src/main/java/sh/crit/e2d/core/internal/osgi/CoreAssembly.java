@@ -24,7 +24,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.ThreadScheduler;
 import sh.crit.e2d.core.internal.order.OrderService;
-import sh.crit.e2d.core.internal.order.PodWatch;
+import sh.crit.e2d.core.internal.order.PodSetReader;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
 import sh.crit.e2d.core.internal.restore.StoreRestorer;
 import sh.crit.e2d.core.internal.service.ApplianceService;
@@ -46,7 +46,7 @@ final class CoreAssembly implements AutoCloseable {
   private final LostFiles lost;
   private final StoreRestorer restorer;
   private final Engine engine;
-  private final PodWatch pods;
+  private final PodSetReader pods;
   private final OrderService orders;
   private final ApplianceService appliance;
   private volatile CoreConfig config;
@@ -70,7 +70,7 @@ final class CoreAssembly implements AutoCloseable {
     selectDiscovery();
     EngineParts parts = engineParts(store);
     engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
-    pods = new PodWatch(services.orchestrator(), this::matches, scheduler::nanos);
+    pods = new PodSetReader(services.orchestrator(), this::matches, scheduler::nanos);
     orders = new OrderService(parts, engine, standby, services.undeletions(), pods);
     appliance =
         new ApplianceService(

@@ -14,8 +14,8 @@ import sh.crit.e2d.api.error.E2dException;
  * @param sinceNanos when it first failed
  */
 record ProviderBackoff(E2dException failure, long pauseNanos, long untilNanos, long sinceNanos) {
-  private static final long SHORTEST = Duration.ofSeconds(4).toNanos();
-  private static final long LONGEST = Duration.ofMinutes(1).toNanos();
+  private static final long MIN = Duration.ofSeconds(4).toNanos();
+  private static final long MAX = Duration.ofMinutes(1).toNanos();
 
   static ProviderBackoff none() {
     return new ProviderBackoff(null, 0, 0, 0);
@@ -34,7 +34,7 @@ record ProviderBackoff(E2dException failure, long pauseNanos, long untilNanos, l
    * @param chance random, from 0 to 1
    */
   ProviderBackoff after(E2dException next, long nowNanos, double chance) {
-    long pause = pauseNanos == 0 ? SHORTEST : Math.min(2 * pauseNanos, LONGEST);
+    long pause = pauseNanos == 0 ? MIN : Math.min(2 * pauseNanos, MAX);
     return new ProviderBackoff(
         next,
         pause,
@@ -46,7 +46,7 @@ record ProviderBackoff(E2dException failure, long pauseNanos, long untilNanos, l
    * How long the provider has been failing, if a second attempt has failed too; otherwise empty.
    */
   Optional<Duration> lasting(long nowNanos) {
-    return pauseNanos > SHORTEST
+    return pauseNanos > MIN
         ? Optional.of(Duration.ofNanos(nowNanos - sinceNanos))
         : Optional.empty();
   }

@@ -58,7 +58,7 @@ final class ProviderHandle {
    * @return ends the watch
    */
   Watching watch(Query query, Runnable changed) {
-    ProviderWatch providerWatch = new ProviderWatch(type);
+    ProviderSubscription providerWatch = new ProviderSubscription(type);
     // Starts before the next question if possible, so that no change in between is missed.
     boolean now = turn.tryAcquire();
     begin(now, () -> providerWatch.begin(() -> provider.watch(query, changed)));

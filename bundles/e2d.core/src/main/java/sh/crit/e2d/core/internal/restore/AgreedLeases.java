@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
@@ -37,7 +37,7 @@ final class AgreedLeases implements AutoCloseable {
   private static final Duration PIECE = Duration.ofSeconds(10);
 
   /** Far above the longest list. */
-  private static final int MOST_BYTES = 8 << 20;
+  private static final int MAX_BYTES = 8 << 20;
 
   private final Path file;
   private final Questions questions;
@@ -115,7 +115,7 @@ final class AgreedLeases implements AutoCloseable {
   private byte[] download(NodeInfo node, String hash) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (int size = Questions.MAX_CONTENT_BYTES;
-        size == Questions.MAX_CONTENT_BYTES && all.size() < MOST_BYTES; ) {
+        size == Questions.MAX_CONTENT_BYTES && all.size() < MAX_BYTES; ) {
       Reply reply = questions.ask(node, TOPIC, hash + " " + all.size(), PIECE).join();
       byte[] piece = new byte[reply.outcome() == Outcome.ANSWERED ? reply.bytes().remaining() : 0];
       reply.bytes().duplicate().get(piece);

@@ -13,7 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /**

@@ -3,7 +3,7 @@ package sh.crit.e2d.core.internal.restore;
 import java.nio.file.Path;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.common.files.FreeSpace;
 
 /** Checks for room for a database that another node sends, and for the data made from it. */
 final class RestoreSpace {

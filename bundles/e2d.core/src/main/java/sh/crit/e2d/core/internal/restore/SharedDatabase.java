@@ -28,7 +28,7 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.brain.Observation;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;

@@ -23,12 +23,12 @@ final class TimeShift {
   private static final long REVISIONS_PER_MILLI = 1000;
 
   /** A clock that is not even a second ahead of a known revision is wrong, or was then. */
-  private static final long LEAST_LEAD = 1000 * REVISIONS_PER_MILLI;
+  private static final long MIN_LEAD = 1000 * REVISIONS_PER_MILLI;
 
   private static final long SINCE = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
   /** A lock of which nothing is known may have changed hands in the lost writes. */
-  private static final Duration LEAST_AGE = Duration.ofMinutes(1);
+  private static final Duration MIN_AGE = Duration.ofMinutes(1);
 
   private static final Duration UNKNOWN_AGE = Duration.ofHours(1);
 
@@ -43,7 +43,7 @@ final class TimeShift {
    */
   static long revision(Ballot ballot, long highest, long restored) {
     long timed = REVISIONS_PER_MILLI * Math.max(0, ballot.time() - SINCE);
-    long above = timed >= highest + LEAST_LEAD ? timed : highest + BUMP;
+    long above = timed >= highest + MIN_LEAD ? timed : highest + BUMP;
     // The primary of a standby goes on, and must never catch up.
     return Standbys.isFollowed(ballot.backup()) ? Math.max(above, restored + bump(ballot)) : above;
   }
@@ -66,7 +66,7 @@ final class TimeShift {
     Duration age =
         asOf.map(time -> Duration.between(time, Instant.ofEpochMilli(ballot.time())))
             .orElse(UNKNOWN_AGE);
-    return age.compareTo(LEAST_AGE) < 0 ? LEAST_AGE : age;
+    return age.compareTo(MIN_AGE) < 0 ? MIN_AGE : age;
   }
 
   /** Returns the agreed age, or else the one that follows from the database. */

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
  * A question to etcd that an operator waits for. Each has a thread of its own and is given up at

@@ -2,7 +2,7 @@ package sh.crit.e2d.core.internal.state;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.common.files.FreeSpace;
 
 /**
  * Checks for free disk space. etcd reserves its log in pieces of 64 MB and stops if there is no

@@ -18,7 +18,7 @@ import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
-import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.common.files.DurableFile;
 
 /**
  * Keeps {@link NodeState} as a JSON file, which is synced to disk and then replaced by a rename.

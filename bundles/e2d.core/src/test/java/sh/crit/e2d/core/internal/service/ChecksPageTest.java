@@ -23,7 +23,7 @@ class ChecksPageTest {
     bench.certificates =
         List.of(
             new CertificateView("ca", "/ca.crt", "CN=ca", "2030-01-01T00:00:00Z", "", "", true));
-    String page = Files.readString(Path.of("../../docs/monitoring.md"));
+    String page = Files.readString(Path.of("../../docs/operate/monitoring.md"));
 
     String checks = page.substring(page.indexOf("\n### Checks"), page.indexOf("\n### Metrics"));
     assertEquals(

@@ -13,7 +13,7 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 
 /**
  * What the cluster remembers of a client's certificate. Nodes and etcd each hold a list of these,
@@ -37,7 +37,7 @@ record ClientRecord(
   static final long FOUND = 0;
 
   /** So many fit well into one request to etcd. */
-  static final int MOST = 2000;
+  static final int MAX = 2000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientRecord.class);
   private static final Gson GSON = new Gson();
@@ -85,7 +85,7 @@ record ClientRecord(
         .forEach(each -> all.merge(each.id, each, BinaryOperator.maxBy(PRECEDENCE)));
     return all.values().stream()
         .sorted(Comparator.comparingLong(ClientRecord::notAfter))
-        .skip(Math.max(0, all.size() - MOST))
+        .skip(Math.max(0, all.size() - MAX))
         .toList();
   }
 

@@ -26,8 +26,8 @@ import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
 
 /**
@@ -114,10 +114,10 @@ final class ClientRegister implements ClientCertificates {
     }
     Optional<String> failure = update();
     if (find(told.id()).isEmpty()
-        && records.stream().filter(this::isRecent).count() >= ClientRecord.MOST) {
+        && records.stream().filter(this::isRecent).count() >= ClientRecord.MAX) {
       throw refusal(
           ErrorCode.PRECONDITION_FAILED,
-          "the cluster remembers no more than " + ClientRecord.MOST + " certificates");
+          "the cluster remembers no more than " + ClientRecord.MAX + " certificates");
     }
     supersede(told, false);
     finish(failure, notes);

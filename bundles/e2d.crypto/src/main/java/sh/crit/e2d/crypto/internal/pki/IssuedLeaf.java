@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.bouncycastle.util.IPAddress;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.crypto.OwnHosts;

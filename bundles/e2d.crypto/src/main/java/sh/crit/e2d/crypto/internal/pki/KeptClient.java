@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.crypto.internal.PrivateKeyFile;
-import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.crypto.CertificateFiles;
 
 /**

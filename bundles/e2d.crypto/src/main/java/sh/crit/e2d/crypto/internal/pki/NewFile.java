@@ -13,7 +13,7 @@ import java.util.UUID;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.common.files.DurableFile;
 
 /** A PEM file that is written atomically, and only replaces another one if requested. */
 final class NewFile {

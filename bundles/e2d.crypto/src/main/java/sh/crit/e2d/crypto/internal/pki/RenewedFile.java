@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * Replaces the certificate in a file that another program reads. Readers find the old content or

@@ -11,7 +11,7 @@ import sh.crit.e2d.spi.crypto.NodeCertificates;
 
 /** Whom certificates name. */
 final class Subjects {
-  private static final int LONGEST_NAME = 64;
+  private static final int MAX_NAME_LENGTH = 64;
 
   private Subjects() {}
 
@@ -37,7 +37,7 @@ final class Subjects {
   }
 
   static String printable(String name) {
-    return name.substring(0, Math.min(name.length(), LONGEST_NAME)).replaceAll("\\p{C}", "?");
+    return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("\\p{C}", "?");
   }
 
   /** Whether a certificate is neither an authority's nor one that e2d has issued to a node. */

@@ -29,7 +29,7 @@ import sh.crit.e2d.db.internal.watch.Revision;
 /** A mirror of a table. */
 public final class TableCache<T> implements Cache<T>, CacheUpdater.Rows {
   private static final int PAGE_BYTES = 2 << 20;
-  private static final int LEAST_ROWS = 16;
+  private static final int MIN_ROWS = 16;
 
   /** How long to wait for changes from the watch before etcd is asked whether there are any. */
   private static final long CHANGES_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -81,7 +81,7 @@ public final class TableCache<T> implements Cache<T>, CacheUpdater.Rows {
                       RangeRequest.newBuilder()
                           .setKey(left.from())
                           .setRangeEnd(left.to())
-                          .setLimit(Math.max(LEAST_ROWS, PAGE_BYTES / table.rowBytes()))))
+                          .setLimit(Math.max(MIN_ROWS, PAGE_BYTES / table.rowBytes()))))
               .get(0);
       table.sawRows(page.getSerializedSize(), page.getKvsCount());
       all.addAll(page.getKvsList());

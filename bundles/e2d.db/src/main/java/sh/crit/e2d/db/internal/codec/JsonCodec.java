@@ -27,7 +27,7 @@ public final class JsonCodec implements DocumentCodec {
   public static final JsonCodec INSTANCE = new JsonCodec();
 
   /** Documents of more bytes than this are not copied into a joint parse. */
-  private static final int MOST_TOGETHER = 4 << 20;
+  private static final int MAX_TOGETHER = 4 << 20;
 
   /** Names, texts and numbers may be as long as a value in etcd. */
   private final JsonFactory factory =
@@ -133,7 +133,7 @@ public final class JsonCodec implements DocumentCodec {
     int size = 1;
     for (ByteString row : rows) {
       size += row.size() + 1;
-      if (size > MOST_TOGETHER) {
+      if (size > MAX_TOGETHER) {
         return Optional.empty();
       }
     }

@@ -19,7 +19,7 @@ import sh.crit.e2d.db.internal.key.Parts;
 /**
  * Encrypts values with one of the secrets with which a table was opened. The place of a value is
  * authenticated with it, so that it cannot be decrypted in another place. Used by several threads
- * at once. {@code docs/e2db-format.md} describes the format.
+ * at once. {@code docs/reference/e2db-format.md} describes the format.
  */
 public final class Sealer {
   /** The first byte of an encrypted row; no document begins with it. */

@@ -41,7 +41,7 @@ public final class Etcd implements AutoCloseable {
 
   private static final Duration PROBE = Duration.ofSeconds(1);
   private static final long PAUSE_MILLIS = 25;
-  private static final long LONGEST_PAUSE_MILLIS = 400;
+  private static final long MAX_PAUSE_MILLIS = 400;
 
   /**
    * With this header a member without a leader answers with an error. Without it, it would not
@@ -299,7 +299,7 @@ public final class Etcd implements AutoCloseable {
     void next(StatusRuntimeException failure) {
       failed++;
       long longest =
-          Math.min(LONGEST_PAUSE_MILLIS, PAUSE_MILLIS << Math.min(10, failed / channels.count()));
+          Math.min(MAX_PAUSE_MILLIS, PAUSE_MILLIS << Math.min(10, failed / channels.count()));
       long pause = ThreadLocalRandom.current().nextLong(longest / 2, longest + 1);
       if (leftMillis() <= pause) {
         throw new E2dbException(

@@ -3,7 +3,7 @@ package sh.crit.e2d.db.internal.key;
 import com.google.protobuf.ByteString;
 
 /**
- * The keys of a namespace, as described in {@code docs/e2db-format.md}.
+ * The keys of a namespace, as described in {@code docs/reference/e2db-format.md}.
  *
  * @param root {@code /e2db/NAMESPACE}
  */

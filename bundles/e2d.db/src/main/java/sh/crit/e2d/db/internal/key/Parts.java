@@ -23,7 +23,8 @@ import java.util.Optional;
 
 /**
  * Converts values to parts of keys: bytes that sort like the values, readable where possible.
- * {@code docs/e2db-format.md} describes them. A change here makes existing data unreadable.
+ * {@code docs/reference/e2db-format.md} describes them. A change here makes existing data
+ * unreadable.
  */
 public final class Parts {
   /** The part of a null, which sorts before every value. */

@@ -25,7 +25,7 @@ import sh.crit.e2d.db.lock.Locks;
 /** The locks of a database, which are released when it is closed. */
 public final class LockService implements AutoCloseable {
   /** etcd grants at least the duration of its longest election, rounded up to whole seconds. */
-  private static final Duration SHORTEST = Duration.ofSeconds(2);
+  private static final Duration MIN = Duration.ofSeconds(2);
 
   private final Etcd etcd;
   private final Layout layout;
@@ -43,11 +43,11 @@ public final class LockService implements AutoCloseable {
    */
   public Locks locks(Duration timeToLive) {
     ArgumentChecks.notNull(timeToLive, Reason.BAD_CONFIGURATION, "E2db.locks", "a time to live");
-    if (timeToLive.compareTo(SHORTEST) < 0) {
+    if (timeToLive.compareTo(MIN) < 0) {
       throw new E2dbException(
           Reason.BAD_CONFIGURATION,
           "E2db.locks",
-          timeToLive + " is too short for a lease in etcd; give " + SHORTEST + " or more");
+          timeToLive + " is too short for a lease in etcd; give " + MIN + " or more");
     }
     return new Named(timeToLive);
   }

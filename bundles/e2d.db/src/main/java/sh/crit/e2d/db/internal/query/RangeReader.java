@@ -26,13 +26,13 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   /** The approximate size of a page. */
   private static final int PAGE_BYTES = 2 << 20;
 
-  private static final int LEAST_ROWS = 16;
-  private static final int MOST_ROWS = 10_000;
-  private static final int MOST_RANGES = 128;
+  private static final int MIN_ROWS = 16;
+  private static final int MAX_ROWS = 10_000;
+  private static final int MAX_RANGES = 128;
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   /** How many rows more than wanted may be in the end of a range before it is taken shorter. */
-  private static final int MOST_UNWANTED = 32;
+  private static final int MAX_UNWANTED = 32;
 
   private final OpenTable table;
   private final Reader reader;
@@ -147,7 +147,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
 
   private void rememberEnd(RangeResponse answer) {
     int found = answer.getKvsCount();
-    if (ending != null && answer.getCount() > found + MOST_UNWANTED && found > 0) {
+    if (ending != null && answer.getCount() > found + MAX_UNWANTED && found > 0) {
       table.ends().begin(ending, answer.getKvs(found - 1).getKey());
     }
   }
@@ -155,7 +155,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   private void readAhead(IndexGaps asked) {
     Deque<SubRange> passed = new ArrayDeque<>();
     List<SubRange> unread = new ArrayList<>();
-    while (!ahead.isEmpty() && unread.size() < MOST_RANGES) {
+    while (!ahead.isEmpty() && unread.size() < MAX_RANGES) {
       SubRange next = ahead.pop();
       passed.push(next);
       if (!next.isRead()) {
@@ -177,11 +177,11 @@ final class RangeReader implements Iterator<List<KeyValue>> {
 
   /** Reads the first pieces, as many as make a page. */
   private List<SubRange> read(List<SubRange> unread, IndexGaps also) {
-    long room = Math.max(LEAST_ROWS, Math.min(MOST_ROWS, PAGE_BYTES / table.rowBytes()));
+    long room = Math.max(MIN_ROWS, Math.min(MAX_ROWS, PAGE_BYTES / table.rowBytes()));
     long share = Math.max(1, room / Math.max(1, unread.size()));
     if (wanted < room) {
       // The first ranges may contain all rows, or none.
-      room = Math.max(LEAST_ROWS, wanted);
+      room = Math.max(MIN_ROWS, wanted);
     }
     List<SubRange> asked = new ArrayList<>();
     List<RangeRequest.Builder> requests = new ArrayList<>();

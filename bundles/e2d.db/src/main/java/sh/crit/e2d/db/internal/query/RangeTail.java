@@ -21,8 +21,8 @@ final class RangeTail {
   /** So many rows etcd sorts in the time of a few requests. */
   private static final int FEW = 500;
 
-  private static final int MOST_ROUNDS = 16;
-  private static final int MOST_CUTS = 100;
+  private static final int MAX_ROUNDS = 16;
+  private static final int MAX_CUTS = 100;
   private static final int LAST_ASCII = 0x7f;
 
   private final OpenTable table;
@@ -42,7 +42,7 @@ final class RangeTail {
   static ByteString begin(OpenTable table, Reader reader, KeyRange range, long wanted) {
     RangeTail tail = new RangeTail(table, reader, range, wanted);
     tail.narrow(Stream.empty());
-    for (int round = 0; round < MOST_ROUNDS && tail.isLarge(); round++) {
+    for (int round = 0; round < MAX_ROUNDS && tail.isLarge(); round++) {
       tail.narrow(round % 2 == 0 ? tail.cutsAlongFirstKey() : tail.cutsByLastByte());
     }
     return tail.piece.from();
@@ -70,7 +70,7 @@ final class RangeTail {
     List<ByteString> bounds = new ArrayList<>(List.of(piece.from()));
     cuts.filter(cut -> piece.holds(cut) && !cut.equals(piece.from()))
         .distinct()
-        .limit(MOST_CUTS)
+        .limit(MAX_CUTS)
         .sorted(KeyBytes.ORDER)
         .forEach(bounds::add);
     bounds.add(piece.to());

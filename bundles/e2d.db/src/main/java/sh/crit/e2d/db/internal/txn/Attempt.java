@@ -27,7 +27,7 @@ import sh.crit.e2d.db.internal.txn.WriteSet.Change;
  */
 public final class Attempt implements Reader {
   /** For the comparison of a range etcd reads all its keys, and serves nothing else meanwhile. */
-  private static final long MOST_COMPARED = 10_000;
+  private static final long MAX_COMPARED = 10_000;
 
   private final Etcd etcd;
   private final SnapshotReader snapshot;
@@ -70,7 +70,7 @@ public final class Attempt implements Reader {
     }
     List<KeyRange> wider = read.wider(most);
     List<Compare> fewer = read.compares(wider, revision());
-    return fewer.size() <= most && snapshot.count(wider) <= MOST_COMPARED ? fewer : compares;
+    return fewer.size() <= most && snapshot.count(wider) <= MAX_COMPARED ? fewer : compares;
   }
 
   Collection<WriteSet> written() {

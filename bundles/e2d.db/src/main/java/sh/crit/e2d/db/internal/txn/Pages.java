@@ -16,7 +16,7 @@ public final class Pages {
    * How many keys are read at once. For each request etcd counts all keys up to the end of the
    * range, so small ones take long.
    */
-  private static final int MOST_READ = 5000;
+  private static final int MAX_READ = 5000;
 
   private static final int FIRST_READ = 16;
 
@@ -46,8 +46,7 @@ public final class Pages {
       }
       request
           .setKey(KeyBytes.after(read.getKvs(count - 1).getKey()))
-          .setLimit(
-              Math.max(1, Math.min(MOST_READ, READ_BYTES * count / read.getSerializedSize())));
+          .setLimit(Math.max(1, Math.min(MAX_READ, READ_BYTES * count / read.getSerializedSize())));
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Thread-safe.
  */
 public final class RangeEnds {
-  private static final int MOST = 256;
+  private static final int MAX = 256;
 
   private final Map<KeyRange, ByteString> begins =
       new LinkedHashMap<>(16, 0.75f, true) {
@@ -19,7 +19,7 @@ public final class RangeEnds {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<KeyRange, ByteString> eldest) {
-          return size() > MOST;
+          return size() > MAX;
         }
       };
 

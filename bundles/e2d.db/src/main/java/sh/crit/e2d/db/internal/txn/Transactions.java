@@ -16,7 +16,7 @@ import sh.crit.e2d.db.internal.key.Layout;
 
 /** Runs transactions, and repeats them after conflicts. Safe for use by several threads. */
 public final class Transactions implements AutoCloseable {
-  private static final long LONGEST_PAUSE_MILLIS = 100;
+  private static final long MAX_PAUSE_MILLIS = 100;
   private static final long TURN_MILLIS = 500;
 
   private final Etcd etcd;
@@ -124,7 +124,7 @@ public final class Transactions implements AutoCloseable {
   }
 
   private void pause(int tried) {
-    long longest = Math.min(LONGEST_PAUSE_MILLIS, 1L << Math.min(tried, 10));
+    long longest = Math.min(MAX_PAUSE_MILLIS, 1L << Math.min(tried, 10));
     etcd.pause(ThreadLocalRandom.current().nextLong(longest + 1));
   }
 

@@ -39,7 +39,7 @@ final class AwsCalls implements AutoCloseable {
   private static final int PAGES_AT_MOST = 1000;
   private static final Duration SILENCE = Duration.ofSeconds(10);
   // Zero would mean no timeout.
-  private static final Duration SHORTEST = Duration.ofMillis(1);
+  private static final Duration MIN = Duration.ofMillis(1);
   private static final String FORM = "application/x-www-form-urlencoded; charset=utf-8";
 
   private final AwsEnvironment platform;
@@ -93,7 +93,7 @@ final class AwsCalls implements AutoCloseable {
     if (http == null || timeout.multipliedBy(2).compareTo(left) > 0) {
       close();
       Duration third = left.dividedBy(3);
-      timeout = Collections.min(List.of(SILENCE, Collections.max(List.of(third, SHORTEST))));
+      timeout = Collections.min(List.of(SILENCE, Collections.max(List.of(third, MIN))));
       http = DiscoveryHttpService.client(timeout, timeout);
     }
     return http;

@@ -71,7 +71,7 @@ public final class FileDiscovery implements DiscoveryProvider {
   @Override
   public Watching watch(Query query, Runnable changed) {
     try {
-      return PeerFileWatch.start(path(query), interval, changed);
+      return PeerFilePoller.start(path(query), interval, changed);
     } catch (E2dException e) {
       LOG.debug("no file to watch: {}", e.getMessage());
       return () -> {};

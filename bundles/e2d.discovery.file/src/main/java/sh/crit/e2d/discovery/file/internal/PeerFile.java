@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.SavedText;
+import sh.crit.e2d.common.files.SavedText;
 
 /**
  * A file to which another program may be writing. It is read after it has been unchanged for a

@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.internal.client.StreamedCall;
-import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
 

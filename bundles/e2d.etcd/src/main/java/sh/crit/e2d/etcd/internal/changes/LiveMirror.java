@@ -38,11 +38,11 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   /**
    * Revisions are applied within a quarter of the time that they were made in, and these bounds.
    */
-  private static final long LEAST_MILLIS = 100;
+  private static final long MIN_MILLIS = 100;
 
-  private static final long MOST_MILLIS = 500;
-  private static final int MOST_SHARED = 256;
-  private static final int MOST_SHARED_BYTES = 1 << 20;
+  private static final long MAX_MILLIS = 500;
+  private static final int MAX_SHARED = 256;
+  private static final int MAX_SHARED_BYTES = 1 << 20;
 
   private final String url;
   private final ChannelPool channels;
@@ -67,7 +67,7 @@ public final class LiveMirror implements EtcdStandby.Mirror {
       throws E2dException {
     Revision first = revisions.get(0);
     long span = Duration.between(first.observed(), last(revisions).observed()).toMillis();
-    long millis = Math.min(Math.max(span / 4, LEAST_MILLIS), MOST_MILLIS);
+    long millis = Math.min(Math.max(span / 4, MIN_MILLIS), MAX_MILLIS);
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     Position at = read.position();
     while (at.revision() >= first.number() - 1 && at.revision() < last(revisions).number()) {
@@ -105,7 +105,7 @@ public final class LiveMirror implements EtcdStandby.Mirror {
     long bytes = 0;
     boolean queued = false;
     int count = 0;
-    for (; count < Math.min(Math.min(wanted, MOST_SHARED), revisions.size()); count++) {
+    for (; count < Math.min(Math.min(wanted, MAX_SHARED), revisions.size()); count++) {
       if (RevisionEncoder.isLarge(revisions.get(count).changes())) {
         return revisions.subList(0, Math.max(count, 1));
       }
@@ -116,7 +116,7 @@ public final class LiveMirror implements EtcdStandby.Mirror {
         queues |= change instanceof Put put && put.lease() != 0 && put.version() == 1;
         bytes += (long) change.key().size() + (change instanceof Put put ? put.value().size() : 0);
       }
-      if (!fits || (queued && queues) || bytes > MOST_SHARED_BYTES) {
+      if (!fits || (queued && queues) || bytes > MAX_SHARED_BYTES) {
         return revisions.subList(0, Math.max(count, 1));
       }
       queued |= queues;

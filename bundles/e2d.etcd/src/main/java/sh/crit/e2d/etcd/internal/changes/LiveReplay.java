@@ -121,7 +121,7 @@ final class LiveReplay implements Replay {
     ChangeRequest request = new ChangeRequest();
     RevisionEncoder encoder =
         new RevisionEncoder(revision.changes(), change -> true, calls, request).comparingCreation();
-    if (!encoder.encode(RevisionEncoder.MOST_BYTES)) {
+    if (!encoder.encode(RevisionEncoder.MAX_BYTES)) {
       throw failure(ErrorCode.FAILED, revision, "needs a larger heap; raise -Xmx in E2D_JAVA_OPTS");
     }
     ChangeRequest.Answer answer;

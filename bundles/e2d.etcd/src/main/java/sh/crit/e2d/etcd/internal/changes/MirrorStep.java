@@ -43,7 +43,7 @@ record MirrorStep(
     UnaryCalls calls, long role, Position before, Consumer<ChangeRequest.Answer> listener) {
 
   /** Deletions that need a larger request are split. */
-  private static final int MOST_DELETING_BYTES = 2 << 20;
+  private static final int MAX_DELETING_BYTES = 2 << 20;
 
   private static final int PIECE_BYTES = 128 << 10;
 
@@ -62,12 +62,12 @@ record MirrorStep(
   Optional<GetResponse> apply(List<Revision> batch) throws E2dException {
     Position after = position(batch.get(batch.size() - 1));
     if (batch.size() > 1) {
-      return together(batch, MirrorStep::isMirrored, after, RevisionEncoder.MOST_BYTES);
+      return together(batch, MirrorStep::isMirrored, after, RevisionEncoder.MAX_BYTES);
     }
     List<Change> changes = batch.get(0).changes();
     if (RevisionEncoder.isLarge(changes) && changes.stream().allMatch(Delete.class::isInstance)) {
       // Ranges demand their first key, so they are refused once the pieces have begun.
-      return together(batch, MirrorStep::isMirrored, after, MOST_DELETING_BYTES).isEmpty()
+      return together(batch, MirrorStep::isMirrored, after, MAX_DELETING_BYTES).isEmpty()
           ? Optional.empty()
           : inPieces(changes, MirrorStep::isMirrored, after);
     }
@@ -87,7 +87,7 @@ record MirrorStep(
             renewed.containsKey(change.key())
                 ? change instanceof Put && renewed.get(change.key())
                 : isMirrored(change);
-    return together(batch, rest, after, RevisionEncoder.MOST_BYTES);
+    return together(batch, rest, after, RevisionEncoder.MAX_BYTES);
   }
 
   private static boolean isMirrored(Change change) {

@@ -48,7 +48,7 @@ final class RevisionEncoder {
   static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /** No request gets much larger than this; a revision that needs more cannot be applied. */
-  static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   /** A revision of more changes or bytes is large. */
   private static final int FEW_CHANGES = 256;

@@ -34,10 +34,10 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   /** A shorter lease might run out before a busy node has noticed it. */
-  private static final long SHORTEST_SECONDS = 10;
+  private static final long MIN_SECONDS = 10;
 
   /** An unplanned takeover ends all leases up to this length, so no short one may get more. */
-  private static final long LONGEST_SHORTEST_SECONDS = 60;
+  private static final long MAX_MIN_TTL_SECONDS = 60;
 
   /** A second more for so many leases to renew, and for so many bytes that keep etcd busy. */
   private static final long LEASES_PER_SECOND = 500;
@@ -50,7 +50,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
 
   private static final long REVIEW_NANOS = Duration.ofMinutes(5).toNanos();
   private static final long DROP_NANOS = Duration.ofMillis(50).toNanos();
-  private static final int MOST_GRANTED = 20_000;
+  private static final int MAX_GRANTED = 20_000;
 
   private final String url;
   private final ChannelPool channels;
@@ -60,7 +60,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   private Optional<LeaseKeeper> keeper = Optional.empty();
   private long reviewed = System.nanoTime();
   private long measured = reviewed - MEASURE_NANOS;
-  private long shortest = SHORTEST_SECONDS;
+  private long shortest = MIN_SECONDS;
 
   public StandbyLeases(String url, ChannelPool channels) {
     this.url = url;
@@ -120,8 +120,8 @@ public final class StandbyLeases implements EtcdStandby.Leases {
 
   /** The seconds that a lease gets at least, in a standby of this size. */
   static long shortest(long leases, long databaseBytes) {
-    long seconds = SHORTEST_SECONDS + leases / LEASES_PER_SECOND + databaseBytes / BYTES_PER_SECOND;
-    return Math.min(seconds, LONGEST_SHORTEST_SECONDS);
+    long seconds = MIN_SECONDS + leases / LEASES_PER_SECOND + databaseBytes / BYTES_PER_SECOND;
+    return Math.min(seconds, MAX_MIN_TTL_SECONDS);
   }
 
   private void grant(UnaryCalls calls, long lease, long seconds) throws E2dException {
@@ -132,7 +132,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
         throw e;
       }
     }
-    if (granted.size() >= MOST_GRANTED) {
+    if (granted.size() >= MAX_GRANTED) {
       granted.clear();
     }
     granted.add(lease);

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 
@@ -47,7 +47,7 @@ public final class LeaseCalls {
   private static final int LISTED_BYTES = 13;
 
   private static final int HEADER_BYTES = 64;
-  private static final int MOST_KEY_BYTES = 256 << 10;
+  private static final int MAX_KEY_BYTES = 256 << 10;
 
   private static final String OPERATION = "etcd.lease";
 
@@ -127,7 +127,7 @@ public final class LeaseCalls {
         LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
     MessageDigest sha256 = Sha256.begin();
     try {
-      return byStub(LeaseGrpc.getLeaseTimeToLiveMethod(), request, MOST_KEY_BYTES)
+      return byStub(LeaseGrpc.getLeaseTimeToLiveMethod(), request, MAX_KEY_BYTES)
           .getKeysList()
           .stream()
           .mapToLong(key -> KnownLeases.share(sha256, key.toByteArray()))

@@ -10,7 +10,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /** Finds the addresses of members, and opens sockets for what gRPC does not carry. */
 final class MemberSockets {

@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.internal.data.SliceReader;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.Sha256;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
 

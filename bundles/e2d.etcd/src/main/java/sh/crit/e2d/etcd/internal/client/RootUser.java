@@ -21,9 +21,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.client.EtcdUser;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.PasswordFile;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.PasswordFile;
 import sh.crit.e2d.spi.notice.WarningSource;
 
 /**

@@ -21,7 +21,7 @@ import sh.crit.e2d.spi.etcd.EtcdStatistics;
 /** Figures of members: the statuses that other calls got, and metrics over HTTP. */
 final class StatisticsClient implements EtcdStatistics {
   /** More lines than any etcd has, with all its optional histograms. */
-  private static final int MOST_LINES = 100_000;
+  private static final int MAX_LINES = 100_000;
 
   /** The pool closes these at its end. */
   private final Map<String, MemberClient> lasting = new HashMap<>();
@@ -92,7 +92,7 @@ final class StatisticsClient implements EtcdStatistics {
       throws IOException {
     String line = answer.readLine();
     List<String> wanted = new ArrayList<>();
-    for (int count = 0; line != null && count < MOST_LINES; count++) {
+    for (int count = 0; line != null && count < MAX_LINES; count++) {
       for (String prefix : prefixes) {
         if (line.startsWith(prefix)) {
           wanted.add(line);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.FileTree;
+import sh.crit.e2d.common.files.FileTree;
 
 /**
  * Deletes the oldest member data that was moved aside. It deletes only directories whose names have

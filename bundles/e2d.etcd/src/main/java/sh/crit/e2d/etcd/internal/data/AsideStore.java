@@ -18,10 +18,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileTree;
-import sh.crit.e2d.files.Permissions;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.process.ProcessInfo;
 
 /** Moves member data into a directory of its own instead of deleting it. */
 final class AsideStore {

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
-import sh.crit.e2d.files.FileErrors;
 
 /** Reads how often users and roles were changed, from a database that etcd is writing to. */
 public final class AuthReader {

@@ -12,10 +12,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.machine.ListedDisk;
+import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.ListedDisk;
-import sh.crit.e2d.files.Mounts;
 import sh.crit.e2d.spi.etcd.DataDirectory;
 
 /** The data directory of this node's etcd. */

@@ -10,11 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.etcd.internal.data.wal.LogSnapshot;
 import sh.crit.e2d.etcd.internal.data.wal.LogSummary;
 import sh.crit.e2d.etcd.internal.data.wal.Segment;
 import sh.crit.e2d.etcd.internal.data.wal.SnapshotFile;
-import sh.crit.e2d.files.FileTree;
 
 /**
  * The files below etcd's member directory. All methods distinguish a missing file from one that

@@ -24,7 +24,7 @@ import sh.crit.e2d.etcd.internal.data.wal.MalformedMessageException;
  */
 final class MembershipReplay {
   /** Far more than a name and some addresses need; larger requests are not parsed. */
-  private static final int LONGEST_PUBLICATION = 1 << 16;
+  private static final int MAX_PUBLICATION = 1 << 16;
 
   private final Map<Long, Member> members = new LinkedHashMap<>();
   private final Set<Long> removed = new HashSet<>();
@@ -49,7 +49,7 @@ final class MembershipReplay {
   /** Whether an entry may change the list; the reader of the log keeps only these. */
   static boolean concernedBy(LogEntry entry) {
     return entry.type() != LogEntry.NORMAL
-        || (entry.data().length <= LONGEST_PUBLICATION
+        || (entry.data().length <= MAX_PUBLICATION
             && PublicationDecoder.decode(entry.data()).isPresent());
   }
 

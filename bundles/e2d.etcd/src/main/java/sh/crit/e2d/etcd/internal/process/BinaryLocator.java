@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.BundledEtcds;
-import sh.crit.e2d.files.FileIdentity;
-import sh.crit.e2d.files.SearchPath;
+import sh.crit.e2d.common.etcd.BundledEtcds;
+import sh.crit.e2d.common.files.FileIdentity;
+import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.spi.etcd.Lineage;
 
 /**

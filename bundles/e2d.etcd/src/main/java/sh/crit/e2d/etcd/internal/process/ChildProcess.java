@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 
 /**
  * An etcd process. If this appliance started it, its exit code is available; one that an earlier

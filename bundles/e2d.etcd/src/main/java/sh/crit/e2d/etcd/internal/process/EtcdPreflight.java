@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
 /** Checks the conditions for a start of etcd, so that messages can name the problem. */

@@ -8,8 +8,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.Permissions;
 
 /** The file from which the next appliance learns which process is the node's etcd. */
 final class EtcdRecord {

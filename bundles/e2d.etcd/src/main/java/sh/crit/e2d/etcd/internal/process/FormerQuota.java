@@ -3,7 +3,7 @@ package sh.crit.e2d.etcd.internal.process;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.files.EtcdQuota;
+import sh.crit.e2d.common.etcd.EtcdQuota;
 
 /**
  * The quota with which an etcd starts on existing data. One member whose database is larger than

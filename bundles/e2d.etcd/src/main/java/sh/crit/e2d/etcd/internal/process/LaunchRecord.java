@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 
 /**

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.DetachedProcess;
-import sh.crit.e2d.files.SearchPath;
+import sh.crit.e2d.common.process.DetachedProcess;
+import sh.crit.e2d.common.process.SearchPath;
 
 /** Executes etcd so that it outlives the appliance. */
 final class Launcher {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.NumberedFiles;
+import sh.crit.e2d.common.files.NumberedFiles;
 
 /**
  * etcd's current log file and the ones before it: {@code etcd.log}, {@code etcd.log.1} (the newest

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /** Reads the lines that were added to a file since the last call. For one thread. */
 final class LogTail {
   /** A longer line is cut: after a large transaction etcd writes lines of megabytes. */
-  private static final int LONGEST_LINE = 64 * 1024;
+  private static final int MAX_LINE_LENGTH = 64 * 1024;
 
   /** How much of such a line is passed on. */
   private static final int BEGINNING = 2 * 1024;
@@ -94,7 +94,7 @@ final class LogTail {
         inMidLine = next != '\n';
       } else if (next == '\n') {
         handOver(sink);
-      } else if (line.size() < LONGEST_LINE) {
+      } else if (line.size() < MAX_LINE_LENGTH) {
         line.write(next);
       }
     }
@@ -102,7 +102,7 @@ final class LogTail {
 
   private void handOver(Consumer<String> sink) {
     String text = line.toString(StandardCharsets.UTF_8);
-    boolean cut = line.size() >= LONGEST_LINE;
+    boolean cut = line.size() >= MAX_LINE_LENGTH;
     line.reset();
     sink.accept(cut ? text.substring(0, BEGINNING) + "…" : text);
   }

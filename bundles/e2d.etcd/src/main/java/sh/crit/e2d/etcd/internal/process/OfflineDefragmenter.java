@@ -12,13 +12,13 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.process.ChildEnvironment;
+import sh.crit.e2d.common.process.ProcessWork;
+import sh.crit.e2d.common.process.StallDetector;
 import sh.crit.e2d.etcd.internal.data.DatabaseCopy;
-import sh.crit.e2d.files.ChildEnvironment;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.FileTree;
-import sh.crit.e2d.files.Permissions;
-import sh.crit.e2d.files.ProcessWork;
-import sh.crit.e2d.files.WorkWatch;
 import sh.crit.e2d.spi.etcd.Defragmenter;
 
 /**
@@ -172,8 +172,8 @@ final class OfflineDefragmenter implements Defragmenter {
 
   private void await(Process process, Path work) throws InterruptedException, E2dException {
     long pid = process.pid();
-    WorkWatch watch =
-        new WorkWatch(
+    StallDetector watch =
+        new StallDetector(
             STALL,
             System::nanoTime,
             () -> ProcessWork.loaded(pid, work) + ProcessWork.written(pid));

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 
 /**
  * Finds the etcd that already runs on our data directory.

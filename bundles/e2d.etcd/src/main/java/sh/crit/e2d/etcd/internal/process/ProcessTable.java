@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import sh.crit.e2d.api.files.SharedFiles;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 
 /** Finds processes on this machine by their arguments. */
 public final class ProcessTable {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.internal.readonly.ClientTls;
 import sh.crit.e2d.etcd.internal.readonly.PrivatePort;
 import sh.crit.e2d.etcd.internal.readonly.ReadOnlyProxy;
@@ -14,7 +15,6 @@ import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
 import sh.crit.e2d.etcd.internal.tls.RejectedClients;
-import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
 /** Serves the client port while the node's etcd is read-only. Safe for several threads. */

@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.LastMachine;
-import sh.crit.e2d.files.StartConditions;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.machine.LastMachine;
+import sh.crit.e2d.common.machine.StartConditions;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartRecord;
 

@@ -7,8 +7,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.NumberedFiles;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.NumberedFiles;
 
 /** What etcd appends to its log when it is asked to quit. The last few are kept beside the log. */
 final class StackDump {
@@ -20,7 +20,7 @@ final class StackDump {
   /**
    * Each waiting request has a stack. Those of etcd's own work are older, and mostly come first.
    */
-  private static final long MOST_BYTES = 16L << 20;
+  private static final long MAX_BYTES = 16L << 20;
 
   private final Path log;
   private final long start;
@@ -41,7 +41,7 @@ final class StackDump {
     try (FileChannel from = FileChannel.open(log)) {
       dumps.begin();
       try (FileChannel to = FileChannel.open(dumps.current(), StandardOpenOption.WRITE)) {
-        to.transferFrom(from.position(start), 0, MOST_BYTES);
+        to.transferFrom(from.position(start), 0, MAX_BYTES);
       }
       LOGGER.warn("the stack dump of the etcd that hung is in {}", dumps.current());
     } catch (IOException e) {

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.process.ProcessWork;
+import sh.crit.e2d.common.process.StallDetector;
 import sh.crit.e2d.etcd.internal.data.V2Requests;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.ProcessWork;
-import sh.crit.e2d.files.WorkWatch;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
 /**
@@ -35,7 +35,7 @@ final class UpgradeSnapshot {
    * At its start etcd does not know yet that the last entries are decided, and its first snapshot
    * may end before them. The next one includes them.
    */
-  private static final int MOST_SNAPSHOTS = 3;
+  private static final int MAX_SNAPSHOTS = 3;
 
   private static final String COUNT = "--snapshot-count=";
 
@@ -60,7 +60,7 @@ final class UpgradeSnapshot {
             .filter(binary -> !binary.version().atLeast(3, 6) && next.version().atLeast(3, 6));
     try {
       int made = 0;
-      while (last.isPresent() && made++ < MOST_SNAPSHOTS && V2Requests.remain(settings.files())) {
+      while (last.isPresent() && made++ < MAX_SNAPSHOTS && V2Requests.remain(settings.files())) {
         LOGGER
             .atInfo()
             .addKeyValue("version", last.get().version())
@@ -89,8 +89,8 @@ final class UpgradeSnapshot {
             programs.arguments(binary, eager, launch), settings.files().home(), logs.current());
     try {
       programs.started(process.pid(), binary, eager);
-      WorkWatch loading =
-          new WorkWatch(
+      StallDetector loading =
+          new StallDetector(
               STALL, System::nanoTime, () -> ProcessWork.loaded(process.pid(), directory()));
       while (snapshots().equals(before) && !loading.isStalled()) {
         if (process.waitFor(LOOK.toNanos(), TimeUnit.NANOSECONDS)) {

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.ChildEnvironment;
-import sh.crit.e2d.files.EtcdTrial;
-import sh.crit.e2d.files.ProgramOutput;
+import sh.crit.e2d.common.etcd.EtcdTrial;
+import sh.crit.e2d.common.process.ChildEnvironment;
+import sh.crit.e2d.common.process.ProgramOutput;
 
 /**
  * Runs a binary with {@code --version}. Time and output are limited, because the binary may be
  * anything, for example one that never ends or never stops printing.
  */
 final class VersionQuery {
-  private static final int MOST_BYTES = 4096;
+  private static final int MAX_BYTES = 4096;
   private static final int QUOTED = 80;
   private static final Duration FLAGS_TIMEOUT = Duration.ofSeconds(10);
 
@@ -59,7 +59,7 @@ final class VersionQuery {
     ProcessBuilder builder = new ProcessBuilder(line);
     builder.redirectErrorStream(true);
     ChildEnvironment.isolate(builder);
-    ProgramOutput said = ProgramOutput.of(builder.start(), timeout, MOST_BYTES);
+    ProgramOutput said = ProgramOutput.of(builder.start(), timeout, MAX_BYTES);
     return new Answer(said.text(), said.ended(), said.exitCode());
   }
 

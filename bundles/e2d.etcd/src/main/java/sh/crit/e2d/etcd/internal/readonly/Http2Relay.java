@@ -30,9 +30,9 @@ import java.util.function.Predicate;
 final class Http2Relay extends Http2Peer.Forwarder {
 
   /** Half of the smallest window, so that transactions that are held back stop no other call. */
-  private static final int MOST_HELD = 1 << 15;
+  private static final int MAX_HELD = 1 << 15;
 
-  private static final int MOST_TRANSACTIONS = 1024;
+  private static final int MAX_TRANSACTIONS = 1024;
   private static final int REQUEST_HEADER_BYTES = 1 << 13;
   private static final int ANSWER_HEADER_BYTES = 1 << 20;
   private static final String FAILED_PRECONDITION = "9";
@@ -96,7 +96,7 @@ final class Http2Relay extends Http2Peer.Forwarder {
       throws Http2Exception {
     if (headers.getAll(":path").size() != 1
         || held.containsKey(stream)
-        || held.size() > MOST_TRANSACTIONS) {
+        || held.size() > MAX_TRANSACTIONS) {
       throw new Http2Exception(Http2Error.PROTOCOL_ERROR, "these are not the headers of a call");
     }
     String path = headers.path().toString();
@@ -133,7 +133,7 @@ final class Http2Relay extends Http2Peer.Forwarder {
     call.body.writeBytes(ByteBufUtil.getBytes(data));
     if (end) {
       release(stream, call);
-    } else if (held.values().stream().mapToInt(each -> each.counted).sum() >= MOST_HELD) {
+    } else if (held.values().stream().mapToInt(each -> each.counted).sum() >= MAX_HELD) {
       refuse(stream, true);
     }
     return 0;

@@ -31,9 +31,9 @@ import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
 import sh.crit.e2d.etcd.internal.tls.RejectedClients;
-import sh.crit.e2d.files.DaemonThreads;
 
 /**
  * Serves the client port in place of an etcd that listens on a {@link PrivatePort}. It passes on
@@ -45,10 +45,10 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
   private static final Pattern PAGE_REQUEST = Pattern.compile("GET (\\S+) HTTP/1\\.[01]\r\n");
   private static final int GREETING_MILLIS = 10_000;
-  private static final int LONGEST_HEAD = 1 << 14;
+  private static final int MAX_HEAD = 1 << 14;
 
   /** Each has two threads, and up to 100 KiB of the heap with TLS. */
-  private static final int MOST_CONNECTIONS = 400;
+  private static final int MAX_CONNECTIONS = 400;
 
   private final ServerSocket listener = new ServerSocket();
   private final Optional<ClientTls> tls;
@@ -56,7 +56,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private final int privatePort;
   private final RejectedClients rejected;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final Semaphore room = new Semaphore(MOST_CONNECTIONS);
+  private final Semaphore room = new Semaphore(MAX_CONNECTIONS);
   private final Map<String, SSLContext> toEtcd = new HashMap<>();
   private final ThreadFactory threads = DaemonThreads.named("e2d-read-only");
   private final Thread acceptor = threads.newThread(this::acceptAll);
@@ -101,7 +101,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
           sockets.add(client);
           threads.newThread(() -> serve(client)).start();
         } else {
-          LOGGER.warn("a client is refused: {} are connected to this standby", MOST_CONNECTIONS);
+          LOGGER.warn("a client is refused: {} are connected to this standby", MAX_CONNECTIONS);
           client.close();
         }
       }
@@ -188,7 +188,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
   /** Answers one request of HTTP/1. Nothing of it but the path reaches etcd. */
   private static void page(DataInputStream in, OutputStream out, Socket etcd) throws IOException {
     StringBuilder head = new StringBuilder();
-    while (head.length() < LONGEST_HEAD && head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
+    while (head.length() < MAX_HEAD && head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
       head.append((char) in.readUnsignedByte());
     }
     Matcher request = PAGE_REQUEST.matcher(head);
@@ -224,7 +224,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private synchronized SSLContext contextOf(String user)
       throws IOException, E2dException, GeneralSecurityException {
     if (!toEtcd.containsKey(user)) {
-      if (toEtcd.size() >= MOST_CONNECTIONS) {
+      if (toEtcd.size() >= MAX_CONNECTIONS) {
         toEtcd.clear();
       }
       toEtcd.put(user, keys.of(user).context());

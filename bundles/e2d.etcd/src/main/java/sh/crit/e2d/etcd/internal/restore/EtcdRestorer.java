@@ -10,11 +10,11 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.etcd.EtcdQuota;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
-import sh.crit.e2d.files.EtcdQuota;
-import sh.crit.e2d.files.FreeSpace;
-import sh.crit.e2d.files.SearchPath;
 import sh.crit.e2d.spi.etcd.DatabaseWriter;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 

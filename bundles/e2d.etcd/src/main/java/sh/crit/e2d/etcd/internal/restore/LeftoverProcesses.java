@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.etcd.internal.process.ProcessTable;
-import sh.crit.e2d.files.ProcessInfo;
 
 /**
  * Finds processes that a killed appliance has left behind, by an argument that contains a path that

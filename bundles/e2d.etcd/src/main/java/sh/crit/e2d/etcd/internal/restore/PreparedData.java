@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.etcd.internal.process.ProcessFinder;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.FileTree;
-import sh.crit.e2d.files.Permissions;
 
 /** Replaces this node's member data by prepared data. */
 final class PreparedData {

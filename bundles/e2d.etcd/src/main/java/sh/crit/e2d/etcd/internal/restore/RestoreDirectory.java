@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileTree;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * The temporary directory of a restore, beside the target: {@code NAME.e2d-restoring-} and sixteen

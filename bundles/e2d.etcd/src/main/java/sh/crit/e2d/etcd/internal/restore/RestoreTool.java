@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
-import sh.crit.e2d.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
 
 /**

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.etcd.internal.process.ProcessTable;
-import sh.crit.e2d.files.FileTree;
-import sh.crit.e2d.files.Permissions;
 
 /**
  * The files of one scratch etcd. The directory has a marker file; a directory without it is never

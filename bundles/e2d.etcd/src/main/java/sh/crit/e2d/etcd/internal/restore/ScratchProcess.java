@@ -14,9 +14,9 @@ import javax.net.ssl.SSLSocketFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.client.http.EtcdPage;
+import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.files.ChildEnvironment;
 
 /**
  * An etcd of one member on loopback that accepts only this process, no other user of the machine.
@@ -30,7 +30,7 @@ final class ScratchProcess {
   /** The pause between health checks grows, so that answering them does not look like work. */
   private static final long POLL_GROWTH = 20;
 
-  private static final int MOST_CHANGES = 100_000_000;
+  private static final int MAX_CHANGES = 100_000_000;
   private static final int LARGEST_REQUEST = 1 << 30;
   private static final byte[] LOOPBACK = {127, 0, 0, 1};
 
@@ -71,7 +71,7 @@ final class ScratchProcess {
     line.add("--initial-cluster=" + NAME + "=" + peerUrl);
     line.add("--quota-backend-bytes=" + quota);
     // A range that a cluster deleted in one operation is replayed as a list of all its keys.
-    line.add("--max-txn-ops=" + MOST_CHANGES);
+    line.add("--max-txn-ops=" + MAX_CHANGES);
     line.add("--max-request-bytes=" + LARGEST_REQUEST);
     for (String port : List.of("", "peer-")) {
       line.add("--" + port + "cert-file=" + pem.cert());

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Pace;
 
 /** Runs scratch etcds, and ends those that an earlier appliance has left. */

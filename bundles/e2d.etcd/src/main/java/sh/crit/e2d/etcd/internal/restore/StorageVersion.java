@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
 import sh.crit.e2d.etcd.internal.process.EtcdVersion;
-import sh.crit.e2d.files.FileErrors;
 
 /** From 3.6 on, etcd refuses a later storage version, although its tool accepts it. */
 final class StorageVersion {

@@ -43,7 +43,7 @@ final class ToolFailure {
   /** Reasons for a crash that are not the backup's fault. */
   private static final List<String> OF_MEMORY = List.of("out of memory", "cannot allocate memory");
 
-  private static final int LONGEST = 400;
+  private static final int MAX = 400;
 
   private ToolFailure() {}
 
@@ -106,6 +106,6 @@ final class ToolFailure {
             .or(() -> crash)
             .orElse(lines.isEmpty() ? "" : lines.get(lines.size() - 1));
     String plain = line.replaceAll("[^\\x20-\\x7e]", "?");
-    return plain.length() > LONGEST ? plain.substring(0, LONGEST) + "…" : plain;
+    return plain.length() > MAX ? plain.substring(0, MAX) + "…" : plain;
   }
 }

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.files.ChildEnvironment;
+import sh.crit.e2d.common.process.ChildEnvironment;
 
 /**
  * One run of etcd's tool.

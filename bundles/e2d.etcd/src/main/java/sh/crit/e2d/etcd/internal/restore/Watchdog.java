@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.ProcessInfo;
-import sh.crit.e2d.files.ProcessWork;
+import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessWork;
 
 /**
  * Ends a process that has stopped working. How long its work takes depends on the size of the

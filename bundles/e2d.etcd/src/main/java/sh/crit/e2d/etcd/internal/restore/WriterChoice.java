@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.etcd.internal.data.DatabaseReader;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
 import sh.crit.e2d.etcd.internal.writer.DirectWriter;
-import sh.crit.e2d.files.FreeSpace;
 
 /**
  * Opens a writer only if this node's etcd can use the result. A cluster moves its data aside once a

@@ -11,7 +11,7 @@ import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import sh.crit.e2d.client.tls.Der;
 import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * A certificate with its key for connections from this process to etcds that it runs for itself on

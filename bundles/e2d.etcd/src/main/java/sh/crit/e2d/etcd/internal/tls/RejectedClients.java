@@ -23,7 +23,7 @@ public final class RejectedClients implements WarningSource {
   /** Well above the two minutes that gRPC waits at most before it tries again. */
   private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
-  private static final int MOST_NAMED = 5;
+  private static final int MAX_NAMED = 5;
 
   private static final String OF_CLIENT = "rejected connection on client endpoint";
 
@@ -94,7 +94,7 @@ public final class RejectedClients implements WarningSource {
     Deque<Rejection> rejections = recent.computeIfAbsent(reason, unused -> new ArrayDeque<>());
     rejections.removeIf(earlier -> earlier.client().equals(client));
     rejections.addFirst(new Rejection(client, mayBeMember, clock.getAsLong()));
-    if (rejections.size() > MOST_NAMED + 1) {
+    if (rejections.size() > MAX_NAMED + 1) {
       rejections.removeLast();
     }
   }
@@ -121,11 +121,11 @@ public final class RejectedClients implements WarningSource {
         .formatted(
             who,
             rejections.stream()
-                .limit(MOST_NAMED)
+                .limit(MAX_NAMED)
                 .map(Rejection::client)
                 .sorted()
                 .collect(Collectors.joining(", ")),
-            rejections.size() > MOST_NAMED ? " and more" : "",
+            rejections.size() > MAX_NAMED ? " and more" : "",
             TimeUnit.NANOSECONDS.toSeconds(now - rejections.getFirst().nanos()),
             reason.problem,
             reason.remedy);

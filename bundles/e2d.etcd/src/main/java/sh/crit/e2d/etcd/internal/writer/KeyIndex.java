@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 

@@ -23,7 +23,7 @@ final class LeaseIndex {
    * If more were granted, those without keys are left out. Clients may use a new lease for each
    * write, and all of them would fill the quota.
    */
-  static final int MOST_GRANTED = 100_000;
+  static final int MAX_GRANTED = 100_000;
 
   private static final int SECONDS = 0;
   private static final int STATE = 1;
@@ -147,7 +147,7 @@ final class LeaseIndex {
 
   /** Removes the granted leases without keys, if there are too many. */
   void thinOut(KeyIndex keys) {
-    if (granted > MOST_GRANTED) {
+    if (granted > MAX_GRANTED) {
       findUsed(keys);
       table.removeIf(row -> table.get(row, STATE) == GRANTED && !hasKeys(row));
     }

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.FreeSpace;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.Permissions;
 
 /** The files of one writer. They spare the disk that an etcd may be using, and end together. */
 final class WorkFiles implements AutoCloseable {

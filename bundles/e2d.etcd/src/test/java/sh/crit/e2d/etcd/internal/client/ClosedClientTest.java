@@ -36,7 +36,7 @@ class ClosedClientTest {
   @Test
   void callsInProgressFailWithOneLineAndNoStackTrace() throws Exception {
     RealEtcd etcd = new RealEtcd("a", dir, "http");
-    try (ComplaintWatch watch = new ComplaintWatch();
+    try (ComplaintRecorder watch = new ComplaintRecorder();
         ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
       etcd.foundAlone().awaitServing();
       List<String> urls =

@@ -159,7 +159,7 @@ class SnapshotStreamTest {
   @Test
   void closingTheConnectionsFailsTheStream() throws Exception {
     try (Snapshot snapshot = client.snapshot(etcd.clientUrl, TIME);
-        ComplaintWatch watch = new ComplaintWatch()) {
+        ComplaintRecorder watch = new ComplaintRecorder()) {
       assertEquals(100, snapshot.stream().readNBytes(100).length);
       channels.close();
       assertThrows(IOException.class, () -> snapshot.stream().readAllBytes());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.files.Mounts;
+import sh.crit.e2d.common.machine.Mounts;
 
 class UnmountedDataTest {
   private static final String ROOT = "2 1 8:0 / / rw - ext4 /dev/sda rw\n";

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.FileIdentity;
-import sh.crit.e2d.files.SearchPath;
+import sh.crit.e2d.common.files.FileIdentity;
+import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 
 class BinaryLocatorTest {

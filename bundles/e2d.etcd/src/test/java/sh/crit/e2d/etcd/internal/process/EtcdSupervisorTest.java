@@ -27,7 +27,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit.Reason;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
 import sh.crit.e2d.spi.etcd.EtcdProcess;

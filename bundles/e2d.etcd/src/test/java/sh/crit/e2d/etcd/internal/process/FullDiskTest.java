@@ -23,7 +23,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdExit.Reason;
-import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
 import sh.crit.e2d.testkit.disk.TinyDisk;
 

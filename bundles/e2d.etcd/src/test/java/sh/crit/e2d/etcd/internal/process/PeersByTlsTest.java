@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
 import sh.crit.e2d.spi.etcd.EtcdProgram.Difference;
 import sh.crit.e2d.testkit.net.TestPki;

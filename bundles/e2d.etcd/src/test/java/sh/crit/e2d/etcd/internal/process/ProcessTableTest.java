@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 
 class ProcessTableTest {
   private static final Path DIR = Path.of("/var/lib/etcd");

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.data.V2Requests;
-import sh.crit.e2d.files.SearchPath;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
 
 @Tag("long")

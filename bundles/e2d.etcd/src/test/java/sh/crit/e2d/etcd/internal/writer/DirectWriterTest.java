@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltWriter;
-import sh.crit.e2d.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.DatabaseWriter;
 import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
@@ -214,7 +214,7 @@ class DirectWriterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2000, LeaseIndex.MOST_GRANTED + 1})
+  @ValueSource(ints = {2000, LeaseIndex.MAX_GRANTED + 1})
   void leasesWithoutKeysStayUnlessThereAreTooMany(int count) throws Exception {
     try (DatabaseWriter writer = writer()) {
       for (long id = 1; id <= count; id++) {
@@ -225,7 +225,7 @@ class DirectWriterTest {
     }
     Set<String> leases = bucket(result, "lease").keySet();
     assertTrue(leases.containsAll(Set.of(hex(-1), hex(2))));
-    assertEquals(count > LeaseIndex.MOST_GRANTED ? 2 : count, leases.size());
+    assertEquals(count > LeaseIndex.MAX_GRANTED ? 2 : count, leases.size());
     Databases.writer(result, Long.MAX_VALUE).orElseThrow().close();
   }
 
@@ -233,14 +233,14 @@ class DirectWriterTest {
   void everythingCanBeKeptWhateverTheQuota() throws Exception {
     try (DatabaseWriter writer = Databases.writer(base(dir), 1000).orElseThrow()) {
       writer.keepEverything();
-      for (long id = 1; id <= LeaseIndex.MOST_GRANTED + 1; id++) {
+      for (long id = 1; id <= LeaseIndex.MAX_GRANTED + 1; id++) {
         writer.grant(id, 60);
       }
       writer.apply(revision(2, put("a", 1024, 0, 2, 1)));
       writer.apply(revision(3, put("a", 1024, 0, 2, 2)));
       assertTrue(writer.finish(result, OldRevisions.KEEP_IF_ROOM, share -> {}));
     }
-    assertEquals(LeaseIndex.MOST_GRANTED + 1, bucket(result, "lease").size());
+    assertEquals(LeaseIndex.MAX_GRANTED + 1, bucket(result, "lease").size());
     assertEquals(2, bucket(result, "key").size());
   }
 

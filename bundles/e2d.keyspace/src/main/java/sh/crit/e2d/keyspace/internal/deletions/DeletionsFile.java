@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.common.files.DurableFile;
 
 /**
  * Keeps the detector with its findings across restarts. A file that is lost costs only the list.

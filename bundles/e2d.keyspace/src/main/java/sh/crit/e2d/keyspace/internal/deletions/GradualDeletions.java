@@ -17,8 +17,8 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
  * that explains the most is reported.
  */
 final class GradualDeletions {
-  private static final int MOST_SCOPES = 1024;
-  private static final int MOST_OVERLAPS = 32;
+  private static final int MAX_SCOPES = 1024;
+  private static final int MAX_OVERLAPS = 32;
 
   /** This many keys come and go by chance. */
   private static final int STRAYS = 10;
@@ -107,13 +107,13 @@ final class GradualDeletions {
     for (DeletionScope scope : scopes) {
       Decline decline = count(key, scope, recent);
       for (DeletionScope other : wider) {
-        if (decline.overlaps.size() < MOST_OVERLAPS || decline.overlaps.containsKey(other)) {
+        if (decline.overlaps.size() < MAX_OVERLAPS || decline.overlaps.containsKey(other)) {
           decline.overlaps.merge(other, key.count(), Long::sum);
         }
       }
       wider.add(decline.scope);
     }
-    while (declines.size() > MOST_SCOPES) {
+    while (declines.size() > MAX_SCOPES) {
       end(List.of(declines.values().iterator().next()), ended);
     }
   }

@@ -8,14 +8,14 @@ import sh.crit.e2d.spi.etcd.Bytes;
 /** Treats keys as paths. A path has one character for each byte of the key's beginning. */
 final class KeyPaths {
   /** Longer than the keys of Kubernetes up to the name of an object. */
-  private static final int LONGEST = 384;
+  private static final int MAX = 384;
 
   private static final int DEEPEST = 6;
 
   private KeyPaths() {}
 
   static String of(byte[] key) {
-    return new String(key, 0, Math.min(key.length, LONGEST), StandardCharsets.ISO_8859_1);
+    return new String(key, 0, Math.min(key.length, MAX), StandardCharsets.ISO_8859_1);
   }
 
   static Bytes bytes(String path) {

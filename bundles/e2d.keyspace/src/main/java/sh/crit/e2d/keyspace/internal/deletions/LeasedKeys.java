@@ -11,7 +11,7 @@ import sh.crit.e2d.spi.etcd.KeyRecord;
  * but it never misses a lease. Used by one thread.
  */
 final class LeasedKeys {
-  private static final int MOST_SLOTS = 1 << 19;
+  private static final int MAX_SLOTS = 1 << 19;
   private static final int OVERFLOW_BITS = 23;
 
   /** A hash table with linear probing, in which 0 is a free slot. */
@@ -45,7 +45,7 @@ final class LeasedKeys {
     if (slots[slot(hash)] == hash) {
       return;
     }
-    if (size >= MOST_SLOTS / 4 * 3) {
+    if (size >= MAX_SLOTS / 4 * 3) {
       if (overflow.isEmpty()) {
         overflow = new BitSet(1 << OVERFLOW_BITS);
       }

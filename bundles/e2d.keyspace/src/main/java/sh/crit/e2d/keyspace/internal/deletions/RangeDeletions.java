@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * keys are, unless it continues the one before it or is the routine of a queue.
  */
 final class RangeDeletions {
-  private static final int MOST = 64;
+  private static final int MAX = 64;
 
   /** From this batch on, the batches of a queue are known as such. */
   private static final int ROUTINE = 3;
@@ -80,7 +80,7 @@ final class RangeDeletions {
     series.surroundings = surroundings;
     series.routine = young && countBatch(series.directory, firstKey) >= ROUTINE;
     open.add(series);
-    if (open.size() > MOST) {
+    if (open.size() > MAX) {
       open.remove(0).result().ifPresent(ended);
     }
   }
@@ -92,7 +92,7 @@ final class RangeDeletions {
     boolean follows = last != null && !last.firstKey().prefix().equals(firstKey.prefix());
     int batches = follows ? Math.min(ROUTINE, last.batches() + 1) : 1;
     habits.put(shape, new Habit(batches, firstKey));
-    if (habits.size() > MOST) {
+    if (habits.size() > MAX) {
       habits.remove(habits.keySet().iterator().next());
     }
     return batches;

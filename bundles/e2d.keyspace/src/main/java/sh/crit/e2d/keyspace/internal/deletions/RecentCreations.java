@@ -11,7 +11,7 @@ import java.util.Objects;
  */
 final class RecentCreations {
   private static final long PERIOD = Duration.ofMinutes(30).toMillis();
-  private static final int MOST_DIRECTORIES = 1024;
+  private static final int MAX_DIRECTORIES = 1024;
 
   /** The directory that has not grown for the longest time comes first. */
   private final Map<String, Count> counts = new LinkedHashMap<>();
@@ -28,7 +28,7 @@ final class RecentCreations {
       Count count = Objects.requireNonNullElseGet(counts.remove(directory), Count::new);
       count.current++;
       counts.put(directory, count);
-      if (counts.size() > MOST_DIRECTORIES) {
+      if (counts.size() > MAX_DIRECTORIES) {
         forgetOne();
       }
     }
@@ -38,7 +38,7 @@ final class RecentCreations {
   private void forgetOne() {
     counts.remove(
         counts.keySet().stream()
-            .limit(MOST_DIRECTORIES / 2)
+            .limit(MAX_DIRECTORIES / 2)
             .filter(directory -> in(directory) < DeletedKeys.MANY / 2)
             .findFirst()
             .orElse(counts.keySet().iterator().next()));

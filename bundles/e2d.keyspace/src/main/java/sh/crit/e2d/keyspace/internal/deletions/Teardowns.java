@@ -19,9 +19,9 @@ import sh.crit.e2d.spi.etcd.Bytes;
  */
 final class Teardowns {
   /** An unused namespace has three keys. */
-  private static final int FEWEST_KEYS = 10;
+  private static final int MIN_KEYS = 10;
 
-  private static final int MOST = 1024;
+  private static final int MAX = 1024;
 
   /** A finalizer may hold a deletion up until somebody removes it. */
   private static final Duration STUCK = Duration.ofDays(1);
@@ -59,7 +59,7 @@ final class Teardowns {
     long lasting;
 
     Optional<MassDeletion> result() {
-      boolean mass = certain ? keys.count() >= FEWEST_KEYS : lasting >= DeletedKeys.MANY;
+      boolean mass = certain ? keys.count() >= MIN_KEYS : lasting >= DeletedKeys.MANY;
       return mass ? Optional.of(new MassDeletion(scope, keys)) : Optional.empty();
     }
   }
@@ -74,7 +74,7 @@ final class Teardowns {
       teardown.keys = none;
       teardown.certain = mark == Mark.PRESENT;
       open.put(scope, teardown);
-      if (open.size() > MOST) {
+      if (open.size() > MAX) {
         end(open.keySet().iterator().next(), ended);
       }
     }

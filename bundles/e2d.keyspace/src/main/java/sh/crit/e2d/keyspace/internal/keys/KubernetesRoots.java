@@ -19,7 +19,7 @@ public record KubernetesRoots(List<String> found) {
   /** Only the default. */
   public static final KubernetesRoots DEFAULT = new KubernetesRoots(List.of());
 
-  private static final int MOST_NAMED = 5;
+  private static final int MAX_NAMED = 5;
 
   /** Puts the longest first, because one may lie within another. */
   public KubernetesRoots {
@@ -65,7 +65,7 @@ public record KubernetesRoots(List<String> found) {
         "",
         "several API servers keep objects here; add --prefix with one of their prefixes, such as "
             + found.stream()
-                .limit(MOST_NAMED)
+                .limit(MAX_NAMED)
                 .map(KeyNames::quote)
                 .collect(Collectors.joining(" or ")));
   }

@@ -20,9 +20,9 @@ import sh.crit.e2d.spi.etcd.DatabaseRecords;
  * mislead within another root, where a namespace or a custom resource can have such a name.
  */
 public final class RootFinder {
-  private static final int MOST_ROOTS = 1000;
-  private static final int MOST_DIRECTORIES = 10_000;
-  private static final int MOST_LOOKS = 16;
+  private static final int MAX_ROOTS = 1000;
+  private static final int MAX_DIRECTORIES = 10_000;
+  private static final int MAX_LOOKS = 16;
   private static final String SYSTEM = "/namespaces/kube-system";
 
   private static final Set<String> OF_CLUSTER =
@@ -51,8 +51,8 @@ public final class RootFinder {
     String directory = text.substring(0, text.lastIndexOf('/') + 1);
     boolean system = text.endsWith(SYSTEM);
     if (!directory.startsWith("/")
-        || (!system && looks.getOrDefault(directory, 0) >= MOST_LOOKS)
-        || certain.size() + likely.size() >= MOST_ROOTS) {
+        || (!system && looks.getOrDefault(directory, 0) >= MAX_LOOKS)
+        || certain.size() + likely.size() >= MAX_ROOTS) {
       return;
     }
     List<String> parts = List.of(text.split("/", -1));
@@ -60,11 +60,11 @@ public final class RootFinder {
     Optional<String> named = byName(parts, content);
     Optional<String> root = named.or(() -> byResource(parts, content));
     root.ifPresent((named.isPresent() || system ? certain : likely)::add);
-    if (looks.size() == MOST_DIRECTORIES) {
+    if (looks.size() == MAX_DIRECTORIES) {
       looks.clear();
     }
     if (content.size() > 0) {
-      looks.merge(directory, root.isPresent() ? MOST_LOOKS : 1, Integer::sum);
+      looks.merge(directory, root.isPresent() ? MAX_LOOKS : 1, Integer::sum);
     }
   }
 

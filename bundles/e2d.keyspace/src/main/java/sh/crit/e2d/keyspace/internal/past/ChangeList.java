@@ -23,8 +23,8 @@ import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Counts all changes of an answer, and keeps as many as the heap can spare. */
 final class ChangeList {
-  private static final int MOST_ROWS = 5000;
-  private static final long MOST_BYTES = 1 << 20;
+  private static final int MAX_ROWS = 5000;
+  private static final long MAX_BYTES = 1 << 20;
   private static final Pattern UNPRINTABLE =
       Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}\\x{fffd}&&[^\\n\\r\\t]]");
 
@@ -85,7 +85,7 @@ final class ChangeList {
   }
 
   private boolean overflows() {
-    return rows.size() > Math.min(limit, MOST_ROWS) || (bytes > MOST_BYTES && rows.size() > 1);
+    return rows.size() > Math.min(limit, MAX_ROWS) || (bytes > MAX_BYTES && rows.size() > 1);
   }
 
   private void omit(Row row) {
@@ -115,7 +115,7 @@ final class ChangeList {
       past.sources()
           .note(
               "an answer holds at most %s changes, and %s MiB of keys and values"
-                  .formatted(MOST_ROWS, MOST_BYTES >> 20));
+                  .formatted(MAX_ROWS, MAX_BYTES >> 20));
     }
     if (counts.isEmpty()) {
       keys.hintIfEmpty().ifPresent(past.sources()::note);

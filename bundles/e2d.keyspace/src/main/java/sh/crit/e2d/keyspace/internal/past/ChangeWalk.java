@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
  */
 final class ChangeWalk {
   /** Beyond the newest backup that is needed, older ones are only unpacked within this total. */
-  private static final long MOST_UNPACKED = 2L << 30;
+  private static final long MAX_UNPACKED = 2L << 30;
 
   private static final String COMPACTED =
       "etcd has compacted them, and they could not be read from a store";
@@ -89,7 +89,7 @@ final class ChangeWalk {
         later += backups.get(i).bytes();
       }
     }
-    return later == 0 || later + backups.get(0).bytes() <= MOST_UNPACKED;
+    return later == 0 || later + backups.get(0).bytes() <= MAX_UNPACKED;
   }
 
   /** A compaction leaves the last change of each key that still exists. */

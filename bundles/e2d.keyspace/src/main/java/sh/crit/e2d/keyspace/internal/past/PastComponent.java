@@ -21,7 +21,7 @@ import sh.crit.e2d.api.service.ChangesView;
 import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
@@ -35,7 +35,7 @@ import sh.crit.e2d.spi.snapshot.StoredHistory;
     immediate = true)
 public final class PastComponent implements Past, KeyHistory, RecordListener {
   /** Each question takes some megabytes of the heap, and may unpack a backup. */
-  private static final int MOST_QUESTIONS = 2;
+  private static final int MAX_QUESTIONS = 2;
 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
@@ -50,7 +50,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   private final DatabaseRecords member;
   private final ScratchFile.Directory scratch;
   private final RevisionSamples samples;
-  private final Semaphore questions = new Semaphore(MOST_QUESTIONS);
+  private final Semaphore questions = new Semaphore(MAX_QUESTIONS);
 
   /** Only the follower's thread uses it. */
   private String sampledCluster = "";
@@ -122,7 +122,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
 
   private ChangesView answer(Query query, Consumer<String> progress) throws E2dException {
     if (!questions.tryAcquire()) {
-      throw refused("this node is already reading the history for " + MOST_QUESTIONS + " commands");
+      throw refused("this node is already reading the history for " + MAX_QUESTIONS + " commands");
     }
     try (PastReading past = reading(progress)) {
       return query.answer(past);

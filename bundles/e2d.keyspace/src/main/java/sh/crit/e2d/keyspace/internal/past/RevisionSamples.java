@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
 
 /**
  * Remembers when this node saw its member at which revision, because etcd keeps no times. Older
@@ -21,7 +21,7 @@ import sh.crit.e2d.files.FileErrors;
  */
 final class RevisionSamples {
   private static final Logger LOG = LoggerFactory.getLogger(RevisionSamples.class);
-  private static final int MOST = 4096;
+  private static final int MAX = 4096;
   private static final long SAVE_MILLIS = 300_000;
   private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{13}) (\\d{13})");
 
@@ -75,7 +75,7 @@ final class RevisionSamples {
     boolean same = !samples.isEmpty() && samples.getLast().revision() == revision;
     samples.add(new Sample(revision, same ? samples.removeLast().reached() : now, now));
     grown |= !same;
-    if (samples.size() > MOST) {
+    if (samples.size() > MAX) {
       thin(now);
     }
     if (grown && Math.abs(now - saved) >= SAVE_MILLIS) {

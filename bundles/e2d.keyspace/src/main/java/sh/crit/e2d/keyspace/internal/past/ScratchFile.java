@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.FileTree;
-import sh.crit.e2d.files.FreeSpace;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * A temporary file on etcd's disk. It leaves etcd room, and it grows and shrinks in steps, because

@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
  * etcd's history within the next backup. Only those keys are kept, and no database is written.
  */
 record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> keys) {
-  private static final int MOST_EARLIER_BACKUPS = 3;
+  private static final int MAX_EARLIER_BACKUPS = 3;
 
   KeyState exactly(long revision) throws E2dException {
     Optional<KeyState> state = find(revision);
@@ -92,7 +92,7 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
     List<FullBackup> all = sources.backups();
     int next = (int) all.stream().filter(backup -> backup.revision() <= revision).count();
     List<FullBackup> candidates =
-        new ArrayList<>(all.subList(Math.max(0, next - MOST_EARLIER_BACKUPS), next));
+        new ArrayList<>(all.subList(Math.max(0, next - MAX_EARLIER_BACKUPS), next));
     Collections.reverse(candidates);
     if (next > 0 && next < all.size() && all.get(next).timeline() == all.get(next - 1).timeline()) {
       candidates.add(all.get(next));

@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
  */
 final class BackwardChanges {
   private static final long FIRST_STRETCH = 512;
-  private static final long MOST_BYTES = 4 << 20;
+  private static final long MAX_BYTES = 4 << 20;
   private static final Set<String> DELETED_IN_STEPS =
       Set.of(
           KubernetesKey.NAMESPACES,
@@ -112,7 +112,7 @@ final class BackwardChanges {
   private void add(Step step) {
     steps.addLast(step);
     bytes += KeySample.weight(step.key());
-    while (bytes > MOST_BYTES && steps.size() > 1) {
+    while (bytes > MAX_BYTES && steps.size() > 1) {
       bytes -= KeySample.weight(steps.removeFirst().key());
       overflowed = true;
     }

@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Finds the addresses, ports and disks that an object returns with, and that another has now. */
 final class Clashes {
-  private static final int MOST_LINES = 1000;
+  private static final int MAX_LINES = 1000;
 
   /** The fields that tell a disk from the others of its kind. */
   private static final List<List<String>> DISKS =
@@ -52,7 +52,7 @@ final class Clashes {
   /** Notes what others have of an object that is written. */
   void check(ApiObject written) {
     for (Holding holding : holdings(written)) {
-      if (holders.containsKey(holding) && count++ < MOST_LINES) {
+      if (holders.containsKey(holding) && count++ < MAX_LINES) {
         lines.add(
             written.name()
                 + " returns with the "
@@ -68,8 +68,8 @@ final class Clashes {
 
   List<String> lines() {
     List<String> all = new ArrayList<>(lines);
-    if (count > MOST_LINES) {
-      all.add((count - MOST_LINES) + " more addresses, ports or disks are taken");
+    if (count > MAX_LINES) {
+      all.add((count - MAX_LINES) + " more addresses, ports or disks are taken");
     }
     return all;
   }

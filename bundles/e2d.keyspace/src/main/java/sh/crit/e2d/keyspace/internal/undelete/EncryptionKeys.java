@@ -22,14 +22,14 @@ import sh.crit.e2d.spi.etcd.Bytes;
  * of a resource shows the key that it writes with.
  */
 final class EncryptionKeys {
-  private static final int MOST_KINDS = 1000;
+  private static final int MAX_KINDS = 1000;
   private static final Bytes NONE = Bytes.of("identity");
 
   /** The encryption keys of the returning objects, by their resource. */
   private final Map<KubernetesKey, Set<Bytes>> needed = new LinkedHashMap<>();
 
   void add(ApiObject object) {
-    if (needed.size() < MOST_KINDS && (object.isEncrypted() || object.is("secrets"))) {
+    if (needed.size() < MAX_KINDS && (object.isEncrypted() || object.is("secrets"))) {
       needed
           .computeIfAbsent(resource(object.id()), any -> new LinkedHashSet<>())
           .add(Fields.encryptionKey(object.value()).orElse(NONE));

@@ -13,8 +13,8 @@ import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Foresees whether the controllers of Kubernetes delete an object, among some others. */
 final class Fate {
-  private static final int MOST_KNOWN = 2000;
-  private static final int MOST_GENERATIONS = 32;
+  private static final int MAX_KNOWN = 2000;
+  private static final int MAX_GENERATIONS = 32;
 
   /** Kubernetes' own finalizers that remove nothing outside of etcd. */
   private static final Set<String> HARMLESS =
@@ -51,7 +51,7 @@ final class Fate {
 
   /** Empty if the object stays. */
   Optional<Doom> of(ApiObject object) throws E2dException {
-    if (object.isForeign() || open.size() == MOST_GENERATIONS || !open.add(object.key())) {
+    if (object.isForeign() || open.size() == MAX_GENERATIONS || !open.add(object.key())) {
       return Optional.empty();
     }
     try {
@@ -107,7 +107,7 @@ final class Fate {
     Boolean answer = known.get(question);
     if (answer == null) {
       answer = work.run();
-      if (known.size() == MOST_KNOWN) {
+      if (known.size() == MAX_KNOWN) {
         known.clear();
       }
       known.put(question, answer);

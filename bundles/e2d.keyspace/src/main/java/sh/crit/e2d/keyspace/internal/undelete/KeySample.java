@@ -7,7 +7,7 @@ import sh.crit.e2d.spi.etcd.Bytes;
 
 /** A set of keys that takes no more of them once it fills two megabytes. */
 final class KeySample {
-  private static final long MOST_BYTES = 2 << 20;
+  private static final long MAX_BYTES = 2 << 20;
 
   private final Set<Bytes> keys = new LinkedHashSet<>();
   private long bytes;
@@ -18,7 +18,7 @@ final class KeySample {
   }
 
   void add(Bytes key) {
-    if (bytes < MOST_BYTES && keys.add(key)) {
+    if (bytes < MAX_BYTES && keys.add(key)) {
       bytes += weight(key);
     }
   }

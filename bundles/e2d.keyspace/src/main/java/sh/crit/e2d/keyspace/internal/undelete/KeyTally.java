@@ -9,7 +9,7 @@ import sh.crit.e2d.spi.etcd.Bytes;
 /** Counts keys, and remembers the first few as examples. */
 final class KeyTally {
   private static final int EXAMPLES = 3;
-  private static final int LONGEST = 400;
+  private static final int MAX = 400;
 
   private final List<String> examples = new ArrayList<>();
   private long count;
@@ -19,7 +19,7 @@ final class KeyTally {
   }
 
   static String name(Bytes key) {
-    return KeyNames.quote(key.toArray(), LONGEST);
+    return KeyNames.quote(key.toArray(), MAX);
   }
 
   void add(Bytes key) {

@@ -20,16 +20,16 @@ import sh.crit.e2d.spi.etcd.EtcdKeys;
 
 /** Carries out one plan, in transactions that keep families together where etcd's limits allow. */
 final class KeyWriter {
-  private static final int MOST_CONFLICTS = 20;
+  private static final int MAX_CONFLICTS = 20;
   private static final int CONFLICTS_BEFORE_SPLIT = 3;
-  private static final int MOST_REPAIRS = 2;
-  private static final int MOST_FAILURES = 10;
+  private static final int MAX_REPAIRS = 2;
+  private static final int MAX_FAILURES = 10;
   private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
   private static final Duration QUIET = Duration.ofSeconds(3);
   private static final Duration BETWEEN_LINES = Duration.ofSeconds(2);
 
   /** A larger state is not looked up a second time. */
-  private static final int MOST_CHECKED = 100_000;
+  private static final int MAX_CHECKED = 100_000;
 
   private final Survey survey;
   private final WriteGuard guard;
@@ -124,7 +124,7 @@ final class KeyWriter {
    * can take its place while the namespace is absent, so it is written again with longer pauses.
    */
   private void repair(List<Write> written, Families.Wave next) throws E2dException {
-    for (int i = 1; i <= MOST_REPAIRS && !absent(next.endangered()).isEmpty(); i++) {
+    for (int i = 1; i <= MAX_REPAIRS && !absent(next.endangered()).isEmpty(); i++) {
       progress.accept("Kubernetes has collected some objects as garbage; they are written again");
       awaitQuiet();
       List<Write> collected = absent(written);
@@ -183,7 +183,7 @@ final class KeyWriter {
 
   private KeyTally missing() throws E2dException {
     KeyTally missing = new KeyTally();
-    if (survey.keys() <= MOST_CHECKED) {
+    if (survey.keys() <= MAX_CHECKED) {
       Survey.lookUp(
           survey.state(),
           live,
@@ -239,7 +239,7 @@ final class KeyWriter {
     EtcdKeys.Outcome outcome = EtcdKeys.Outcome.CONFLICT;
     for (int i = 0;
         outcome == EtcdKeys.Outcome.CONFLICT
-            && i < (open.size() > 1 ? CONFLICTS_BEFORE_SPLIT : MOST_CONFLICTS);
+            && i < (open.size() > 1 ? CONFLICTS_BEFORE_SPLIT : MAX_CONFLICTS);
         i++) {
       outcome = patientAttempt(open);
     }
@@ -260,7 +260,7 @@ final class KeyWriter {
       try {
         return attempt(open);
       } catch (E2dException e) {
-        if (!e.code().retryable() || failures == MOST_FAILURES) {
+        if (!e.code().retryable() || failures == MAX_FAILURES) {
           throw e;
         }
       }

@@ -27,7 +27,7 @@ final class LastDeletion {
   /** Stands for a pause where the times of revisions are unknown. */
   private static final long PAUSE_REVISIONS = 1000;
 
-  private static final long LONGEST_STRIDE = 512;
+  private static final long MAX_STRIDE = 512;
 
   private final Past.Reading past;
   private final boolean withTransient;
@@ -105,7 +105,7 @@ final class LastDeletion {
     }
     long reach = revision;
     for (long stride = 8;
-        stride <= LONGEST_STRIDE && reach > stride && isSoonBefore(reach - stride, pause);
+        stride <= MAX_STRIDE && reach > stride && isSoonBefore(reach - stride, pause);
         stride *= 8) {
       reach -= stride;
     }

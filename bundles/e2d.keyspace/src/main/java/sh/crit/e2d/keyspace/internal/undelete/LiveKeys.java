@@ -15,10 +15,10 @@ import sh.crit.e2d.spi.etcd.EtcdKeys;
 
 /** The keys that a cluster has now. One thread uses it for one plan or one run. */
 final class LiveKeys {
-  private static final int MOST_KEYS = 512;
-  private static final int MOST_BYTES = 1 << 20;
-  private static final int MOST_LEASES = 10_000;
-  private static final Duration LONGEST_REST = Duration.ofSeconds(1);
+  private static final int MAX_KEYS = 512;
+  private static final int MAX_BYTES = 1 << 20;
+  private static final int MAX_LEASES = 10_000;
+  private static final Duration MAX_REST = Duration.ofSeconds(1);
 
   private final EtcdKeys etcd;
   private final List<String> endpoints;
@@ -36,11 +36,11 @@ final class LiveKeys {
 
   /** Whether one request takes so much, and stays short. */
   boolean fits(int keys, long bytes) {
-    return keys <= mostKeys() && bytes <= Math.min(MOST_BYTES, etcd.mostBytes() - 1024);
+    return keys <= mostKeys() && bytes <= Math.min(MAX_BYTES, etcd.mostBytes() - 1024);
   }
 
   private int mostKeys() {
-    return Math.min(MOST_KEYS, etcd.mostKeys());
+    return Math.min(MAX_KEYS, etcd.mostKeys());
   }
 
   /** The revision of each key's last change; 0 for one that is absent. */
@@ -59,7 +59,7 @@ final class LiveKeys {
 
   boolean hasEnded(long lease) throws E2dException {
     if (lease != 0 && !leases.containsKey(lease)) {
-      if (leases.size() == MOST_LEASES) {
+      if (leases.size() == MAX_LEASES) {
         leases.clear();
       }
       leases.put(lease, !etcd.isAlive(endpoints, lease));
@@ -77,7 +77,7 @@ final class LiveKeys {
 
   /** Leaves etcd to its clients for as long as it has worked since this time. */
   static void rest(long sinceNanos) throws E2dException {
-    pause(Duration.ofNanos(Math.min(System.nanoTime() - sinceNanos, LONGEST_REST.toNanos())));
+    pause(Duration.ofNanos(Math.min(System.nanoTime() - sinceNanos, MAX_REST.toNanos())));
   }
 
   static void pause(Duration time) throws E2dException {

@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
  */
 final class Partners {
   /** How long before the selected keys their partners may have been deleted. */
-  private static final long MOST_EARLIER_REVISIONS = 10_000;
+  private static final long MAX_EARLIER_REVISIONS = 10_000;
 
   private final Undeletion order;
   private final Past.Reading past;
@@ -85,7 +85,7 @@ final class Partners {
   private long beforeDeletion(long revision) throws E2dException {
     Set<Bytes> open = new HashSet<>(wanted.keySet());
     BackwardChanges changes = new BackwardChanges(past, order.roots(), open::contains, revision);
-    BackwardChanges.Horizon near = at -> !open.isEmpty() && at > revision - MOST_EARLIER_REVISIONS;
+    BackwardChanges.Horizon near = at -> !open.isEmpty() && at > revision - MAX_EARLIER_REVISIONS;
     long before = 0;
     for (var step = changes.next(near); step.isPresent(); step = changes.next(near)) {
       if (open.remove(step.get().key())) {

@@ -21,7 +21,7 @@ final class ReplacedState implements KeyState {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedState.class);
   private static final Pattern NAME =
       Pattern.compile(ReplacedValues.PREFIX + "(\\d{1,18})(-\\d{1,9})?");
-  private static final int LONGEST_RECORD = 32 << 20;
+  private static final int MAX_RECORD_LENGTH = 32 << 20;
 
   private final Path file;
   private final long revision;
@@ -88,7 +88,7 @@ final class ReplacedState implements KeyState {
     int keySize = head.getInt();
     int valueSize = head.getInt();
     long length = (long) ReplacedValues.HEAD + keySize + valueSize + Integer.BYTES;
-    require(keySize > 0 && valueSize >= 0 && length <= LONGEST_RECORD, position);
+    require(keySize > 0 && valueSize >= 0 && length <= MAX_RECORD_LENGTH, position);
     if (position + length > in.length()) {
       return Optional.empty();
     }

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
 
 /**

@@ -18,10 +18,10 @@ import sh.crit.e2d.spi.etcd.Bytes;
 /** Judges what --overwrite does to the objects that exist, and refuses what would delete any. */
 final class Replacements {
   /** The plan names each of them. */
-  private static final int MOST_NEW_UIDS = 1000;
+  private static final int MAX_NEW_UIDS = 1000;
 
-  private static final int MOST_OTHER_SPECS = 50_000;
-  private static final int MOST_GENERATIONS = 8;
+  private static final int MAX_OTHER_SPECS = 50_000;
+  private static final int MAX_GENERATIONS = 8;
 
   /** No controller of Kubernetes acts on the content of these. */
   private static final Set<String> DATA = Set.of("secrets", "configmaps");
@@ -60,7 +60,7 @@ final class Replacements {
     if (!former.spec().equals(present.spec()) || present.isEncrypted()) {
       noteOtherSpec(present);
     }
-    if (lost.size() > MOST_NEW_UIDS || respecified.size() > MOST_OTHER_SPECS) {
+    if (lost.size() > MAX_NEW_UIDS || respecified.size() > MAX_OTHER_SPECS) {
       throw Undeletion.refused(
           "--overwrite would change the UIDs or specs of more objects than one plan can check"
               + OTHERWISE
@@ -234,7 +234,7 @@ final class Replacements {
   /** Refuses if a claim goes with a pod that is replaced, or belongs to an operator's object. */
   void spareClaim(ApiObject claim, Relations relations, Lookup objects) throws E2dException {
     List<ApiObject> generation = List.of(claim);
-    for (int depth = 0; depth < MOST_GENERATIONS && !respecified.isEmpty(); depth++) {
+    for (int depth = 0; depth < MAX_GENERATIONS && !respecified.isEmpty(); depth++) {
       List<ApiObject> above = new ArrayList<>();
       for (ApiObject object : generation) {
         for (ObjectMeta.Owner owner : object.owners()) {

@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 /** Chooses and reads the state that an order goes back to. */
 final class StateChoice {
   /** How many deletions are passed over because all of their keys had leases. */
-  private static final int MOST_EXPIRIES = 3;
+  private static final int MAX_EXPIRIES = 3;
 
   private static final int SAMPLE = 64;
 
@@ -75,7 +75,7 @@ final class StateChoice {
                         + gap.upTo()
                         + ": "
                         + gap.reason()));
-    return before(last.get(), MOST_EXPIRIES);
+    return before(last.get(), MAX_EXPIRIES);
   }
 
   /** The lines of the plan that tell which state was chosen. */

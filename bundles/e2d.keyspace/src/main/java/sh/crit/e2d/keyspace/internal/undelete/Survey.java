@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
@@ -21,9 +21,9 @@ import sh.crit.e2d.spi.etcd.EtcdKeys;
  */
 final class Survey {
   /** Without --overwrite, values are only compared to inform the operator. */
-  private static final int MOST_COMPARISONS = 500;
+  private static final int MAX_COMPARISONS = 500;
 
-  private static final int MOST_RESOURCES = 1000;
+  private static final int MAX_RESOURCES = 1000;
 
   private final KeyState state;
   private final KubernetesRoots roots;
@@ -88,7 +88,7 @@ final class Survey {
       absent.set(place);
       bytes += key.name().size() + key.size();
     } else if (!isAllocation(key)
-        && (overwrite || comparisons++ < MOST_COMPARISONS)
+        && (overwrite || comparisons++ < MAX_COMPARISONS)
         && differs(key, live)) {
       if (overwrite) {
         replaced.set(place);
@@ -196,7 +196,7 @@ final class Survey {
           roots
               .object(key.name())
               .map(KubernetesKey::resource)
-              .filter(it -> resources.size() < MOST_RESOURCES || resources.containsKey(it))
+              .filter(it -> resources.size() < MAX_RESOURCES || resources.containsKey(it))
               .ifPresent(resource -> resources.merge(resource, 1L, Long::sum));
         });
     List<String> lines = new ArrayList<>();
@@ -228,7 +228,7 @@ final class Survey {
     List<String> lines = new ArrayList<>();
     changed.tell(
         lines,
-        comparisons > MOST_COMPARISONS ? "leaves at least " : "leaves ",
+        comparisons > MAX_COMPARISONS ? "leaves at least " : "leaves ",
         " with newer values, which --overwrite would take back");
     terminating.tell(lines, "Kubernetes is still deleting ", "; repeat the order afterwards");
     expired.tell(lines, "leaves out ", " whose lease has ended");

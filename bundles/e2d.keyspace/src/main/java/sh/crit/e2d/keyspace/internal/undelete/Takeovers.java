@@ -16,7 +16,7 @@ import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Refuses to write a controller that would take over pods that exist, and delete some of them. */
 final class Takeovers {
-  private static final int MOST_ORPHANS = 20_000;
+  private static final int MAX_ORPHANS = 20_000;
 
   /** A pod or a replica set without an owner. */
   private record Orphan(Bytes key, Map<String, String> labels, long pods, boolean later) {}
@@ -32,7 +32,7 @@ final class Takeovers {
         && object.owners().isEmpty()
         && !object.isTerminating()) {
       Map<String, String> labels = Map.copyOf(object.fields().map("metadata:1.labels:11"));
-      if (!labels.isEmpty() && count++ < MOST_ORPHANS) {
+      if (!labels.isEmpty() && count++ < MAX_ORPHANS) {
         orphans
             .computeIfAbsent(group(object, object.id().resource()), any -> new ArrayList<>())
             .add(
@@ -54,7 +54,7 @@ final class Takeovers {
     if (written.is("horizontalpodautoscalers")) {
       checkAutoscaler(written, objects);
     }
-    if (count > MOST_ORPHANS && Workloads.selector(written).isPresent()) {
+    if (count > MAX_ORPHANS && Workloads.selector(written).isPresent()) {
       throw refused(
           written,
           "meet more pods without owners than e2d can check",

@@ -18,7 +18,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
@@ -27,13 +27,13 @@ import sh.crit.e2d.spi.order.Undeletions;
 
 /** Makes the plans of undeletions, keeps them until they are confirmed, and carries them out. */
 final class Undeleter implements Undeletions, AutoCloseable {
-  private static final int MOST_PLANS = 3;
+  private static final int MAX_PLANS = 3;
   private static final Duration KEPT = Duration.ofMinutes(30);
 
   /** etcd writes its file ten times a second. */
   private static final Duration COMMIT = Duration.ofMillis(100);
 
-  private static final int MOST_COMMITS = 50;
+  private static final int MAX_COMMITS = 50;
 
   private final Past past;
   private final EtcdKeys etcd;
@@ -124,7 +124,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
 
   /** A history without the newest deletion would lead to an older one. */
   private Past.Reading upTo(long revision, Consumer<String> progress) throws E2dException {
-    for (int commit = 0; commit < MOST_COMMITS; commit++) {
+    for (int commit = 0; commit < MAX_COMMITS; commit++) {
       Past.Reading reading = past.open(progress);
       if (reading.latest() >= revision) {
         return reading;
@@ -190,7 +190,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
       plan.survey().state().close();
       throw Undeletion.refused("the node is stopping");
     }
-    if (plans.size() == MOST_PLANS) {
+    if (plans.size() == MAX_PLANS) {
       drop(plans.keySet().iterator().next());
     }
     plans.put(request, plan);

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.Sha256;
 
 /**
  * A file with the revision of a run that has not ended. The same order takes it again for a day,

@@ -11,7 +11,7 @@ import sh.crit.e2d.spi.etcd.Bytes;
  */
 final class Prefixes {
   /** Longer names are cut, because a key may have a megabyte. */
-  private static final int LONGEST_PART = 512;
+  private static final int MAX_PART = 512;
 
   private Prefixes() {}
 
@@ -38,6 +38,6 @@ final class Prefixes {
   }
 
   static String cut(String key, int prefixLength) {
-    return key.substring(0, Math.min(key.length(), prefixLength + LONGEST_PART));
+    return key.substring(0, Math.min(key.length(), prefixLength + MAX_PART));
   }
 }

@@ -22,7 +22,8 @@ import sh.crit.e2d.spi.recovery.RecoveryFiles;
  */
 public final class CryptoLibrary implements AutoCloseable {
   private static final String OPERATION = "launcher.crypto";
-  private static final String JARS = "{e2d.crypto,e2d.recovery,bcpg-,bcprov-,bcutil-,bcpkix-}*.jar";
+  private static final String JARS =
+      "{e2d.crypto,e2d.recoverybundle,bcpg-,bcprov-,bcutil-,bcpkix-}*.jar";
 
   private final Path bundles;
   private final URLClassLoader loader;
@@ -75,7 +76,7 @@ public final class CryptoLibrary implements AutoCloseable {
   public RecoveryFiles recovery() throws E2dException {
     return ServiceLoader.load(RecoveryFiles.class, loader)
         .findFirst()
-        .orElseThrow(() -> unusable(bundles, "lacks e2d.recovery; install e2d again", null));
+        .orElseThrow(() -> unusable(bundles, "lacks e2d.recoverybundle; install e2d again", null));
   }
 
   @Override

@@ -2,7 +2,7 @@ package sh.crit.e2d.launcher.internal.cli;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.files.Spelling;
+import sh.crit.e2d.common.text.Spelling;
 
 /** Suggests the probably intended word. */
 final class NearMatch {

@@ -35,7 +35,7 @@ record Greeting(
    */
   private static final byte[] OPENING = "e2d-doctor/1 greets another one\r\n".getBytes(UTF_8);
 
-  private static final int LONGEST_VERDICT = 300;
+  private static final int MAX_VERDICT = 300;
 
   /** The same sender with the present time. */
   Greeting now(Optional<String> found) {
@@ -45,7 +45,7 @@ record Greeting(
         peer,
         client,
         System.currentTimeMillis(),
-        found.map(text -> text.substring(0, Math.min(text.length(), LONGEST_VERDICT))));
+        found.map(text -> text.substring(0, Math.min(text.length(), MAX_VERDICT))));
   }
 
   void write(Socket socket) throws IOException {

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.config.Configuration;
-import sh.crit.e2d.files.DaemonThreads;
 
 /**
  * Listens on the ports of a node that does not run, and answers other runs of {@code e2d doctor}.
@@ -29,7 +29,7 @@ final class StandIn implements AutoCloseable {
   /** For each port, so that a silent connection does not hold up the others. */
   private static final int THREADS = 8;
 
-  private static final int MOST_VERDICTS = 64;
+  private static final int MAX_VERDICTS = 64;
 
   private final Greeting self;
   private final List<ServerSocket> sockets = new ArrayList<>();
@@ -80,7 +80,7 @@ final class StandIn implements AutoCloseable {
   }
 
   private synchronized void note(Greeting other) {
-    if (other.verdict().isPresent() && verdicts.size() < MOST_VERDICTS) {
+    if (other.verdict().isPresent() && verdicts.size() < MAX_VERDICTS) {
       verdicts.put(other.run(), other);
       notifyAll();
     }

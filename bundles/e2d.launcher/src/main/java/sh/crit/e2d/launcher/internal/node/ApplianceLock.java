@@ -14,7 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**

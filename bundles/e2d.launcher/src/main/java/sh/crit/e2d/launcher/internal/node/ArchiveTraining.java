@@ -16,7 +16,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.files.FileTree;
+import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.cli.CommandLine;
 import sh.crit.e2d.launcher.internal.cli.Invocation;

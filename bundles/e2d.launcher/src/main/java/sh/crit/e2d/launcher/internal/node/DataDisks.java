@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.ListedDisk;
-import sh.crit.e2d.files.Mounts;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.machine.ListedDisk;
+import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 

@@ -23,12 +23,12 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.files.DetachedProcess;
-import sh.crit.e2d.files.DurableFile;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.NumberedFiles;
-import sh.crit.e2d.files.SearchPath;
-import sh.crit.e2d.files.StartConditions;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.NumberedFiles;
+import sh.crit.e2d.common.machine.StartConditions;
+import sh.crit.e2d.common.process.DetachedProcess;
+import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartRecord;
@@ -47,7 +47,7 @@ import sh.crit.e2d.spi.etcd.RestartRecord;
  */
 public final class EtcdFirst {
   /** After that time a cluster may have replaced the member. */
-  private static final Duration LONGEST_OUTAGE = Duration.ofMinutes(5);
+  private static final Duration MAX_OUTAGE = Duration.ofMinutes(5);
 
   /** A node whose cluster has no quorum must be able to report that. */
   private static final Duration HEAD_START = Duration.ofSeconds(2);
@@ -173,7 +173,7 @@ public final class EtcdFirst {
       return changed.map(name -> "the " + name + " has changed");
     }
     Duration outage = Duration.between(lastSignOfLife(files), Instant.now());
-    if (outage.isNegative() || outage.compareTo(LONGEST_OUTAGE) > 0) {
+    if (outage.isNegative() || outage.compareTo(MAX_OUTAGE) > 0) {
       return Optional.of("it last ran " + outage.toMinutes() + " minutes ago");
     }
     boolean closed =

@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.notice.RecentLog;
  */
 final class LogMemory implements RecentLog {
   private static final int ROOM = 256 << 10;
-  private static final int LONGEST_ENTRY = 16 << 10;
+  private static final int MAX_ENTRY_LENGTH = 16 << 10;
 
   private final Deque<String> entries = new ArrayDeque<>();
   private int size;
@@ -34,7 +34,7 @@ final class LogMemory implements RecentLog {
 
   synchronized void add(String entry) {
     entries.addLast(
-        entry.length() > LONGEST_ENTRY ? entry.substring(0, LONGEST_ENTRY) + "\n" : entry);
+        entry.length() > MAX_ENTRY_LENGTH ? entry.substring(0, MAX_ENTRY_LENGTH) + "\n" : entry);
     size += entries.getLast().length();
     while (size > ROOM) {
       size -= entries.removeFirst().length();

@@ -27,7 +27,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.client.tls.ReloadingKeyManager;
 import sh.crit.e2d.client.tls.TlsClient;
-import sh.crit.e2d.files.PortState;
+import sh.crit.e2d.common.machine.PortState;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartPermit.Answer;
 import sh.crit.e2d.spi.etcd.RestartRecord;

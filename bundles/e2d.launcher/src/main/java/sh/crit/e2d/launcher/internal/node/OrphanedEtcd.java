@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /** The etcd of a node whose appliance has ended. etcd keeps running on purpose. */

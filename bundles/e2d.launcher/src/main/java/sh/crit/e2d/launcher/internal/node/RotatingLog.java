@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * {@code e2d.log}, and the files before it from {@code e2d.1.log} on. Unlike logback's files, it

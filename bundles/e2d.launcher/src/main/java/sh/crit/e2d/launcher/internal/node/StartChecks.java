@@ -9,7 +9,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.common.files.FileErrors;
 
 /** Checks a data directory before a node is started on it. */
 public final class StartChecks {

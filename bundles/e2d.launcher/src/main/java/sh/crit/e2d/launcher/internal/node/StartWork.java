@@ -2,8 +2,8 @@ package sh.crit.e2d.launcher.internal.node;
 
 import java.time.Duration;
 import java.util.Optional;
-import sh.crit.e2d.files.ProcessInfo;
-import sh.crit.e2d.files.ProcessWork;
+import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessWork;
 
 /**
  * Finds out whether a start is slow because there is much data: the appliance reads the data
@@ -11,15 +11,15 @@ import sh.crit.e2d.files.ProcessWork;
  */
 final class StartWork {
   /** An etcd that ends again and again while it loads makes no progress. */
-  private static final int MOST_ETCDS = 3;
+  private static final int MAX_ETCDS = 3;
 
   private static final long WINDOW = Duration.ofSeconds(2).toNanos();
 
   /** An etcd that waits reads and writes too, but less than this in a window. */
-  private static final long LEAST_BYTES = 256 * 1024;
+  private static final long MIN_BYTES = 256 * 1024;
 
   /** It also uses less than a tenth of a processor. */
-  private static final long LEAST_SHARE = 10;
+  private static final long MIN_SHARE = 10;
 
   private final ProcessHandle appliance;
   private Optional<ProcessWork> watched = Optional.empty();
@@ -52,12 +52,11 @@ final class StartWork {
       etcds += etcd && watched.isPresent() ? 1 : 0;
     }
     long elapsed = now - since;
-    if (etcds > MOST_ETCDS || watched.isEmpty() || elapsed < WINDOW) {
+    if (etcds > MAX_ETCDS || watched.isEmpty() || elapsed < WINDOW) {
       return false;
     }
     since = now;
     ProcessWork.Amount done = watched.get().sinceLastCall();
-    return done.bytes() >= LEAST_BYTES
-        || (etcd && done.processor().toNanos() * LEAST_SHARE >= elapsed);
+    return done.bytes() >= MIN_BYTES || (etcd && done.processor().toNanos() * MIN_SHARE >= elapsed);
   }
 }

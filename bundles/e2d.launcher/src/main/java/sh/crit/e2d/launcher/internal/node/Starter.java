@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 
@@ -63,7 +63,7 @@ public final class Starter {
       throws E2dException, InterruptedException {
     Process process = launch(choice, late);
     String appliance = "the appliance (process " + process.pid() + ")";
-    StartWatch watch = new StartWatch(say, System.nanoTime());
+    StartMonitor watch = new StartMonitor(say, System.nanoTime());
     StartWork work = new StartWork(process.toHandle());
     while (!process.waitFor(watch.pause(System.nanoTime()).toNanos(), TimeUnit.NANOSECONDS)) {
       Optional<Readiness> now = ask();
@@ -80,7 +80,7 @@ public final class Starter {
             "launcher.start",
             files.dataDir().toString(),
             "%s runs but has not answered for %d s; see %s"
-                .formatted(appliance, StartWatch.TIMEOUT.toSeconds(), files.logs()));
+                .formatted(appliance, StartMonitor.TIMEOUT.toSeconds(), files.logs()));
       }
     }
     if (late) {

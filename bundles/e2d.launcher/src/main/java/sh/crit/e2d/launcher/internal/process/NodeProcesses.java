@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.files.SharedFiles;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 
 /**
  * Finds a node's processes without the node's files, which may have been deleted: etcd by its

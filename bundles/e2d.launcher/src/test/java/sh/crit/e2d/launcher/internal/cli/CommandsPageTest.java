@@ -37,7 +37,7 @@ class CommandsPageTest {
   }
 
   private static String page() throws IOException {
-    return Files.readString(Path.of("../../docs/commands.md"));
+    return Files.readString(Path.of("../../docs/reference/commands.md"));
   }
 
   private static Command command(String line) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.files.Mounts;
+import sh.crit.e2d.common.machine.Mounts;
 
 /** The tables are files of the test. */
 class DataDisksTest {

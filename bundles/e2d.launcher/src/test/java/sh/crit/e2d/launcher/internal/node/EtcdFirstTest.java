@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.files.StartConditions;
+import sh.crit.e2d.common.machine.StartConditions;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartRecord;
 

@@ -27,7 +27,7 @@ import sh.crit.e2d.api.files.ProcessRecord;
 
 class EtcdHeadStartTest {
   private static final Duration LONG = Duration.ofMinutes(2);
-  private static final Duration MOST = Duration.ofSeconds(4);
+  private static final Duration MAX = Duration.ofSeconds(4);
 
   @TempDir Path directory;
   private NodeFiles files;
@@ -47,7 +47,7 @@ class EtcdHeadStartTest {
   void doesNotWaitForARunningEtcd() throws Exception {
     recordEtcd();
     AtomicInteger looks = new AtomicInteger();
-    new EtcdHeadStart(files, Optional.empty(), MOST).await(() -> looks.incrementAndGet() > 0);
+    new EtcdHeadStart(files, Optional.empty(), MAX).await(() -> looks.incrementAndGet() > 0);
     assertEquals(0, looks.get());
   }
 
@@ -93,7 +93,7 @@ class EtcdHeadStartTest {
   void waitingNodeContinues() {
     long begin = System.nanoTime();
     assertTimeoutPreemptively(
-        LONG, () -> new EtcdHeadStart(files, Optional.empty(), MOST).await(() -> false));
+        LONG, () -> new EtcdHeadStart(files, Optional.empty(), MAX).await(() -> false));
     assertTrue(System.nanoTime() - begin > Duration.ofSeconds(1).toNanos());
     assertFalse(Files.exists(files.etcdPid()));
   }

@@ -34,7 +34,7 @@ final class BundleHandler {
             .orElseThrow(
                 () ->
                     CommandFailure.unavailable(
-                        "recovery bundles are not available: e2d.recovery has not started yet or is stopping; try again soon"))
+                        "recovery bundles are not available: e2d.recoverybundle has not started yet or is stopping; try again soon"))
             .make(file, passphrase, progress);
     RestoreHandler.reportNewer(services, made.backup(), progress);
     return made;

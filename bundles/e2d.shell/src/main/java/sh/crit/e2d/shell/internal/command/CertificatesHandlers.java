@@ -14,7 +14,7 @@ import sh.crit.e2d.shell.internal.format.CertificatesText;
 
 /** The commands about the certificates that the cluster remembers. */
 final class CertificatesHandlers {
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private CertificatesHandlers() {}
 
@@ -53,7 +53,7 @@ final class CertificatesHandlers {
         return Base64.getDecoder().decode(call.name().substring(Request.CONTENT.length()));
       }
       try (InputStream in = Files.newInputStream(Path.of(call.name()))) {
-        return in.readNBytes(MOST_BYTES);
+        return in.readNBytes(MAX_BYTES);
       }
     } catch (IOException | IllegalArgumentException e) {
       throw call.wrong("the node cannot read the file: " + e);

@@ -11,9 +11,9 @@ import sh.crit.e2d.api.service.ChangesView.KeyChange;
 /** Formats the answers of {@code history} and {@code diff}. */
 public final class ChangesText {
   /** More lines would not be read, and each of them takes memory. */
-  private static final int MOST_VALUE_LINES = 20_000;
+  private static final int MAX_VALUE_LINES = 20_000;
 
-  private static final int LONGEST_VALUE = 1 << 16;
+  private static final int MAX_VALUE_LENGTH = 1 << 16;
 
   private final TextBuilder page;
   private int valueLines;
@@ -92,10 +92,10 @@ public final class ChangesText {
   private void value(String sign, TextStyle tone, ChangesView.Value value) {
     String text =
         value.base64() ? escaped(Base64.getDecoder().decode(value.content())) : value.content();
-    if (text.length() > LONGEST_VALUE) {
-      text = text.substring(0, LONGEST_VALUE) + " [cut; -o json has the whole value]";
+    if (text.length() > MAX_VALUE_LENGTH) {
+      text = text.substring(0, MAX_VALUE_LENGTH) + " [cut; -o json has the whole value]";
     }
-    for (String line : text.split("\n", Math.max(1, MOST_VALUE_LINES - valueLines))) {
+    for (String line : text.split("\n", Math.max(1, MAX_VALUE_LINES - valueLines))) {
       page.copyable(
           tone, sign + line.replace("\n", "\\x0a").replace("\r", "\\x0d").replace("\t", "\\x09"));
       valueLines++;
@@ -105,7 +105,7 @@ public final class ChangesText {
   /** Keeps the words in a binary value readable, such as those in an object of Kubernetes. */
   private static String escaped(byte[] value) {
     StringBuilder text = new StringBuilder();
-    for (byte b : Arrays.copyOf(value, Math.min(value.length, LONGEST_VALUE + 1))) {
+    for (byte b : Arrays.copyOf(value, Math.min(value.length, MAX_VALUE_LENGTH + 1))) {
       if (b >= ' ' && b < 0x7f && b != '\\') {
         text.append((char) b);
       } else {

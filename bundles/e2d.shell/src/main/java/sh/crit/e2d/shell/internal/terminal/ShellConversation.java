@@ -37,7 +37,7 @@ public final class ShellConversation implements Conversation {
    */
   private static final String PROFILE = "e2d_profile";
 
-  private static final int MOST_LINES = 1_000;
+  private static final int MAX_LINES = 1_000;
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
 
@@ -115,8 +115,8 @@ public final class ShellConversation implements Conversation {
 
   /** Keeps the history in a file that only its owner can read, or in memory if that fails. */
   private void keepHistory(CommandSession session) {
-    session.put(LineReader.HISTORY_SIZE, MOST_LINES);
-    session.put(LineReader.HISTORY_FILE_SIZE, MOST_LINES);
+    session.put(LineReader.HISTORY_SIZE, MAX_LINES);
+    session.put(LineReader.HISTORY_FILE_SIZE, MAX_LINES);
     Path path = files.home().resolve("shell_history");
     try {
       create(path);

@@ -48,7 +48,7 @@ class JsonPageTest {
   /** The first cells of the table below a heading. */
   private static Set<String> told(String heading) throws IOException {
     Iterator<String> lines =
-        Files.readAllLines(Path.of("../../docs/json.md")).stream()
+        Files.readAllLines(Path.of("../../docs/reference/json.md")).stream()
             .dropWhile(line -> !line.equals("## " + heading))
             .skip(1)
             .takeWhile(line -> !line.startsWith("## "))

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;

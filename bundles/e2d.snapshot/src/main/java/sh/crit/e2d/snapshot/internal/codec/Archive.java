@@ -20,7 +20,7 @@ abstract class Archive extends UnpackedInputStream {
   /** Enough bytes to recognise the type of a compressed file. */
   private static final int HEAD_BYTES = 160 << 10;
 
-  private static final int MOST_NAMES = 3;
+  private static final int MAX_NAMES = 3;
 
   /** Every Velero archive has this file; it contains Kubernetes objects. */
   private static final String VELERO = "metadata/version";
@@ -85,7 +85,7 @@ abstract class Archive extends UnpackedInputStream {
         return name;
       }
       file.transferTo(OutputStream.nullOutputStream());
-      if (others.size() <= MOST_NAMES || name.get().equals(VELERO)) {
+      if (others.size() <= MAX_NAMES || name.get().equals(VELERO)) {
         others.add(name.get());
       }
       name = nextFile();
@@ -102,11 +102,11 @@ abstract class Archive extends UnpackedInputStream {
     if (others.isEmpty()) {
       return unsupported(" without files");
     }
-    String names = String.join(", ", others.subList(0, Math.min(others.size(), MOST_NAMES)));
+    String names = String.join(", ", others.subList(0, Math.min(others.size(), MAX_NAMES)));
     return unsupported(
         " without an etcd database; it has "
             + names.replaceAll("\\p{Cntrl}", "?")
-            + (others.size() > MOST_NAMES ? " and more" : "")
+            + (others.size() > MAX_NAMES ? " and more" : "")
             + "; store a snapshot by \"etcdctl snapshot save\"");
   }
 

@@ -71,13 +71,13 @@ public final class Codecs {
    * @param from the object from its first byte; read to its end, and perhaps closed
    */
   public static InputStream unpack(String object, InputStream from) throws IOException {
-    return UnpackedBackup.of(object, from, UnpackedBackup.MOST);
+    return UnpackedBackup.of(object, from, UnpackedBackup.MAX);
   }
 
   /** Removes only compression, for content that may look like an archive by chance. */
   public static InputStream decompress(String object, InputStream from) throws IOException {
     return UnpackedBackup.of(
-        object, from, UnpackedBackup.MOST, head -> Compression.of(head) != Compression.NONE);
+        object, from, UnpackedBackup.MAX, head -> Compression.of(head) != Compression.NONE);
   }
 
   /**

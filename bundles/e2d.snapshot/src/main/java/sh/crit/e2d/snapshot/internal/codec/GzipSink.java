@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
 
 /**

@@ -19,9 +19,9 @@ final class TarArchive extends Archive {
   static final int BLOCK = TarConstants.DEFAULT_RCDSIZE;
 
   /** The library holds long names and attributes in memory, and reads them recursively. */
-  private static final int LONGEST_HEADER = 1 << 20;
+  private static final int MAX_HEADER_LENGTH = 1 << 20;
 
-  private static final int MOST_HEADERS = 16;
+  private static final int MAX_HEADERS = 16;
 
   private final InputStream from;
   private final CheckedHeaders tar;
@@ -102,7 +102,7 @@ final class TarArchive extends Archive {
         requireNothingMore();
         return null;
       }
-      if (!begins(header) || ++headers > MOST_HEADERS) {
+      if (!begins(header) || ++headers > MAX_HEADERS) {
         throw damaged("damaged: the data after it is not tar");
       }
       TarArchiveEntry entry =
@@ -113,7 +113,7 @@ final class TarArchive extends Archive {
       if (entry.isSparse()) {
         throw sparse();
       }
-      if (describesNext(entry) && entry.getSize() > LONGEST_HEADER) {
+      if (describesNext(entry) && entry.getSize() > MAX_HEADER_LENGTH) {
         throw damaged("damaged: it has a tar header of " + entry.getSize() + " bytes");
       }
       return header;

@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
 /** A backup without the compression and archives around it. */
 final class UnpackedBackup extends FilterInputStream {
   /** Enough for every real file, and a limit for one that unpacks to itself. */
-  static final int MOST = 4;
+  static final int MAX = 4;
 
   private final Deque<InputStream> opened = new ArrayDeque<>();
 
@@ -39,7 +39,7 @@ final class UnpackedBackup extends FilterInputStream {
           throw new UnusableObjectException(
               ErrorCode.SNAPSHOT_UNSUPPORTED,
               object,
-              "is packed more than " + MOST + " times: unpack it, and store the snapshot itself");
+              "is packed more than " + MAX + " times: unpack it, and store the snapshot itself");
         }
         unwrapped.in = open(object, unwrapped.in, head, left - 1);
         unwrapped.opened.push(unwrapped.in);

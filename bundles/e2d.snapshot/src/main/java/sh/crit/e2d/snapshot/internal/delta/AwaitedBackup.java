@@ -18,7 +18,7 @@ final class AwaitedBackup {
   private static final Logger LOG = LoggerFactory.getLogger(AwaitedBackup.class);
 
   /** Limits the room that changes take which wait for a backup that does not come. */
-  private static final int MOST_CHUNKS = 1_000;
+  private static final int MAX_CHUNKS = 1_000;
 
   private final Recorder.Sources sources;
   private final InstantSource clock;
@@ -55,7 +55,7 @@ final class AwaitedBackup {
           watch.get().store(catalog);
         }
       }
-      if (watch.get().chain().chunks() < MOST_CHUNKS) {
+      if (watch.get().chain().chunks() < MAX_CHUNKS) {
         return Duration.ZERO;
       }
     } catch (E2dException e) {

@@ -21,13 +21,13 @@ final class ChainChoice {
   private static final Logger LOG = LoggerFactory.getLogger(ChainChoice.class);
 
   /** A longer chain is slow to read, so a new backup begins the next one. */
-  private static final int MOST_OBJECTS = 5_000;
+  private static final int MAX_OBJECTS = 5_000;
 
   /**
    * Readers remember the end of each original, also after it was merged. This is more than one a
    * second for a day.
    */
-  private static final int MOST_ORIGINALS = 100_000;
+  private static final int MAX_ORIGINALS = 100_000;
 
   /** How soon backups by other nodes are noticed. */
   private static final Duration SEARCH = Duration.ofMinutes(1);
@@ -150,8 +150,8 @@ final class ChainChoice {
     if (stored.length() != current.chunks()) {
       return false;
     }
-    if (stored.chunks().size() >= MOST_OBJECTS
-        || stored.length() >= MOST_ORIGINALS
+    if (stored.chunks().size() >= MAX_OBJECTS
+        || stored.length() >= MAX_ORIGINALS
         || sources.chunks().hasOtherFormThan(newest)) {
       requests.want();
     }

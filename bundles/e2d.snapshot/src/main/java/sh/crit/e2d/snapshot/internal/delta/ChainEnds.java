@@ -15,7 +15,7 @@ record ChainEnds(Recorder.Sources sources) {
    * How many revisions a watch may be behind. For each thousand that etcd sends to such a watch, it
    * reads all that are left, and applies no write meanwhile. A full backup costs clients less.
    */
-  private static final long MOST_BEHIND = 100_000;
+  private static final long MAX_BEHIND = 100_000;
 
   /** The chain of an older backup than these has ended long ago. */
   private static final int BACKUPS_SEARCHED = 3;
@@ -71,12 +71,12 @@ record ChainEnds(Recorder.Sources sources) {
   /** Checks that etcd can send the changes after a revision without holding up its clients. */
   void requireNear(Entry base, long reach) throws E2dException {
     long behind = sources.member().status().revision() - reach;
-    if (behind > MOST_BEHIND) {
+    if (behind > MAX_BEHIND) {
       throw ChainRecording.gap(
           base,
           reach,
           "etcd is more than %s revisions ahead, and sending them would hold up its clients"
-              .formatted(MOST_BEHIND));
+              .formatted(MAX_BEHIND));
     }
   }
 

@@ -28,10 +28,10 @@ final class ChainRecording {
   private static final int CHANGE_BYTES = 64;
 
   /** A chunk of this size is written at once. */
-  private static final long MOST_BYTES = 4 << 20;
+  private static final long MAX_BYTES = 4 << 20;
 
   /** Limits the memory for old leases. */
-  private static final int MOST_LEASES = 20_000;
+  private static final int MAX_LEASES = 20_000;
 
   private final Entry base;
   private final List<Revision> pending = new ArrayList<>();
@@ -132,7 +132,7 @@ final class ChainRecording {
   }
 
   boolean isFull() {
-    return bytes >= MOST_BYTES;
+    return bytes >= MAX_BYTES;
   }
 
   boolean knows(long lease) {
@@ -232,7 +232,7 @@ final class ChainRecording {
     reach = reach();
     pending.clear();
     bytes = 0;
-    if (leases.size() > MOST_LEASES) {
+    if (leases.size() > MAX_LEASES) {
       leases.clear();
     }
   }

@@ -23,7 +23,7 @@ final class ChainSwitch {
   private static final Duration STEP = Duration.ofMillis(500);
 
   /** The former chain grows by one chunk between two steps, so the copy gains on it. */
-  private static final int LEAST_CHUNKS = 2;
+  private static final int MIN_CHUNKS = 2;
 
   private final ChainRecording target;
   private final ChunkStore chunks;
@@ -67,7 +67,7 @@ final class ChainSwitch {
     List<Place> left = left(catalog, source);
     int done = 0;
     while (done < left.size()
-        && (done < LEAST_CHUNKS
+        && (done < MIN_CHUNKS
             || Duration.between(begin, clock.instant()).abs().compareTo(STEP) < 0)) {
       position = copy(catalog, left.get(done++), source.stored());
       if (target.isFull()) {

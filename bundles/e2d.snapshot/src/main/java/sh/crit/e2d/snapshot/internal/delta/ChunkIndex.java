@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.FreeSpace;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -34,7 +34,7 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
  * also finds the changes behind a damaged chunk. Used by one thread.
  */
 public final class ChunkIndex {
-  private static final int MOST_TIMED = 4;
+  private static final int MAX_TIMED = 4;
 
   private final Catalog catalog;
   private final Listing listing;
@@ -252,7 +252,7 @@ public final class ChunkIndex {
                 return new Times(piece.from(), millis.build().toArray());
               });
       timed.add(times);
-      if (timed.size() > MOST_TIMED) {
+      if (timed.size() > MAX_TIMED) {
         timed.remove(0);
       }
     } catch (E2dException e) {

@@ -125,7 +125,7 @@ public final class ChunkMerger {
             .filter(
                 chunk ->
                     !chunk.place().isMerged()
-                        && chunk.object().size() < MergedChunks.MOST_BYTES / MergePlan.FAN)
+                        && chunk.object().size() < MergedChunks.MAX_BYTES / MergePlan.FAN)
             .count();
     return small <= MergePlan.FAN && folder.all().size() == folder.widest().size();
   }

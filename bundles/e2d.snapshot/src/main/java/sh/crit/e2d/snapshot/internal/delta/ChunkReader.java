@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 import sh.crit.e2d.spi.etcd.Bytes;

@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;

@@ -19,7 +19,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 final class LeaseTtls {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final long UNKNOWN = 0;
-  private static final int MOST_REMEMBERED = 20_000;
+  private static final int MAX_REMEMBERED = 20_000;
 
   private final Recorder.Sources sources;
   private final Map<Long, LastPut> lastPuts = new HashMap<>();
@@ -33,7 +33,7 @@ final class LeaseTtls {
 
   /** Tells a chain of the leases of a revision that it does not know yet. */
   void take(Revision revision, ChainRecording chain) throws E2dException {
-    if (lastPuts.size() > MOST_REMEMBERED) {
+    if (lastPuts.size() > MAX_REMEMBERED) {
       lastPuts.clear();
     }
     for (Change change : revision.changes()) {

@@ -19,7 +19,7 @@ final class MergePlan {
    */
   static final int FAN = 16;
 
-  static final long MOST_ORIGINALS = 4096;
+  static final long MAX_ORIGINALS = 4096;
 
   private final ToLongFunction<Chunk> size;
   private final List<List<Chunk>> groups = new ArrayList<>();
@@ -35,7 +35,7 @@ final class MergePlan {
    */
   static List<List<Chunk>> of(List<Chunk> chunks, ToLongFunction<Chunk> size) {
     MergePlan plan = new MergePlan(size);
-    plan.divide(chunks, MOST_ORIGINALS, true);
+    plan.divide(chunks, MAX_ORIGINALS, true);
     return plan.groups;
   }
 
@@ -55,7 +55,7 @@ final class MergePlan {
       if (block.size() < 2) {
         continue;
       }
-      boolean fits = block.stream().mapToLong(size).sum() <= MergedChunks.MOST_BYTES;
+      boolean fits = block.stream().mapToLong(size).sum() <= MergedChunks.MAX_BYTES;
       boolean complete = block.stream().mapToLong(chunk -> chunk.ends().size()).sum() == count;
       if (fits && complete && (largest || count == FAN || count == FAN * FAN)) {
         groups.add(block);

@@ -34,7 +34,7 @@ final class MergedChunks {
    * No merged chunk holds more than a full original, stored or unpacked, so readers need no more
    * memory.
    */
-  static final int MOST_BYTES = 4 << 20;
+  static final int MAX_BYTES = 4 << 20;
 
   private static final String OPERATION = "snapshot.delta";
   private static final byte[] MAGIC = "E2MERGE\n".getBytes(StandardCharsets.US_ASCII);
@@ -170,7 +170,7 @@ final class MergedChunks {
     for (long number = place.number(); number <= place.last(); number++) {
       int length =
           ByteBuffer.wrap(new Original(url, in, Integer.BYTES).readNBytes(Integer.BYTES)).getInt();
-      if (length < 0 || length > MOST_BYTES) {
+      if (length < 0 || length > MAX_BYTES) {
         throw UnusableObjectException.damaged(url, "has a chunk of impossible length");
       }
       Original original = new Original(url, in, length);

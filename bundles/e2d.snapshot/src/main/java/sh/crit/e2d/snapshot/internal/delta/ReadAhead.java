@@ -13,20 +13,20 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
  * Reads several objects of a store at a time, so that their latencies do not add up. Results and
  * failures are returned in the order of the objects. Used by one thread.
  */
 final class ReadAhead<T, R> implements AutoCloseable {
-  private static final int MOST_OBJECTS = 32;
+  private static final int MAX_OBJECTS = 32;
 
   /** Beyond this the processors are the limit, and more threads would only take them from etcd. */
-  private static final long MOST_BYTES = 32 << 20;
+  private static final long MAX_BYTES = 32 << 20;
 
   /** So many are read at a time whatever their size. */
-  private static final int LEAST_OBJECTS = 4;
+  private static final int MIN_OBJECTS = 4;
 
   private static final long END_SECONDS = 5;
 
@@ -80,7 +80,7 @@ final class ReadAhead<T, R> implements AutoCloseable {
   }
 
   private boolean hasRoom() {
-    return begun.size() < (bytes < MOST_BYTES ? MOST_OBJECTS : LEAST_OBJECTS);
+    return begun.size() < (bytes < MAX_BYTES ? MAX_OBJECTS : MIN_OBJECTS);
   }
 
   private R await(Future<R> result) throws E2dException {

@@ -36,7 +36,7 @@ public final class Recorder {
   private final BackupRequests requests;
   private final ChainChoice choice;
   private Optional<ChainWatch> session = Optional.empty();
-  private Optional<UsersWatch> users = Optional.empty();
+  private Optional<AuthChangeRecorder> users = Optional.empty();
   private String beginning = "";
   private String lastProblem = "";
   private boolean etcdFailed; // since the last good turn
@@ -94,7 +94,7 @@ public final class Recorder {
 
   /** Makes it note changes of users and roles in the store. Must precede the first turn. */
   public void watchUsers(MemberUsers ofMember) {
-    users = Optional.of(new UsersWatch(ofMember, sources.store()));
+    users = Optional.of(new AuthChangeRecorder(ofMember, sources.store()));
   }
 
   /** Makes the next turn look for a new backup. Any thread. */

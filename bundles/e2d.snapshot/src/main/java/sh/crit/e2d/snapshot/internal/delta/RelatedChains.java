@@ -24,7 +24,7 @@ record RelatedChains(Chains chains) {
   private static final int EARLIER_ASKED = 2;
 
   /** A listing lacks only recent objects, so the ends of older chains are taken from it. */
-  private static final int MOST_ASKED = 20;
+  private static final int MAX_ASKED = 20;
 
   /**
    * Returns the backups of the same timeline whose changes may be later than that one: by their
@@ -74,7 +74,7 @@ record RelatedChains(Chains chains) {
         others.stream().filter(e -> e.origin().revision() > base.origin().revision()).count();
     return others.stream()
         .sorted(Comparator.comparingLong((Entry e) -> e.origin().revision()).reversed())
-        .limit(Math.min(later + EARLIER_ASKED, MOST_ASKED))
+        .limit(Math.min(later + EARLIER_ASKED, MAX_ASKED))
         .toList();
   }
 

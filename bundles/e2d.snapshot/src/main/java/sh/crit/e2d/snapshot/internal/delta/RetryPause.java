@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 record RetryPause(String subject, Instant until, Duration length) {
   private static final Duration FIRST = Duration.ofSeconds(30);
-  private static final Duration LONGEST = Duration.ofMinutes(10);
+  private static final Duration MAX = Duration.ofMinutes(10);
 
   /** Doubles the pause after each failure with the same chain. */
   static RetryPause after(Optional<RetryPause> former, String subject, Instant now) {
@@ -21,7 +21,7 @@ record RetryPause(String subject, Instant until, Duration length) {
             .filter(pause -> pause.subject().equals(subject))
             .map(pause -> pause.length().multipliedBy(2))
             .orElse(FIRST);
-    Duration length = twice.compareTo(LONGEST) < 0 ? twice : LONGEST;
+    Duration length = twice.compareTo(MAX) < 0 ? twice : MAX;
     return new RetryPause(subject, now.plus(length), length);
   }
 

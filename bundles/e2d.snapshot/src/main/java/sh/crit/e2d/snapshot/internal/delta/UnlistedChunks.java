@@ -26,7 +26,7 @@ final class UnlistedChunks {
       Catalog catalog, Entry base, Optional<Chunk> last, boolean merged) throws E2dException {
     long before = last.map(chunk -> chunk.place().last()).orElse(0L);
     long from = last.map(chunk -> chunk.head().to()).orElse(base.origin().revision()) + 1;
-    long most = merged ? MergePlan.MOST_ORIGINALS : 1;
+    long most = merged ? MergePlan.MAX_ORIGINALS : 1;
     for (long count = 1; count <= most && before % count == 0; count *= 2) {
       Optional<ChainFolder.Listed> found =
           find(catalog.store(), new Place(base.id(), before + 1, from, before + count));
@@ -40,7 +40,7 @@ final class UnlistedChunks {
   /** Returns the merged chunk that holds a deleted one, whose neighbours the folder still shows. */
   static Optional<ChainFolder.Listed> holder(Store store, ChainFolder folder, Place wanted)
       throws E2dException {
-    for (long count = 2; count <= MergePlan.MOST_ORIGINALS; count *= 2) {
+    for (long count = 2; count <= MergePlan.MAX_ORIGINALS; count *= 2) {
       long first = (wanted.number() - 1) / count * count + 1;
       long last = first + count - 1;
       Optional<Place> block =

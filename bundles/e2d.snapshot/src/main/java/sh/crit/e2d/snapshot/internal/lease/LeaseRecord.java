@@ -20,9 +20,9 @@ import java.util.List;
  */
 record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<Lease> leases) {
   /** Keeps a record, and the asking for it, small beside the heap. */
-  static final int MOST_LEASES = 100_000;
+  static final int MAX_LEASES = 100_000;
 
-  static final int MOST_MOMENTS = 60;
+  static final int MAX_MOMENTS = 60;
 
   private static final byte[] MAGIC = "E2LEASE\n".getBytes(StandardCharsets.US_ASCII);
   private static final int VERSION = 1;
@@ -89,11 +89,11 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
     long clusterId = in.readLong();
     Duration period = Duration.ofMillis(in.readLong());
     List<Moment> moments = new ArrayList<>();
-    for (int left = count(in, MOST_MOMENTS); left > 0; left--) {
+    for (int left = count(in, MAX_MOMENTS); left > 0; left--) {
       moments.add(new Moment(in.readLong(), in.readLong()));
     }
     List<Lease> leases = new ArrayList<>();
-    for (int left = count(in, MOST_LEASES); left > 0; left--) {
+    for (int left = count(in, MAX_LEASES); left > 0; left--) {
       leases.add(
           new Lease(
               in.readLong(),

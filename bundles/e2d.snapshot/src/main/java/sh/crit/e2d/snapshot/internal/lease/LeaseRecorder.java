@@ -36,7 +36,7 @@ public final class LeaseRecorder {
   /** Between two looks, the keys of so few leases are checked this often while keys are written. */
   private static final Duration GLANCE = Duration.ofSeconds(1);
 
-  private static final int MOST_GLANCED = 50;
+  private static final int MAX_GLANCED = 50;
 
   private final Catalog.Opening store;
   private final LeaseStore records;
@@ -92,11 +92,11 @@ public final class LeaseRecorder {
   private Duration look() throws E2dException {
     boolean forced = wanted;
     Optional<List<LiveLease>> living =
-        etcd.leases(member.endpoint(), LeaseRecord.MOST_LEASES, DEADLINE);
+        etcd.leases(member.endpoint(), LeaseRecord.MAX_LEASES, DEADLINE);
     if (living.isEmpty()) {
       LOG.warn(
           "etcd has more than {} leases, so their renewals are not recorded, and a restore ages them from the last write",
-          LeaseRecord.MOST_LEASES);
+          LeaseRecord.MAX_LEASES);
       return WHILE_TOO_MANY;
     }
     MemberStatus status = member.status();
@@ -107,7 +107,7 @@ public final class LeaseRecorder {
       upload(record);
       wanted &= !forced;
     }
-    boolean glances = !keysOf.isEmpty() && keysOf.size() <= MOST_GLANCED;
+    boolean glances = !keysOf.isEmpty() && keysOf.size() <= MAX_GLANCED;
     glancesLeft = glances ? record.period().dividedBy(GLANCE) - 1 : 0;
     return glances ? GLANCE : record.period();
   }

@@ -34,7 +34,7 @@ public record LeaseStore(ChunkStore chunks) {
   private static final String OPERATION = "snapshot.leases";
 
   /** Twice the largest record. */
-  private static final int MOST_BYTES = 8 << 20;
+  private static final int MAX_BYTES = 8 << 20;
 
   private static String name(Store store, long clusterId) {
     return store.newest() + ".leases/" + HexId.format(clusterId);
@@ -79,7 +79,7 @@ public record LeaseStore(ChunkStore chunks) {
   private static Optional<byte[]> download(Store store, long clusterId) throws E2dException {
     String name = name(store, clusterId);
     try (InputStream in = store.read(name, 0)) {
-      return Optional.of(in.readNBytes(MOST_BYTES));
+      return Optional.of(in.readNBytes(MAX_BYTES));
     } catch (IOException e) {
       throw Failures.ofStore(OPERATION, store.url(name), "cannot be read", e);
     } catch (E2dException e) {

@@ -23,7 +23,7 @@ final class LeaseTracker {
   /** etcd tells whole seconds, and its answer takes time. */
   static final long TOLERANCE_MILLIS = 2000;
 
-  private static final Duration SHORTEST_PERIOD = Duration.ofSeconds(10);
+  private static final Duration MIN_PERIOD = Duration.ofSeconds(10);
 
   /** Each lease takes a request, so this limits them to 50 a second. */
   private static final Duration PERIOD_PER_LEASE = Duration.ofMillis(20);
@@ -66,7 +66,7 @@ final class LeaseTracker {
    * lease.
    */
   static long excessMillis(Duration period) {
-    return Math.max(0, period.minus(SHORTEST_PERIOD).toMillis());
+    return Math.max(0, period.minus(MIN_PERIOD).toMillis());
   }
 
   /**
@@ -82,12 +82,12 @@ final class LeaseTracker {
         // After that time, it is gone by the age of any state that has it.
         .filter(gone -> gone.seen() + gone.lease().ttlMillis() > now.millis())
         .sorted(Comparator.comparingLong(gone -> -gone.seen()))
-        .limit(Math.min(LeaseRecord.MOST_LEASES - living.size(), 1000 + living.size()))
+        .limit(Math.min(LeaseRecord.MAX_LEASES - living.size(), 1000 + living.size()))
         .forEach(gone -> next.put(gone.lease().id(), gone));
     tracked = next;
     note(now);
     Duration paced = PERIOD_PER_LEASE.multipliedBy(living.size());
-    Duration period = paced.compareTo(SHORTEST_PERIOD) > 0 ? paced : SHORTEST_PERIOD;
+    Duration period = paced.compareTo(MIN_PERIOD) > 0 ? paced : MIN_PERIOD;
     List<Lease> leases =
         next.values().stream()
             .map(lease -> expected(lease, now.millis(), period))
@@ -136,7 +136,7 @@ final class LeaseTracker {
   private void note(Moment now) {
     moments.removeIf(earlier -> earlier.revision() >= now.revision());
     moments.add(now);
-    moments.subList(0, Math.max(0, moments.size() - LeaseRecord.MOST_MOMENTS)).clear();
+    moments.subList(0, Math.max(0, moments.size() - LeaseRecord.MAX_MOMENTS)).clear();
   }
 
   /** Keeps the deadline of a lease that was not renewed, so that the record stays the same. */

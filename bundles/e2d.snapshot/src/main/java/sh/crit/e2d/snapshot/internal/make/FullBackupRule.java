@@ -21,7 +21,7 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
  */
 public final class FullBackupRule {
   /** Fewer changes are restored in a moment, however small the database is. */
-  private static final long LEAST_BYTES = 16 << 20;
+  private static final long MIN_BYTES = 16 << 20;
 
   /** A backup from further in the future was made by a wrong clock. */
   private static final Duration CLOCKS = Duration.ofMinutes(10);
@@ -56,7 +56,7 @@ public final class FullBackupRule {
       return Optional.of("the stored changes are incomplete");
     }
     // Both sizes are those before compression and encryption.
-    if (chain.bytes() >= Math.max(LEAST_BYTES, base.databaseBytes().orElse(0) / 2)) {
+    if (chain.bytes() >= Math.max(MIN_BYTES, base.databaseBytes().orElse(0) / 2)) {
       return Optional.of("the changes have reached half the size of the last one");
     }
     if (listing.entries().stream().filter(base::sameTimeline).noneMatch(this::isRecent)) {

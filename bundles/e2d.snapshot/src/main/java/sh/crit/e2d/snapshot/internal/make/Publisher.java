@@ -30,7 +30,7 @@ final class Publisher {
   private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
   private static final String OPERATION = "snapshot.publish";
   private static final int ATTEMPTS = 5;
-  private static final int MOST_KEPT = 5;
+  private static final int MAX_KEPT = 5;
 
   private final BackupReader reader;
   private final Failures.Attempt<Optional<RestoreMarker>> marker;
@@ -149,7 +149,7 @@ final class Publisher {
     if (!Failures.isDamage(reason) && !Failures.isAboutKey(reason)) {
       throw reason;
     }
-    boolean ours = catalog.isOurPlace() && kept(catalog) < MOST_KEPT;
+    boolean ours = catalog.isOurPlace() && kept(catalog) < MAX_KEPT;
     if (!ours && foreign.size() > 0 && (file || !ordered)) {
       return Optional.of(
           reason.getMessage()

@@ -32,7 +32,7 @@ public record OwnMember(
    * The largest database that is hashed. A member applies no write and renews no lease while it
    * hashes, and a hash reads the whole database.
    */
-  private static final long MOST_HASHED_BYTES = 32 << 20;
+  private static final long MAX_HASHED_BYTES = 32 << 20;
 
   /** Ample for a database of that size. */
   private static final Duration PROOF_DEADLINE = Duration.ofMinutes(2);
@@ -161,7 +161,7 @@ public record OwnMember(
   }
 
   private Optional<EtcdContent.Proof> prove(long revision) throws E2dException {
-    return status().dbInUse() > MOST_HASHED_BYTES
+    return status().dbInUse() > MAX_HASHED_BYTES
         ? Optional.empty()
         : Optional.of(content.prove(endpoint, revision, PROOF_DEADLINE));
   }

@@ -3,7 +3,7 @@ package sh.crit.e2d.snapshot.internal.pipeline;
 import java.io.IOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 
 /**
  * Hashes what is written to it on another thread. A backup needs the hashes of its database and

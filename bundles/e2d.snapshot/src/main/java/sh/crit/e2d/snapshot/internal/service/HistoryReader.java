@@ -25,7 +25,7 @@ import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Reads a store as the history of one cluster. Safe for several threads. */
 final class HistoryReader implements StoredHistory {
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(12);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(12);
   private static final Duration UPLOAD = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -46,7 +46,7 @@ final class HistoryReader implements StoredHistory {
     Duration interval = recording.deltaInterval();
     long begun = System.nanoTime();
     long patience =
-        interval.isZero() ? 0 : Math.min(LONGEST_WAIT.toNanos(), interval.plus(UPLOAD).toNanos());
+        interval.isZero() ? 0 : Math.min(MAX_WAIT.toNanos(), interval.plus(UPLOAD).toNanos());
     while (true) {
       Opened opened = open(own.open(), listing -> listing.newestOf(clusterId), compacted);
       if (opened.backups.isEmpty()

@@ -40,7 +40,7 @@ final class RecordingCheck implements AutoCloseable {
   private static final int INTERVALS = 3;
 
   /** Enough for a change of the leader. */
-  private static final Duration LEAST_PROMISE = Duration.ofSeconds(30);
+  private static final Duration MIN_PROMISE = Duration.ofSeconds(30);
 
   /** How long a recorder or a question may make no progress before it has to begin again. */
   static final Duration STUCK = Duration.ofMinutes(2);
@@ -118,7 +118,7 @@ final class RecordingCheck implements AutoCloseable {
       Timing timing) {
     this.settings = settings;
     this.promise =
-        Collections.max(List.of(settings.deltaInterval().multipliedBy(INTERVALS), LEAST_PROMISE));
+        Collections.max(List.of(settings.deltaInterval().multipliedBy(INTERVALS), MIN_PROMISE));
     this.member = member;
     this.chunks = chunks;
     this.status = known.status();

@@ -25,7 +25,7 @@ final class Schedule implements AutoCloseable {
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(15);
 
-  private static final int MOST_DOUBLINGS = 20;
+  private static final int MAX_DOUBLINGS = 20;
   private static final double JITTER = 0.1;
 
   private final Job job;
@@ -162,7 +162,7 @@ final class Schedule implements AutoCloseable {
   /** Returns the time until the next attempt. */
   private Duration countFailure() {
     failures++;
-    long factor = 1L << Math.min(failures - 1, MOST_DOUBLINGS);
+    long factor = 1L << Math.min(failures - 1, MAX_DOUBLINGS);
     return varied(shorter(FIRST_RETRY.multipliedBy(factor), job.interval()));
   }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.spi.storage.Store;
 
 /**

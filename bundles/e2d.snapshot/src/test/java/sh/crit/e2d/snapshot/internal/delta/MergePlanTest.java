@@ -26,14 +26,14 @@ class MergePlanTest {
               bytes));
       for (List<Chunk> group : MergePlan.of(n % 6 == 0 ? chain : List.of(), Chunk::bytes)) {
         Chunk merged = Chunk.merged(group.get(0).object(), group);
-        assertTrue(merged.bytes() <= MergedChunks.MOST_BYTES);
+        assertTrue(merged.bytes() <= MergedChunks.MAX_BYTES);
         assertEquals(0, (merged.head().number() - 1) % merged.ends().size());
         int at = chain.indexOf(group.get(0));
         chain.subList(at, at + group.size()).clear();
         chain.add(at, merged);
         uploaded += merged.bytes();
       }
-      assertTrue(chain.size() <= 52 + n * bytes / (MergedChunks.MOST_BYTES / 2));
+      assertTrue(chain.size() <= 52 + n * bytes / (MergedChunks.MAX_BYTES / 2));
     }
     assertTrue(uploaded <= 3 * 8_640 * bytes);
   }

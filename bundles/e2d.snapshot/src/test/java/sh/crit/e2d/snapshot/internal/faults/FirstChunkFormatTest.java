@@ -24,7 +24,7 @@ import sh.crit.e2d.spi.storage.Condition;
 
 /**
  * Chunks of version 1, which no writer writes any more: they say nothing of the raft log. Made here
- * by docs/snapshot-format.md, byte for byte, with nothing but the JDK.
+ * by docs/reference/snapshot-format.md, byte for byte, with nothing but the JDK.
  */
 @ExtendWith(Quiet.class)
 class FirstChunkFormatTest {

@@ -19,7 +19,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 import sh.crit.e2d.spi.etcd.Bytes;

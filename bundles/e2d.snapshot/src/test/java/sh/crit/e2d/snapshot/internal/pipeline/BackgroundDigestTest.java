@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 
 class BackgroundDigestTest {
   @Test

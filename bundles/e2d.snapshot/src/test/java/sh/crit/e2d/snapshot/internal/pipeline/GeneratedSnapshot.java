@@ -4,7 +4,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 
 /** A snapshot of any size that is generated while it is read: distinct pages, then their hash. */
 final class GeneratedSnapshot extends InputStream {

@@ -15,10 +15,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
 import java.util.concurrent.Future;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.client.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.files.Sha256;
 
 /** The client of {@code itests/benchmark-restore}. */
 final class RestoreLoad {

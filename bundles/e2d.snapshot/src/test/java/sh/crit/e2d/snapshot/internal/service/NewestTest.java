@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.files.FileTree;
+import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
 /** Which backup a restore uses when several clusters store backups. */

@@ -1,7 +1,7 @@
 package sh.crit.e2d.snapshot.internal.service;
 
 import java.nio.charset.StandardCharsets;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 
 /** Sidecars in the formats of earlier and later versions. */
 final class Sidecars {

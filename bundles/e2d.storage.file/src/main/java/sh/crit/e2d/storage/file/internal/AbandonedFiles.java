@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * Removes incomplete files of killed processes. A writer holds a lock on its file until it ends, so

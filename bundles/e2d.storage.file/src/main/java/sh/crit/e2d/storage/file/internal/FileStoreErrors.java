@@ -6,7 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.FileErrors;
+import sh.crit.e2d.common.files.FileErrors;
 
 /** Translates errors of the file system into messages with the URL and a remedy. */
 final class FileStoreErrors {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.files.Mounts;
+import sh.crit.e2d.common.machine.Mounts;
 
 /**
  * A missing disk is distinguished from a directory that never existed, and nothing is created below

@@ -52,12 +52,12 @@ final class Multipart {
   }
 
   void upload(PartBuffer buffer) throws E2dException {
-    if (next() > PartSizes.MOST_PARTS) {
+    if (next() > PartSizes.MAX_PARTS) {
       throw S3Errors.make(
           ErrorCode.STORAGE_UNUSABLE,
           bucket.location(),
           key,
-          "is too large: more than " + PartSizes.MOST_PARTS + " parts",
+          "is too large: more than " + PartSizes.MAX_PARTS + " parts",
           null);
     }
     UploadPartRequest request =

@@ -8,7 +8,7 @@ package sh.crit.e2d.storage.s3.internal;
  * @param size of the equal parts in bytes, which are held in memory
  */
 record PartSizes(int size) {
-  static final int MOST_PARTS = 10_000;
+  static final int MAX_PARTS = 10_000;
   private static final int ALIKE = 9_000;
   private static final int DOUBLED_EACH = 100;
   private static final int LARGEST = 1 << 30;

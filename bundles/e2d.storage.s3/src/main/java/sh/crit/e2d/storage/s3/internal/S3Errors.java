@@ -191,7 +191,7 @@ final class S3Errors {
 
   private static String forbidden() {
     return "access is denied; the credentials need to get, put, delete and list objects here, see"
-        + " storage.md of the manual";
+        + " docs/operate/storage.md of the manual";
   }
 
   private static String whereCredentialsAre(Location at) {

@@ -70,7 +70,7 @@ class LocationTest {
       PartSizes sizes = PartSizes.of(8 << 20, expected);
       long alike = 0;
       long sum = 0;
-      for (int n = 1; n <= PartSizes.MOST_PARTS; n++) {
+      for (int n = 1; n <= PartSizes.MAX_PARTS; n++) {
         alike += sizes.of(n) == sizes.size() ? sizes.size() : 0;
         sum += sizes.of(n);
       }

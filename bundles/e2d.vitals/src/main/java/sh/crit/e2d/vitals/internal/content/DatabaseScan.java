@@ -29,7 +29,7 @@ final class DatabaseScan {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseScan.class);
 
   /** After a lost write all later records differ, so only the first ones are examined. */
-  private static final int MOST_EXAMINED = 8;
+  private static final int MAX_EXAMINED = 8;
 
   private static final Duration RETRY = Duration.ofMillis(100);
   private static final Duration LAG_PATIENCE = Duration.ofSeconds(2);
@@ -174,7 +174,7 @@ final class DatabaseScan {
    */
   private void examine(Peer peer, Position from, Slice own) {
     peer.examined++;
-    peer.dropped = peer.examined >= MOST_EXAMINED;
+    peer.dropped = peer.examined >= MAX_EXAMINED;
     try {
       if (!confirms(peer, own.firstKeys())
           && !confirms(peer, questions.keys(peer.node, from, own))

@@ -26,8 +26,8 @@ record Finding(
     List<KeyAt> keys) {
   static final Finding NONE = new Finding(0, 0, 0, 1, List.of(), List.of());
 
-  private static final int MOST_NAMED_KEYS = 8;
-  private static final int MOST_NAMED_BYTES = 100;
+  private static final int MAX_NAMED_KEYS = 8;
+  private static final int MAX_NAMED_BYTES = 100;
 
   boolean differs() {
     return versions.size() > 1;
@@ -75,7 +75,7 @@ record Finding(
             .collect(Collectors.joining(" against "));
     String names =
         keys.stream()
-            .limit(MOST_NAMED_KEYS)
+            .limit(MAX_NAMED_KEYS)
             .map(key -> quoted(key.name()) + " at revision " + key.revision())
             .collect(Collectors.joining(", "));
     return "the members have different data ("
@@ -87,6 +87,6 @@ record Finding(
   }
 
   static String quoted(Bytes name) {
-    return KeyNames.quote(name.toArray(), MOST_NAMED_BYTES);
+    return KeyNames.quote(name.toArray(), MAX_NAMED_BYTES);
   }
 }

@@ -12,7 +12,7 @@ final class ScanSchedule {
   private static final long INTERVAL = Duration.ofMinutes(6).toNanos();
 
   /** Anybody can ask over plain gossip, so questions cannot put a scan off for longer. */
-  private static final long LONGEST = Duration.ofHours(1).toNanos();
+  private static final long MAX = Duration.ofHours(1).toNanos();
 
   private static final long FIRST_RETRY = Duration.ofSeconds(5).toNanos();
   private static final long LAST_RETRY = Duration.ofSeconds(40).toNanos();
@@ -52,7 +52,7 @@ final class ScanSchedule {
 
   synchronized boolean isDue() {
     long now = clock.getAsLong();
-    boolean covered = !suspected && now - asked < interval && now - ended < LONGEST;
+    boolean covered = !suspected && now - asked < interval && now - ended < MAX;
     return now - notBefore >= 0 && (urgent || (now - ended >= interval && !covered));
   }
 

@@ -32,7 +32,7 @@ final class SliceQuestions implements AutoCloseable {
   static final String COMPARE = "content.compare";
   private static final String KEYS = "content.keys";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int LONGEST_NAME = 4096;
+  private static final int MAX_NAME_LENGTH = 4096;
 
   private final Questions questions;
   private final EtcdRecords records;
@@ -113,7 +113,7 @@ final class SliceQuestions implements AutoCloseable {
 
   private String answerKeys(String text) throws E2dException {
     return read(Question.parse(text)).firstKeys().stream()
-        .filter(key -> key.name().size() <= LONGEST_NAME)
+        .filter(key -> key.name().size() <= MAX_NAME_LENGTH)
         .map(key -> key.revision() + " " + HexFormat.of().formatHex(key.name().toArray()))
         .collect(Collectors.joining("\n"));
   }

@@ -36,7 +36,7 @@ record Witnesses(
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /** The largest database that a member is asked to search for keys. */
-  private static final long MOST_SEARCHED_BYTES = 32 << 20;
+  private static final long MAX_SEARCHED_BYTES = 32 << 20;
 
   /** Asks the own member for the voters. A learner refuses that. */
   static Witnesses of(EtcdCluster cluster, EtcdRecords records, String ownUrl) throws E2dException {
@@ -113,7 +113,7 @@ record Witnesses(
 
   /** Returns keys that a member has between two positions; none if that would burden it. */
   List<KeyAt> search(Member member, Position from, Position to) throws E2dException {
-    return own.dbInUse() > MOST_SEARCHED_BYTES
+    return own.dbInUse() > MAX_SEARCHED_BYTES
         ? List.of()
         : records.changed(url(member), from.revision(), to.revision(), DEADLINE);
   }

@@ -17,7 +17,7 @@ import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.probes.DiskCheck;
 import sh.crit.e2d.probes.LimitChecks;
 import sh.crit.e2d.probes.LinkChecks;

@@ -34,7 +34,7 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
   private static final Duration GONE = Duration.ofMinutes(1);
 
   /** Discovery with a filter that is too wide must not make a node probe a whole network. */
-  private static final int MOST_UNHEARD = 16;
+  private static final int MAX_UNHEARD = 16;
 
   /** The nodes that gossip has heard, except those that are gone or were replaced. */
   static List<OtherNode> heard(Gossip gossip) {
@@ -71,7 +71,7 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
         gossip.currentSeeds().stream()
             .filter(seed -> known.stream().noneMatch(info -> info.gossip().equals(seed)))
             .map(seed -> unheard("", Map.of(Port.GOSSIP, seed)));
-    return Stream.concat(heard.stream(), Stream.concat(listed, discovered).limit(MOST_UNHEARD))
+    return Stream.concat(heard.stream(), Stream.concat(listed, discovered).limit(MAX_UNHEARD))
         .toList();
   }
 

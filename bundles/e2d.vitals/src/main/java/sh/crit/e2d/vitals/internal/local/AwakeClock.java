@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * between two readings for such a time, so a loop that never blocks has to read it. Any thread.
  */
 final class AwakeClock {
-  private static final long LONGEST_GAP_NANOS = Duration.ofSeconds(4).toNanos();
+  private static final long MAX_GAP_NANOS = Duration.ofSeconds(4).toNanos();
 
   private final LongSupplier nanos;
   private long last;
@@ -22,7 +22,7 @@ final class AwakeClock {
 
   synchronized long millis() {
     long now = nanos.getAsLong();
-    if (now - last <= LONGEST_GAP_NANOS) {
+    if (now - last <= MAX_GAP_NANOS) {
       awake += now - last;
     }
     last = now;

@@ -17,7 +17,7 @@ final class CrashCounter {
   /** The kernel counts a kill before the process has ended and its log was read. */
   private static final long KILL_TO_EXIT_MILLIS = 15_000;
 
-  private static final int LONGEST_LINE = 200;
+  private static final int MAX_LINE_LENGTH = 200;
 
   private Optional<EtcdProcessState> last = Optional.empty();
   private Crashes crashes = Crashes.NONE;
@@ -75,7 +75,7 @@ final class CrashCounter {
           line.isBlank()
               ? "it ended without a message"
               : "it ended with \""
-                  + line.substring(0, Math.min(line.length(), LONGEST_LINE))
+                  + line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH))
                   + "\"";
     };
   }

@@ -10,8 +10,8 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.model.Vitals.Disk;
 import sh.crit.e2d.api.model.Vitals.Timers;
-import sh.crit.e2d.files.FileErrors;
-import sh.crit.e2d.files.SyncTime;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.machine.SyncTime;
 
 /**
  * Writes to the disk of the data directory. {@link #measure} blocks with the disk, and so has a
@@ -27,7 +27,7 @@ final class DiskProbe {
           "No space|[Qq]uota|Read-only|Input/output|I/O error|needs cleaning|Stale|not connected");
 
   /** With fewer free bytes etcd is not started, although a small write still succeeds. */
-  private static final long LEAST_TO_START = 8 << 20;
+  private static final long MIN_TO_START = 8 << 20;
 
   private static final long NOT_WRITING = Long.MAX_VALUE;
 
@@ -59,7 +59,7 @@ final class DiskProbe {
       Path wal = files.member().resolve("wal");
       Duration own = sync(files.home());
       syncs.add(serving && isOnAnotherDisk(wal) ? sync(wal) : own);
-      if (!serving && files.home().toFile().getUsableSpace() < LEAST_TO_START) {
+      if (!serving && files.home().toFile().getUsableSpace() < MIN_TO_START) {
         reason = "No space left for etcd";
       }
     } catch (IOException e) {

@@ -7,8 +7,8 @@ import sh.crit.e2d.api.model.Vitals.Crashes;
 import sh.crit.e2d.api.model.Vitals.Processor;
 import sh.crit.e2d.api.model.Vitals.Progress;
 import sh.crit.e2d.api.model.Vitals.Ram;
-import sh.crit.e2d.files.ControlGroups;
-import sh.crit.e2d.files.ProcessorUse;
+import sh.crit.e2d.common.machine.ControlGroups;
+import sh.crit.e2d.common.machine.ProcessorUse;
 
 /**
  * What the kernel counts about etcd, from one process to the next and in between. Any thread;

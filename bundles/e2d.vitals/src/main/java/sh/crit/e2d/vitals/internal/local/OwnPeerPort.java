@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import sh.crit.e2d.client.MemberUrl;
-import sh.crit.e2d.files.PortState;
+import sh.crit.e2d.common.machine.PortState;
 
 /** The port at which the local etcd listens for its peers. */
 final class OwnPeerPort {

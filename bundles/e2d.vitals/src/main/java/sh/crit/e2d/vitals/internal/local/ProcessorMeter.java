@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.model.Vitals.Processor;
-import sh.crit.e2d.files.ProcessorUse;
+import sh.crit.e2d.common.machine.ProcessorUse;
 
 /** How long one process in one set of control groups waits for a processor. One thread. */
 final class ProcessorMeter {

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.model.Vitals.Progress;
-import sh.crit.e2d.files.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
 
@@ -43,7 +43,7 @@ final class ProgressMeter {
   private final Asker asker;
   private final LongSupplier clock;
   private final RevisionLag lag = new RevisionLag();
-  private Optional<IdleWatch> silence = Optional.empty();
+  private Optional<IdleDetector> silence = Optional.empty();
   private long silentSince;
   private boolean connected;
   private Optional<MemberStatus> status = Optional.empty();
@@ -63,7 +63,7 @@ final class ProgressMeter {
 
   /** Asks etcd, and compares its answer with the data of the other nodes. */
   void measure(List<DataDescriptor> others) {
-    Optional<IdleWatch> watch = silence;
+    Optional<IdleDetector> watch = silence;
     // A turn that fails ends the silence, because nobody has listened then.
     silence = Optional.empty();
     fileLimit = ProcessInfo.of(handle).reachedFileLimit(RESERVED_FILES).orElse(0);
@@ -74,7 +74,7 @@ final class ProgressMeter {
     measuredAt = clock.getAsLong();
   }
 
-  private Progress ask(Optional<IdleWatch> watch, List<DataDescriptor> others) {
+  private Progress ask(Optional<IdleDetector> watch, List<DataDescriptor> others) {
     Optional<MemberStatus> before = status;
     status = asker.status();
     if (status.isEmpty()) {
@@ -93,11 +93,11 @@ final class ProgressMeter {
     return stands ? silent(watch.orElseGet(this::watch), true, behind) : answered(behind);
   }
 
-  private IdleWatch watch() {
-    return new IdleWatch(handle, snapshots, clock.getAsLong());
+  private IdleDetector watch() {
+    return new IdleDetector(handle, snapshots, clock.getAsLong());
   }
 
-  private Progress listen(IdleWatch watch) {
+  private Progress listen(IdleDetector watch) {
     ProcessInfo process = ProcessInfo.of(handle);
     Reaction reaction = fileLimit > 0 ? asker.lastingReaction() : asker.reaction();
     served |= reaction == Reaction.ANSWER || reaction == Reaction.STUCK;
@@ -121,7 +121,7 @@ final class ProgressMeter {
     return silent(watch, answersPeers, RevisionLag.Behind.UNKNOWN);
   }
 
-  private Progress silent(IdleWatch watch, boolean answersPeers, RevisionLag.Behind behind) {
+  private Progress silent(IdleDetector watch, boolean answersPeers, RevisionLag.Behind behind) {
     long now = clock.getAsLong();
     long idle = watch.idleMillis(now, true);
     silence = Optional.of(watch);

@@ -3,7 +3,7 @@ package sh.crit.e2d.vitals.internal.local;
 import java.util.Optional;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.model.Vitals.Ram;
-import sh.crit.e2d.files.ControlGroups.MemoryLimit;
+import sh.crit.e2d.common.machine.ControlGroups.MemoryLimit;
 
 /** Rounds the figures of memory, and the finer the less is left. One thread. */
 final class RamMeter {

@@ -9,7 +9,7 @@ import sh.crit.e2d.api.model.Vitals.Timers;
 /** The last five times that a sync took. Any thread. */
 final class RecentSyncs {
   private static final int KEPT = 5;
-  private static final int FEWEST = 3;
+  private static final int MIN = 3;
 
   private final Deque<Long> millis = new ArrayDeque<>();
   private final long suspectMillis;
@@ -32,7 +32,7 @@ final class RecentSyncs {
   /** The time that at least three of them took, which is the median once there are five. */
   synchronized long median() {
     long[] sorted = millis.stream().mapToLong(Long::longValue).sorted().toArray();
-    return sorted.length < FEWEST ? Vitals.UNKNOWN : sorted[sorted.length - FEWEST];
+    return sorted.length < MIN ? Vitals.UNKNOWN : sorted[sorted.length - MIN];
   }
 
   /** Whether the next sync should be measured soon. */

@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  */
 final class RevisionLag {
   private static final long MOMENT_MILLIS = 3_000;
-  private static final int MOST_MARKS = 1_000;
+  private static final int MAX_MARKS = 1_000;
 
   /** A revision that the member lacks, and when others were first seen to have it. */
   private record Mark(long revision, long millis) {}
@@ -32,7 +32,7 @@ final class RevisionLag {
     long goal = goal(own, others);
     marks.removeIf(mark -> mark.revision() <= own.revision() || mark.revision() > goal);
     if (goal > (marks.isEmpty() ? own.revision() : marks.getLast().revision())
-        && marks.size() < MOST_MARKS) {
+        && marks.size() < MAX_MARKS) {
       marks.addLast(new Mark(goal, now));
     }
     long millis = marks.isEmpty() ? 0 : now - marks.getFirst().millis();

@@ -39,7 +39,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 final class ComparedNode implements Gossip, Questions, AutoCloseable {
   final RealEtcd etcd;
   final EtcdRecords records;
-  final ContentWatch watch;
+  final ConsistencyMonitor watch;
   final Map<String, Responder> topics = new HashMap<>();
   final Map<String, Responder> securedTopics = new HashMap<>();
   final EtcdClient client = new EtcdClient(defaults());
@@ -57,8 +57,8 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
     database = new NodeFiles(etcd.dataDir).database();
     records = client.records(database);
     watch =
-        new ContentWatch(
-            new ContentWatch.Parts(
+        new ConsistencyMonitor(
+            new ConsistencyMonitor.Parts(
                 client.cluster(),
                 records,
                 this,

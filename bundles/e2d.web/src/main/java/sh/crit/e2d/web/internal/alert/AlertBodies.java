@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.files.Sha256;
+import sh.crit.e2d.common.files.Sha256;
 
 /** An alert in the formats of receivers. */
 final class AlertBodies {

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.files.ChildEnvironment;
+import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
@@ -19,7 +19,7 @@ import sh.crit.e2d.spi.http.Reply;
  * so no name or reason can become a command.
  */
 public final class AlertCommand implements Receiver {
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private final String line;
   private final Duration timeout;
@@ -64,7 +64,7 @@ public final class AlertCommand implements Receiver {
       while (!ended && System.nanoTime() - end < 0) {
         ended = process.waitFor(20, TimeUnit.MILLISECONDS);
         byte[] there = output.readNBytes(output.available());
-        printed.write(there, 0, Math.min(there.length, MOST_BYTES - printed.size()));
+        printed.write(there, 0, Math.min(there.length, MAX_BYTES - printed.size()));
       }
       if (!ended) {
         return "did not end within " + timeout.toSeconds() + " s";

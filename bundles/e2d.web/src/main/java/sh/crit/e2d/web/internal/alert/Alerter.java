@@ -44,7 +44,7 @@ public final class Alerter {
   private static final long QUIET = Duration.ofMinutes(10).toNanos();
 
   /** How many events wait for receivers that fail. */
-  private static final int MOST_EVENTS = 32;
+  private static final int MAX_EVENTS = 32;
 
   private final List<Receiver> receivers;
   private final long after;
@@ -119,7 +119,7 @@ public final class Alerter {
   public synchronized void announce(Alert event) {
     long now = nanos.getAsLong();
     events.values().removeIf(old -> old.taken && !old.running && now - old.atNanos >= QUIET);
-    while (events.size() > MOST_EVENTS) {
+    while (events.size() > MAX_EVENTS) {
       events.remove(events.keySet().iterator().next());
     }
     for (Receiver receiver : receivers) {

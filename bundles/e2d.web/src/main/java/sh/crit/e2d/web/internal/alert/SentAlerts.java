@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.DurableFile;
+import sh.crit.e2d.common.files.DurableFile;
 
 /**
  * The last alert of each topic, whichever node sent it. Kept in a file, so a restart repeats none.

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.files.Permissions;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * Records in a file, one in each line. A full file replaces the one before it, so the two together

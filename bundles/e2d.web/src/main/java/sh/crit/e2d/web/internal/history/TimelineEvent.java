@@ -25,7 +25,7 @@ public record TimelineEvent(
   public static final String HEALING = "healing";
   public static final String DELETION = "deletion";
 
-  private static final int LONGEST = 500;
+  private static final int MAX = 500;
 
   public TimelineEvent {
     node = cut(node);
@@ -48,7 +48,7 @@ public record TimelineEvent(
 
   /** A command must never be cut, so a long one gives way to the command that prints it. */
   public static String commandOf(MassDeletionView deletion) {
-    return KeyNames.quote(deletion.command()).length() <= LONGEST
+    return KeyNames.quote(deletion.command()).length() <= MAX
         ? deletion.command()
         : "e2d deletions";
   }
@@ -58,6 +58,6 @@ public record TimelineEvent(
     if (text == null) {
       return "";
     }
-    return text.length() <= LONGEST ? text : text.substring(0, LONGEST - 1) + "…";
+    return text.length() <= MAX ? text : text.substring(0, MAX - 1) + "…";
   }
 }

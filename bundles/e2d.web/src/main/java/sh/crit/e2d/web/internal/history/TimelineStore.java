@@ -18,7 +18,7 @@ public final class TimelineStore {
   /** Of each of four files; one holds more than a day of points of a busy cluster. */
   private static final long FILE_BYTES = 1 << 20;
 
-  private static final int MOST_EVENTS = 2000;
+  private static final int MAX_EVENTS = 2000;
   public static final Duration SHOWN = Duration.ofDays(1);
 
   private final JsonLines<TimelinePoint> points;
@@ -89,7 +89,7 @@ public final class TimelineStore {
         });
     return shown.values().stream()
         .sorted(Comparator.comparingLong(TimelineEvent::time))
-        .skip(Math.max(0, shown.size() - MOST_EVENTS))
+        .skip(Math.max(0, shown.size() - MAX_EVENTS))
         .toList();
   }
 }

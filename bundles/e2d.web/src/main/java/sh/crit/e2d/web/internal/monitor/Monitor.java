@@ -35,7 +35,7 @@ import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.files.DaemonThreads;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.notice.SideChannel;
@@ -98,7 +98,7 @@ public final class Monitor implements AutoCloseable {
   private final TimelineStore timeline;
   private final Sampler sampler;
   private final PeerReports peers;
-  private final BackupWatch backups;
+  private final BackupMonitor backups;
   private final EventRecorder events;
   private final SentAlerts sent;
   private final Alerter alerter;
@@ -109,7 +109,7 @@ public final class Monitor implements AutoCloseable {
 
   private Headline headline = Headline.STARTING;
   private Instant since;
-  private Optional<BackupWatch.Summary> summary = Optional.empty();
+  private Optional<BackupMonitor.Summary> summary = Optional.empty();
   private boolean sampled;
   private PlanView plan;
   private long planNanos = System.nanoTime() - PLAN_NANOS;
@@ -151,7 +151,7 @@ public final class Monitor implements AutoCloseable {
     timeline = new TimelineStore(setup.files().history(), writer);
     sampler = new Sampler(sources, calls, timeline, clock);
     peers = new PeerReports(sources, calls, timeline::add);
-    backups = new BackupWatch(setup.backupInterval(), setup.backupAuto(), calls, clock);
+    backups = new BackupMonitor(setup.backupInterval(), setup.backupAuto(), calls, clock);
     events = new EventRecorder(timeline, peers::share, clock.millis());
     sent = new SentAlerts(setup.files().history().resolve("alerts.json"), writer);
     alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, System::nanoTime);
@@ -345,13 +345,13 @@ public final class Monitor implements AutoCloseable {
         sample.status().certificates().stream()
             .sorted(Comparator.comparing(each -> each.isForClient() && each.problem().isEmpty()))
             .toList(),
-        summary.map(BackupWatch.Summary::failure).orElse(""),
-        summary.map(BackupWatch.Summary::late).orElse(""),
-        summary.map(BackupWatch.Summary::proven).orElse(false),
+        summary.map(BackupMonitor.Summary::failure).orElse(""),
+        summary.map(BackupMonitor.Summary::late).orElse(""),
+        summary.map(BackupMonitor.Summary::proven).orElse(false),
         alerter.hasReceivers(),
         // An alert may name keys, and on plain gossip anybody can ask and nobody believes it.
         arePeersProven() ? sent.all() : List.of(),
-        summary.map(BackupWatch.Summary::reach).orElse(""),
+        summary.map(BackupMonitor.Summary::reach).orElse(""),
         sources.appliance().map(Appliance::restores).orElse(List.of()).stream()
             .map(NodeReport.Restoring::of)
             .toList());

@@ -42,7 +42,7 @@ record NodeReport(
   static final NodeReport NONE =
       new NodeReport("", 0, null, null, null, "", "", false, false, null, "", null);
 
-  private static final int LONGEST_LIST = 8;
+  private static final int MAX_LIST = 8;
 
   NodeReport {
     cause = TimelineEvent.cut(cause);
@@ -97,7 +97,7 @@ record NodeReport(
   static <T> List<T> bounded(List<T> items) {
     return items == null
         ? List.of()
-        : items.stream().filter(Objects::nonNull).limit(LONGEST_LIST).toList();
+        : items.stream().filter(Objects::nonNull).limit(MAX_LIST).toList();
   }
 
   /** Without its file and subject, which the page does not show. */

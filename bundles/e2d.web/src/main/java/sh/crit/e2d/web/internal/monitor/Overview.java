@@ -72,7 +72,7 @@ record Overview(
       String etcdProgram,
       String upgrade,
       PlanView plan,
-      BackupWatch.Summary backups,
+      BackupMonitor.Summary backups,
       BackupOutlook.Restorable restorable,
       BackupOutlook.Traffic traffic,
       StandbyView standby,
@@ -83,7 +83,7 @@ record Overview(
     static Details of(
         ClusterState cluster,
         PlanView plan,
-        Optional<BackupWatch.Summary> backups,
+        Optional<BackupMonitor.Summary> backups,
         BackupOutlook outlook,
         Map<String, Vitals> vitals) {
       StatusView status = cluster.status();

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /** The open pages. All get the same text, which is made once. Any thread. */
 public final class Viewers {
   /** Each has a thread of the server. */
-  public static final int MOST = 64;
+  public static final int MAX = 64;
 
   private final Runnable onFirst;
   private int count;
@@ -19,7 +19,7 @@ public final class Viewers {
 
   /** Counts a page until {@link #leave}; returns false if there are too many. */
   public synchronized boolean enter() {
-    if (count == MOST) {
+    if (count == MAX) {
       return false;
     }
     if (count++ == 0) {

@@ -20,7 +20,7 @@ final class HardWork {
   private static final int WRITERS = 300;
   private static final String VALUE = "v".repeat(256);
   private static final Duration DEADLINE = Duration.ofSeconds(20);
-  private static final Duration LONGEST = Duration.ofMinutes(10);
+  private static final Duration MAX = Duration.ofMinutes(10);
 
   /** Longer than an etcd that hangs may be silent. */
   private static final Duration SILENCE = Duration.ofSeconds(45);
@@ -60,7 +60,7 @@ final class HardWork {
         "read_bps",
         () -> {
           victim.run();
-          scene.within((int) LONGEST.toSeconds(), "it serves", victim.endpoint()::serves);
+          scene.within((int) MAX.toSeconds(), "it serves", victim.endpoint()::serves);
         });
   }
 
@@ -77,14 +77,14 @@ final class HardWork {
         () ->
             victim
                 .endpoint()
-                .call(c -> timed(MaintenanceGrpc.newBlockingStub(c), LONGEST).defragment(request)));
+                .call(c -> timed(MaintenanceGrpc.newBlockingStub(c), MAX).defragment(request)));
   }
 
   private static void throttled(Scene scene, ChaosNode victim, String what, Runnable work) {
     long bytes = 1_000_000L * scene.stage().setUp().number(Factor.DATABASE);
     SickDisks.throttle(scene, victim, what, bytes / SILENCE.toSeconds());
     // The work may go through the database several times, and that would prove nothing more.
-    scene.atEnd(new Repeater(SILENCE, LONGEST, () -> SickDisks.limit(victim, what, 0))::close);
+    scene.atEnd(new Repeater(SILENCE, MAX, () -> SickDisks.limit(victim, what, 0))::close);
     scene.begun();
     long start = System.nanoTime();
     work.run();

@@ -21,8 +21,8 @@ import sh.crit.e2d.itests.chaos.plan.Factor;
 
 /** One round, as the scripts of its faults see it: the victims, the time, and the verdicts. */
 public final class Scene {
-  private static final int SHORTEST_SECONDS = 2;
-  private static final int LONGEST_SECONDS = 11;
+  private static final int MIN_SECONDS = 2;
+  private static final int MAX_SECONDS = 11;
   private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(1);
 
   private final Stage stage;
@@ -153,7 +153,7 @@ public final class Scene {
   /** Lets a brief fault last: for the second fault if there is one, or for a few seconds. */
   void last() {
     if (waiting.isEmpty()) {
-      int seconds = random.nextInt(SHORTEST_SECONDS, LONGEST_SECONDS + 1);
+      int seconds = random.nextInt(MIN_SECONDS, MAX_SECONDS + 1);
       Waits.pass(Duration.ofSeconds(seconds));
     }
     begun();
@@ -162,7 +162,7 @@ public final class Scene {
   /** Plays the second fault, if there is one, and then starts the clock of the verdicts. */
   void begun() {
     if (!waiting.isEmpty()) {
-      Waits.pass(Duration.ofSeconds(random.nextInt(SHORTEST_SECONDS + 1)));
+      Waits.pass(Duration.ofSeconds(random.nextInt(MIN_SECONDS + 1)));
       long start = System.nanoTime();
       play();
       if (!victims.isEmpty()) {

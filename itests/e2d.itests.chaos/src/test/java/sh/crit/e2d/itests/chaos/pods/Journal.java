@@ -11,7 +11,7 @@ import sh.crit.e2d.itests.chaos.Waits;
 
 /** Tells what happens when, and carries failures from the background to the case that waits. */
 final class Journal {
-  private static final Duration LONGEST = Duration.ofMinutes(10);
+  private static final Duration MAX = Duration.ofMinutes(10);
 
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private volatile boolean closed;
@@ -55,7 +55,7 @@ final class Journal {
   }
 
   void await(String what, BooleanSupplier condition) {
-    assertTrue(within(LONGEST, condition), "still waiting for " + what);
+    assertTrue(within(MAX, condition), "still waiting for " + what);
   }
 
   /** Returns whether a condition comes true in that time. */

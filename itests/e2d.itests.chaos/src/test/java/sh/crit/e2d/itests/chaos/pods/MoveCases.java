@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.itests.chaos.Waits;
 
-/** The ways of docs/bitnami.md, from plain etcds in the layout of Bitnami's chart. */
+/** The ways of docs/kubernetes/bitnami.md, from plain etcds in the layout of Bitnami's chart. */
 final class MoveCases {
   private static final String ETCDCTL =
       "/usr/lib/e2d/etcd/etcdctl --dial-timeout=20s --command-timeout=20s ";

@@ -56,7 +56,7 @@ final class ServiceClients {
   private static final long DEADLINE_SECONDS = 26;
 
   /** An election fits into this time, but DNS does not forget an address in it. */
-  private static final Duration LONGEST_SILENCE = Duration.ofSeconds(12);
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(12);
 
   private final PlayedCluster cluster;
   private final Function<String, ManagedChannel> connect;
@@ -197,7 +197,7 @@ final class ServiceClients {
     boolean excused = outage;
     if (!excused) {
       long silence = longestSilence.accumulateAndGet(System.nanoTime() - lastRead.get(), Math::max);
-      assertTrue(silence < LONGEST_SILENCE.toNanos(), "no quorum answers");
+      assertTrue(silence < MAX_SILENCE.toNanos(), "no quorum answers");
       List<String> voters =
           members.stream().filter(each -> !each.getIsLearner()).map(Member::getName).toList();
       long up =

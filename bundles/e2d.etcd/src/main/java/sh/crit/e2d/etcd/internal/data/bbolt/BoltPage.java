@@ -23,17 +23,17 @@ final class BoltPage {
   static final int BUCKET_HEADER = 16;
 
   /** bbolt's own limit. */
-  private static final int LONGEST_KEY = 32768;
+  private static final int MAX_KEY_LENGTH = 32768;
 
   /** Far more than the values that are read here need; protects the heap from damaged lengths. */
-  private static final int LONGEST_VALUE = 1 << 20;
+  private static final int MAX_VALUE_LENGTH = 1 << 20;
 
   /**
    * A copy of a database holds an entry in a few buffers at once. This fits the default heap, and
    * the 10 MiB above which etcd warns of its limit for requests. It must not depend on the heap:
    * founders that apply changes in different ways may keep different leases.
    */
-  private static final long LONGEST_PASSED = 11 << 20;
+  private static final long MAX_PASSED = 11 << 20;
 
   private final BoltFile file;
   private final long base;
@@ -81,7 +81,7 @@ final class BoltPage {
   byte[] key(int index) throws IOException, CorruptDataException {
     ByteBuffer element = element(index);
     long offset = element(element, index, leaf ? 4 : 0);
-    return bytes(offset, Integer.toUnsignedLong(element.getInt(leaf ? 8 : 4)), LONGEST_KEY);
+    return bytes(offset, Integer.toUnsignedLong(element.getInt(leaf ? 8 : 4)), MAX_KEY_LENGTH);
   }
 
   /** Returns the child page of a branch element. */
@@ -106,11 +106,11 @@ final class BoltPage {
       long key = Integer.toUnsignedLong(elements.getInt(at + 8));
       long value = Integer.toUnsignedLong(elements.getInt(at + 12));
       if (elements.getInt(at) != (buckets ? BUCKET_VALUE : 0)
-          || key > LONGEST_KEY
+          || key > MAX_KEY_LENGTH
           || offset + key + value > end) {
         throw file.corrupt("the page at offset " + base + " holds an unexpected element");
       }
-      if (value > LONGEST_PASSED) {
+      if (value > MAX_PASSED) {
         throw file.corrupt("has a value of " + value + " bytes, which is too large to copy");
       }
       file.pass(offset, (int) key, (int) value, sink);
@@ -126,7 +126,7 @@ final class BoltPage {
       long offset = elementOffset(i) + Integer.toUnsignedLong(elements.getInt(at + 4));
       int key = elements.getInt(at + 8);
       int value = elements.getInt(at + 12);
-      if (key < 0 || key > LONGEST_KEY || value < 0 || offset + key + value > end) {
+      if (key < 0 || key > MAX_KEY_LENGTH || value < 0 || offset + key + value > end) {
         throw file.corrupt("the page at offset " + base + " holds an unexpected element");
       }
       if (!locator.take(offset, key, value)) {
@@ -142,7 +142,7 @@ final class BoltPage {
 
   byte[] value(int index) throws IOException, CorruptDataException {
     ByteBuffer element = element(index);
-    return bytes(valueOffset(element, index), valueLength(element), LONGEST_VALUE);
+    return bytes(valueOffset(element, index), valueLength(element), MAX_VALUE_LENGTH);
   }
 
   /** Returns a value of any size that the heap has room for. */
@@ -150,7 +150,7 @@ final class BoltPage {
     ByteBuffer element = element(index);
     long offset = valueOffset(element, index);
     long length = valueLength(element);
-    if (length > LONGEST_VALUE
+    if (length > MAX_VALUE_LENGTH
         && offset + length <= end
         && length > Runtime.getRuntime().maxMemory() / 6) {
       throw new IOException("a value of " + length + " bytes is too large for the heap");

@@ -19,7 +19,7 @@ public final class BucketWriter implements EntrySink {
   private static final int NEVER_SPLIT = 4;
 
   /** bbolt panics when it rebalances the only child of a branch. */
-  private static final int LEAST_CHILDREN = 2;
+  private static final int MIN_CHILDREN = 2;
 
   /** So many bytes do not wait for more entries. It also keeps the count of a leaf in 16 bits. */
   private static final int ENOUGH = 1 << 20;
@@ -117,8 +117,8 @@ public final class BucketWriter implements EntrySink {
       children.add(child);
       keyBytes += child.firstKey().length;
       int count = children.size();
-      if (count >= 2 * LEAST_CHILDREN && BoltWriter.headBytes(count) + keyBytes >= fullPage()) {
-        write(count - LEAST_CHILDREN);
+      if (count >= 2 * MIN_CHILDREN && BoltWriter.headBytes(count) + keyBytes >= fullPage()) {
+        write(count - MIN_CHILDREN);
       }
     }
 

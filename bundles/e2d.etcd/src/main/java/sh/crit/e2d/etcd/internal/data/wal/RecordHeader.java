@@ -21,7 +21,7 @@ record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
   static final long SNAPSHOT = 5;
 
   /** The longest header: three tags, a number of ten bytes, one of five, and a length of ten. */
-  static final int LONGEST = 3 + 10 + 5 + 10;
+  static final int MAX = 3 + 10 + 5 + 10;
 
   private static final int TYPE_TAG = (1 << 3) | WireFormat.WIRETYPE_VARINT;
   private static final int CRC_TAG = (2 << 3) | WireFormat.WIRETYPE_VARINT;
@@ -30,7 +30,7 @@ record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
   /**
    * Reads a header without its data.
    *
-   * @param head the first bytes of the record, {@link #LONGEST} of them if there are that many
+   * @param head the first bytes of the record, {@link #MAX} of them if there are that many
    * @param length of the whole record according to its frame
    * @return empty when the bytes are no record of this length
    */

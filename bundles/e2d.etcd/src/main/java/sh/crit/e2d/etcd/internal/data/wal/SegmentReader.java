@@ -26,7 +26,7 @@ final class SegmentReader implements AutoCloseable {
   private static final int SECTOR = 512;
 
   /** Far above any request that etcd accepts. */
-  private static final int LONGEST_RECORD = 1 << 30;
+  private static final int MAX_RECORD_LENGTH = 1 << 30;
 
   private static final int WINDOW = 1 << 16;
 
@@ -70,13 +70,12 @@ final class SegmentReader implements AutoCloseable {
     long length = frame & 0x00ff_ffff_ffff_ffffL;
     int padding = frame < 0 ? (int) (frame >>> 56) & 7 : 0;
     long room = size - position - FRAME;
-    byte[] head =
-        read(position + FRAME, (int) Math.min(RecordHeader.LONGEST, Math.min(length, room)));
+    byte[] head = read(position + FRAME, (int) Math.min(RecordHeader.MAX, Math.min(length, room)));
     Optional<RecordHeader> header = RecordHeader.parse(head, length);
     if (length + padding > room) {
       return beyondTheFile(length, header, room);
     }
-    if (header.isEmpty() || length > LONGEST_RECORD) {
+    if (header.isEmpty() || length > MAX_RECORD_LENGTH) {
       return tornOr(length + padding, "is not a record");
     }
     return record(header.get(), length, padding);
@@ -84,7 +83,7 @@ final class SegmentReader implements AutoCloseable {
 
   private WalFrame beyondTheFile(long length, Optional<RecordHeader> header, long room)
       throws CorruptDataException {
-    if (header.isPresent() || room < RecordHeader.LONGEST) {
+    if (header.isPresent() || room < RecordHeader.MAX) {
       return torn();
     }
     throw corrupt("claims " + length + " bytes, more than the file has");

@@ -1,0 +1,283 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.brain.ClusterSpec;
+
+/**
+ * Judges the vitals of all present nodes. Each gets one ailment at most: the one that explains its
+ * others. It needs no quorum, because a sick member may be the reason why there is none.
+ */
+public final class Checkup {
+  private static final long HUNG_MILLIS = 10_000;
+  private static final long MEMORY_PERCENT = 90;
+
+  private final List<Member> members;
+  private final List<MeasuredNode> nodes;
+
+  private final DataVersions versions;
+  private final Slowness slowness;
+  private final Map<String, Ailment> byName = new TreeMap<>();
+
+  Checkup(RuleContext context) {
+    members = context.cluster().map(ClusterReading::members).orElse(context.data().members());
+    nodes = MeasuredNode.all(context, members);
+
+    versions =
+        new DataVersions(
+            context.cluster().map(ClusterReading::clusterId).orElse(context.data().clusterId()),
+            members);
+    slowness = new Slowness(nodes, quorum());
+    if (context.seen().hasVitals()) {
+      judge();
+    }
+  }
+
+  private void judge() {
+    Reachability links = new Reachability(nodes);
+    for (MeasuredNode node : nodes) {
+      versions
+          .differing(node, nodes)
+          .or(() -> crashLoop(node))
+          .or(() -> brokenDisk(node))
+          .or(() -> hung(node))
+          .or(() -> files(node))
+          .or(() -> slowness.disk(node))
+          .or(() -> slowness.processor(node))
+          .or(() -> links.port(node, Vitals.Port.PEER))
+          .or(() -> slowness.links(node))
+          .or(() -> behind(node))
+          .or(() -> memory(node))
+          .or(() -> links.port(node, Vitals.Port.CLIENT))
+          .or(() -> links.port(node, Vitals.Port.GOSSIP))
+          .or(() -> links.clock(node))
+          .ifPresent(ailment -> byName.put(node.name(), ailment));
+    }
+  }
+
+  /** The ailments of single nodes and of the whole cluster, the most urgent first. */
+  public List<Ailment> ailments() {
+    List<Ailment> all = new ArrayList<>(byName.values());
+    versions.undecided(nodes).ifPresent(all::add);
+    all.addAll(slowness.ofAll());
+    all.sort(Comparator.comparing(Ailment::cause));
+    return List.copyOf(all);
+  }
+
+  /** The node's ailment, unless that is a mere warning. */
+  public Optional<Ailment> sickness(MeasuredNode node) {
+    return Optional.ofNullable(byName.get(node.name())).filter(a -> a.cause().impairs());
+  }
+
+  public List<MeasuredNode> nodes() {
+    return nodes;
+  }
+
+  public MeasuredNode self() {
+    return nodes.get(0);
+  }
+
+  public Optional<MeasuredNode> node(long memberId) {
+    return nodes.stream().filter(n -> memberId != 0 && n.id() == memberId).findFirst();
+  }
+
+  public DataVersions versions() {
+    return versions;
+  }
+
+  public Slowness slowness() {
+    return slowness;
+  }
+
+  public long voters() {
+    return members.stream().filter(m -> !m.learner()).count();
+  }
+
+  public long quorum() {
+    return ClusterSpec.quorum(voters());
+  }
+
+  /** Whether a node reaches a quorum that can be relied on, counting only some of the voters. */
+  public boolean reachesQuorum(MeasuredNode from, Predicate<MeasuredNode> counts) {
+    return nodes.stream()
+            .filter(
+                n -> counts.test(n) && n.votes() && !Reachability.isCut(from, n, Vitals.Port.PEER))
+            .count()
+        >= quorum();
+  }
+
+  /** The voters whose databases stand still, if the others are no quorum without them. */
+  public List<MeasuredNode> neededForTheirVotes() {
+    return nodes.stream().filter(MeasuredNode::votes).count() >= quorum()
+        ? List.of()
+        : nodes.stream().filter(MeasuredNode::onlyVotes).toList();
+  }
+
+  /** Whether a new member would copy data that other members contradict. */
+  public boolean isLeaderDisputed(ClusterReading cluster) {
+    return versions.isDisputed(cluster.leaderId(), nodes);
+  }
+
+  /**
+   * An etcd that waits for its disk, or for a quorum at its start, is silent and idle too, but a
+   * restart would not help it.
+   */
+  public boolean isHung(MeasuredNode node) {
+    return !node.isStalled() && seemsHung(node);
+  }
+
+  /** Whether its etcd shows all signs of a hang, whatever the state of its disk. */
+  public boolean seemsHung(MeasuredNode node) {
+    Vitals.Progress progress = node.vitals().progress();
+    return node.running()
+        && Math.min(progress.silentMillis(), progress.idleMillis()) >= HUNG_MILLIS
+        && (!progress.answersPeers() || progress.served());
+  }
+
+  public Optional<Ailment> hung(MeasuredNode node) {
+    return !isHung(node)
+        ? Optional.empty()
+        : node.has(
+            Cause.HUNG,
+            "etcd on "
+                + node.name()
+                + " hangs: it has neither answered nor worked for "
+                + seconds(node.vitals().progress().idleMillis()),
+            remedyForHang(node));
+  }
+
+  private String remedyForHang(MeasuredNode node) {
+    if (voters() > 1 && nodes.stream().filter(this::seemsHung).count() >= voters()) {
+      return "all members hang, so e2d restarts none; kill one etcd with SIGKILL";
+    }
+    return voters() > 1 && neededForTheirVotes().contains(node)
+        ? "the quorum needs its vote, so e2d restarts it when another voter is back; if you kill"
+            + " that etcd before, the cluster stops until it has started again"
+        : "if e2d does not restart it within a minute, kill that etcd with SIGKILL";
+  }
+
+  private static Optional<Ailment> files(MeasuredNode node) {
+    long limit = node.vitals().progress().reachedFileLimit();
+    return limit <= 0 || !node.running()
+        ? Optional.empty()
+        : node.has(
+            Cause.LACKS_FILES,
+            "etcd on "
+                + node.name()
+                + " is at its limit of "
+                + limit
+                + " open files, so new clients cannot connect",
+            "look for a client that leaks connections, or raise the limit (LimitNOFILE) and restart etcd");
+  }
+
+  private static Optional<Ailment> crashLoop(MeasuredNode node) {
+    if (!node.isInCrashLoop()) {
+      return Optional.empty();
+    }
+    Vitals.Crashes crashes = node.vitals().crashes();
+    String loop =
+        "etcd on "
+            + node.name()
+            + " is in a crash loop and has ended "
+            + crashes.count()
+            + " times";
+    return crashes.forMemory()
+        ? node.has(
+            Cause.CRASH_LOOP,
+            loop + ": it is killed for lack of memory" + sizes(node),
+            "give the node more memory")
+        : node.has(
+            Cause.CRASH_LOOP,
+            crashes.cause().isEmpty() ? loop : loop + ": " + crashes.cause(),
+            "read etcd's log on that node and mend the cause, or replace the node");
+  }
+
+  private static Optional<Ailment> brokenDisk(MeasuredNode node) {
+    Vitals.Disk disk = node.vitals().disk();
+    if (!disk.failure().isEmpty()) {
+      return node.has(
+          Cause.DISK_FAILS,
+          "the disk of " + node.name() + " refuses writes: " + disk.failure(),
+          "make room if it is full; otherwise read the kernel's log on that node");
+    }
+    return !node.isStalled()
+        ? Optional.empty()
+        : node.has(
+            Cause.DISK_STALLED,
+            "the disk of "
+                + node.name()
+                + " stands still: a write has been waiting for "
+                + seconds(disk.stalledMillis()),
+            "check whether its volume is detached or its file system is frozen");
+  }
+
+  private static Optional<Ailment> behind(MeasuredNode node) {
+    Vitals.Progress progress = node.vitals().progress();
+    if (node.isBehind() && progress.silentMillis() > progress.behindMillis()) {
+      return Optional.of(standstill(node));
+    }
+    return !node.isBehind()
+        ? Optional.empty()
+        : node.has(
+            Cause.BEHIND,
+            node.name()
+                + " is "
+                + seconds(progress.behindMillis())
+                + " behind the other members"
+                + (progress.behindRevisions() > 1
+                    ? " and lacks " + progress.behindRevisions() + " revisions"
+                    : ""),
+            "if it does not catch up, run e2d doctor");
+  }
+
+  public static Ailment standstill(MeasuredNode node) {
+    return new Ailment(
+        node.name(),
+        Cause.BEHIND,
+        "etcd on "
+            + node.name()
+            + " has served no client for "
+            + seconds(node.vitals().progress().silentMillis()),
+        "wait if it is being defragmented; e2d restarts it if it does no work");
+  }
+
+  private static Optional<Ailment> memory(MeasuredNode node) {
+    long used = node.vitals().ram().usedPercent();
+    return used < MEMORY_PERCENT
+        ? Optional.empty()
+        : node.has(
+            Cause.LACKS_MEMORY,
+            node.name() + " lacks memory: " + used + " % of it is in use" + sizes(node),
+            "give the node more memory before the kernel kills etcd");
+  }
+
+  private static String sizes(MeasuredNode node) {
+    Vitals.Ram ram = node.vitals().ram();
+    List<String> known = new ArrayList<>();
+    if (ram.limitBytes() > 0) {
+      known.add("the limit is " + mebibytes(ram.limitBytes()));
+    }
+    if (ram.databaseBytes() > 0) {
+      known.add("the database has " + mebibytes(ram.databaseBytes()));
+    }
+    return known.isEmpty() ? "" : " (" + String.join(", and ", known) + ")";
+  }
+
+  private static String mebibytes(long bytes) {
+    return Math.max(1, bytes >> 20) + " MiB";
+  }
+
+  public static String seconds(long millis) {
+    return millis / 1000 + " s";
+  }
+}

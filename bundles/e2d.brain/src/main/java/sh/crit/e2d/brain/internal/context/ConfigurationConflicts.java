@@ -1,0 +1,54 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.brain.LocalNode;
+
+/** Conflicts between this node's configuration and another's (situation 19). */
+public final class ConfigurationConflicts {
+  private ConfigurationConflicts() {}
+
+  /** The conflict in one line. Empty when the two nodes can be in one cluster. */
+  public static Optional<String> between(RuleContext context, NodeInfo peer) {
+    LocalNode self = context.self();
+    if (peer.requiredClusterSize() != context.size()) {
+      return Optional.of(
+          who(peer)
+              + " has cluster.size "
+              + peer.requiredClusterSize()
+              + ", this node "
+              + context.size()
+              + "; configure the same size on all nodes");
+    }
+    if (!peer.clusterToken().equals(context.spec().clusterToken())) {
+      return Optional.of(
+          who(peer)
+              + " has another cluster.token than this node; configure the same token on all nodes"
+              + " of a cluster");
+    }
+    if (peer.name().equals(self.name())) {
+      return Optional.of(
+          who(peer)
+              + " has this node's name; give each node its own name, and stop e2d on copies of"
+              + " this machine");
+    }
+    if (peer.peerUrl().equals(self.peerUrl())) {
+      return Optional.of(
+          who(peer)
+              + " has this node's peer URL "
+              + self.peerUrl()
+              + "; give each node its own address");
+    }
+    return Optional.empty();
+  }
+
+  private static String who(NodeInfo peer) {
+    return "node " + peer.name() + " at " + peer.gossip();
+  }
+
+  /** All conflicts with nodes heard lately. */
+  public static List<String> all(RuleContext context) {
+    return context.present().stream().flatMap(p -> between(context, p).stream()).toList();
+  }
+}

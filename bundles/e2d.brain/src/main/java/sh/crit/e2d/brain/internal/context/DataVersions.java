@@ -1,0 +1,149 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.brain.ClusterSpec;
+
+/**
+ * Judges comparisons of the members' data. The right version is that of a quorum of the present
+ * membership's voters. Members that have left since a comparison do not count.
+ */
+public final class DataVersions {
+  private final long clusterId;
+  private final List<Member> members;
+
+  DataVersions(long clusterId, List<Member> members) {
+    this.clusterId = clusterId;
+    this.members = members;
+  }
+
+  private List<List<Member>> versions(MeasuredNode witness) {
+    // A node without an etcd compares no more, so it would never learn that a difference is gone.
+    return witness.running() ? versions(witness.vitals().comparison()) : List.of();
+  }
+
+  private List<List<Member>> versions(Vitals.Comparison comparison) {
+    if (comparison.clusterId() != clusterId || comparison.versions().size() < 2) {
+      return List.of();
+    }
+    return comparison.versions().stream()
+        .map(ids -> members.stream().filter(m -> ids.contains(m.id())).toList())
+        .filter(version -> !version.isEmpty())
+        .toList();
+  }
+
+  /** The members with the right version, if the witness has found a difference. */
+  public List<Member> majority(MeasuredNode witness) {
+    return versions(witness).stream()
+        .filter(version -> voters(version) >= ClusterSpec.quorum(voters(members)))
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private static long voters(List<Member> some) {
+    return some.stream().filter(m -> !m.learner()).count();
+  }
+
+  /** The ailment of a node that the majority contradicts, as one of the witnesses has found. */
+  public Optional<Ailment> differing(MeasuredNode node, List<MeasuredNode> witnesses) {
+    for (MeasuredNode witness : witnesses) {
+      for (List<Member> version : versions(witness)) {
+        List<Member> majority = majority(witness);
+        if (node.member().filter(version::contains).isPresent()
+            && !majority.isEmpty()
+            && !majority.equals(version)) {
+          return node.has(
+              Cause.DATA_DIFFERS,
+              "the data of "
+                  + node.name()
+                  + " differs from that of "
+                  + names(majority)
+                  + " at revision "
+                  + witness.vitals().comparison().revision(),
+              "check its disk and memory; if it does not join anew by itself, run e2d leave"
+                  + " --without-backup and then e2d resume on that node");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether a difference is known, and the member is not known to have the right version. */
+  boolean isDisputed(long memberId, List<MeasuredNode> witnesses) {
+    List<MeasuredNode> finders = witnesses.stream().filter(w -> versions(w).size() > 1).toList();
+    return witnesses.stream().anyMatch(w -> isNodeOf(w, memberId) && doubts(w, memberId))
+        || (!finders.isEmpty() && finders.stream().noneMatch(w -> vouches(w, memberId, finders)));
+  }
+
+  /** A node that has just moved is not yet listed at its address. */
+  private boolean isNodeOf(MeasuredNode node, long memberId) {
+    return node.id() == memberId
+        || members.stream().anyMatch(m -> m.id() == memberId && m.name().equals(node.name()));
+  }
+
+  /** This holds until the node has compared again, also if its etcd ends meanwhile. */
+  private boolean doubts(MeasuredNode node, long memberId) {
+    List<List<Member>> found = versions(node.vitals().comparison());
+    return found.size() > 1
+        && found.stream()
+            .anyMatch(
+                v -> includes(v, memberId) && voters(v) < ClusterSpec.quorum(voters(members)));
+  }
+
+  /**
+   * Whether the witness has found the member in a majority that still stands. Those who have been
+   * found to differ from the member since are no longer part of it, and neither are those whom its
+   * own node could not confirm since.
+   */
+  private boolean vouches(MeasuredNode witness, long memberId, List<MeasuredNode> finders) {
+    List<Member> agreeing = new ArrayList<>(majority(witness));
+    for (MeasuredNode finder : finders) {
+      List<List<Member>> found = versions(finder);
+      if (finder.vitals().comparison().revision() >= witness.vitals().comparison().revision()
+          && found.stream().anyMatch(version -> includes(version, memberId))) {
+        found.stream().filter(version -> !includes(version, memberId)).forEach(agreeing::removeAll);
+        if (finder.id() == memberId) {
+          agreeing.retainAll(majority(finder));
+        }
+      }
+    }
+    return includes(agreeing, memberId) && voters(agreeing) >= ClusterSpec.quorum(voters(members));
+  }
+
+  private static boolean includes(List<Member> some, long memberId) {
+    return some.stream().anyMatch(m -> m.id() == memberId);
+  }
+
+  /** A difference in which no version has a majority. */
+  Optional<Ailment> undecided(List<MeasuredNode> witnesses) {
+    if (witnesses.stream().anyMatch(w -> versions(w).size() > 1 && !majority(w).isEmpty())) {
+      return Optional.empty();
+    }
+    return witnesses.stream()
+        .map(this::versions)
+        .filter(found -> found.size() > 1)
+        .findFirst()
+        .map(
+            found ->
+                new Ailment(
+                    "",
+                    Cause.DATA_DIFFERS,
+                    "the members' data differs, and no version has a majority: "
+                        + found.stream()
+                            .map(DataVersions::names)
+                            .collect(Collectors.joining(" against ")),
+                    "e2d changes nothing; compare the keys that e2d status names, run"
+                        + " e2d leave --without-backup on every node that is wrong, and then"
+                        + " e2d resume on each of them"));
+  }
+
+  private static String names(List<Member> some) {
+    return some.stream().map(Member::name).sorted().collect(Collectors.joining(" and "));
+  }
+}

@@ -1,0 +1,103 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+
+/** Builds decisions, with the parts that all of them have in common. */
+public final class DecisionBuilder {
+  private final RuleContext context;
+  private final Situation situation;
+
+  public DecisionBuilder(RuleContext context, Situation situation) {
+    this.context = context;
+    this.situation = situation;
+  }
+
+  /** Takes a step now, unless the last attempt failed too recently. */
+  public Decision step(NodeStatus status, String reason, Step step) {
+    Memory memory = context.memory();
+    if (context.nowNanos() >= memory.retries().notBeforeNanos()) {
+      return decision(status, reason, Optional.of(step), List.of());
+    }
+    String wait =
+        Decision.NEXT_ATTEMPT
+            + step.describe()
+            + (memory.retries().failures() > 0
+                ? " after failure " + memory.retries().failures()
+                : "")
+            + lastProblem();
+    return decision(status, reason, Optional.empty(), List.of(wait));
+  }
+
+  /** Nothing to do and nothing to wait for. */
+  public Decision goal(String reason) {
+    return decision(NodeStatus.RUNNING, reason, Optional.empty(), List.of());
+  }
+
+  public Decision wait(NodeStatus status, String reason, List<String> waitingFor) {
+    List<String> all = new ArrayList<>(waitingFor);
+    if (context.bootstrapOverdue() && !context.etcd().running()) {
+      all.add("the operator: bootstrapTimeout has passed without a cluster");
+    }
+    return decision(status, reason, Optional.empty(), all);
+  }
+
+  public Decision wait(String reason, String waitingFor) {
+    return wait(NodeStatus.WAITING, reason, List.of(waitingFor));
+  }
+
+  /** Refuses a problem that only the operator can solve. */
+  public Decision refuse(String reason, List<String> refused) {
+    return refuse(reason, refused, "the operator");
+  }
+
+  /** The same, with what the operator has to do. */
+  public Decision refuse(String reason, List<String> refused, String waitingFor) {
+    return refusal(NodeStatus.REFUSED, reason, refused, List.of(waitingFor));
+  }
+
+  /** Refuses until something happens that solves the problem. */
+  public Decision hold(String reason, List<String> refused, String waitingFor) {
+    return refusal(NodeStatus.WAITING, reason, refused, List.of(waitingFor));
+  }
+
+  /** What runs keeps running, but there is a contradiction that only the operator can solve. */
+  public Decision contest(String reason, List<String> refused) {
+    return refusal(NodeStatus.DEGRADED, reason, refused, List.of("the operator"));
+  }
+
+  private Decision refusal(
+      NodeStatus status, String reason, List<String> refused, List<String> waitingFor) {
+    List<String> all = new ArrayList<>(refused);
+    ConfigurationConflicts.all(context).stream().filter(c -> !all.contains(c)).forEach(all::add);
+    return new Decision(
+        situation, status, reason, Optional.empty(), waitingFor, all, context.memory());
+  }
+
+  private Decision decision(
+      NodeStatus status, String reason, Optional<Step> step, List<String> waitingFor) {
+    List<String> refused = new ArrayList<>(ConfigurationConflicts.all(context));
+    refused.addAll(DuplicateMembers.lines(context));
+    return new Decision(situation, status, reason, step, waitingFor, refused, context.memory());
+  }
+
+  private String lastProblem() {
+    String step =
+        context.seen().lastStep().filter(r -> !r.done()).map(r -> ": " + r.message()).orElse("");
+    if (!step.isEmpty()) {
+      return step;
+    }
+    return context
+        .etcd()
+        .process()
+        .lastExit()
+        .map(e -> ": etcd stopped, " + e.reason() + (e.detail().isEmpty() ? "" : ", " + e.detail()))
+        .orElse("");
+  }
+}

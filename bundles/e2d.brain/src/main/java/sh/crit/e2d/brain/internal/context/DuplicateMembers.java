@@ -1,0 +1,102 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
+
+/**
+ * The data of one member on two present nodes (situation 19): a copied directory, or a machine that
+ * was cloned. The one that ran last acknowledged writes that the other does not have, and both
+ * would vote as the same member. The member's listed address does not show which one is right.
+ */
+public final class DuplicateMembers {
+  private DuplicateMembers() {}
+
+  /** Refuses to start the local data while another node holds it too. */
+  public static Optional<Decision> refuse(RuleContext context) {
+    List<String> lines = lines(context);
+    return lines.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new DecisionBuilder(context, Situation.CONTRADICTION)
+                .refuse(
+                    "two nodes hold the data of member " + HexId.format(context.data().memberId()),
+                    lines));
+  }
+
+  /**
+   * The nodes that hold the data of this node's member too, one line each with what to do. A silent
+   * node counts only if its data is fresher than the local data, which then lacks writes that the
+   * member has acknowledged.
+   */
+  public static List<String> lines(RuleContext context) {
+    DataDescriptor own = context.data();
+    if (!own.isIntact()) {
+      return List.of();
+    }
+    Stream<String> present =
+        holders(context.present(), own.clusterId(), own.memberId())
+            .filter(p -> !isHere(context, p))
+            .map(p -> line(context, p, ""));
+    Stream<String> silent =
+        holders(context.silent(), own.clusterId(), own.memberId())
+            .filter(p -> !isHere(context, p) && isFurther(p.data(), own))
+            .map(
+                p ->
+                    line(
+                        context,
+                        p,
+                        ", unreachable now, whose data was fresher when it was last heard,"));
+    return Stream.concat(present, silent).toList();
+  }
+
+  /**
+   * Also works for the index that a running etcd reports, because a member's index never goes back.
+   */
+  private static boolean isFurther(DataDescriptor other, DataDescriptor own) {
+    return other.index() > own.index();
+  }
+
+  /**
+   * The present nodes at different peer URLs that hold one member's data, as "n3 at host:port".
+   * Empty when there is at most one. Two instances at one peer URL are one node.
+   */
+  public static List<String> claimants(RuleContext context, long clusterId, long memberId) {
+    List<NodeInfo> holders = holders(context.present(), clusterId, memberId).toList();
+    return holders.stream().map(NodeInfo::peerUrl).distinct().count() < 2
+        ? List.of()
+        : holders.stream().map(p -> p.name() + " at " + p.gossip()).toList();
+  }
+
+  /** Those of the nodes that report the member's data as theirs. */
+  public static Stream<NodeInfo> holders(List<NodeInfo> nodes, long clusterId, long memberId) {
+    return nodes.stream().filter(p -> p.data().isOf(clusterId, memberId));
+  }
+
+  /** Messages from this node's peer URL are from an earlier instance of this node. */
+  static boolean isHere(RuleContext context, NodeInfo peer) {
+    return peer.peerUrl().equals(context.self().peerUrl());
+  }
+
+  private static String line(RuleContext context, NodeInfo other, String how) {
+    return "node "
+        + other.name()
+        + " at "
+        + other.gossip()
+        + how
+        + " and this node "
+        + context.self().name()
+        + " at "
+        + context.self().gossip()
+        + " both hold the data of member "
+        + HexId.format(context.data().memberId())
+        + " of cluster "
+        + HexId.format(context.data().clusterId())
+        + "; decide which one is right, stop the other and move its data directory away";
+  }
+}

@@ -1,0 +1,82 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.brain.MemberFailures;
+import sh.crit.e2d.brain.Memory;
+
+/**
+ * Records since when members have been absent. Only the leader's node does this. A member is absent
+ * when gossip has not heard its node lately and its etcd has not answered either.
+ */
+public final class FailureDetector {
+  /** Members are asked every few seconds, one after the other, and may answer slowly. */
+  private static final long ANSWER_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  private FailureDetector() {}
+
+  /** The memory with the current absences. */
+  public static Memory update(RuleContext context) {
+    Memory memory = context.memory();
+    long now = context.nowNanos();
+    Optional<ClusterReading> led = context.cluster().filter(c -> leads(context, c));
+    long quorum = context.cluster().isPresent() ? now : memory.memberFailures().quorumNanos();
+    boolean slept =
+        now - memory.memberFailures().lookedNanos() > context.spec().presence().toNanos();
+    if (led.isEmpty() || slept) {
+      return memory.withMemberFailures(MemberFailures.begun(now, quorum));
+    }
+    Map<Long, Long> absent = new TreeMap<>();
+    Map<Long, Long> learners = new TreeMap<>();
+    for (Member member : led.get().members()) {
+      if (isAbsent(context, member)) {
+        absent.put(
+            member.id(), memory.memberFailures().absentSince().getOrDefault(member.id(), now));
+      }
+      if (member.learner()) {
+        learners.put(
+            member.id(), memory.memberFailures().learnerSince().getOrDefault(member.id(), now));
+      }
+    }
+    return memory.withMemberFailures(new MemberFailures(absent, learners, now, quorum));
+  }
+
+  /** Whether this node's etcd is the cluster's leader. */
+  public static boolean leads(RuleContext context, ClusterReading cluster) {
+    return context.etcd().running() && context.data().isOf(cluster.clusterId(), cluster.leaderId());
+  }
+
+  /**
+   * Whether a present node has the member's data, at any address, or may have it, because it is at
+   * the member's address and the data was not seen elsewhere.
+   */
+  private static boolean isHeard(RuleContext context, Member member) {
+    long cluster = context.data().clusterId();
+    if (DuplicateMembers.holders(context.present(), cluster, member.id()).findAny().isPresent()) {
+      return true;
+    }
+    boolean moved =
+        DuplicateMembers.holders(context.silent(), cluster, member.id())
+            .anyMatch(p -> !member.isAt(p.peerUrl()));
+    return context.present().stream()
+        .filter(p -> member.isAt(p.peerUrl()))
+        .anyMatch(p -> !moved || !p.data().isAbsent() || p.etcdRunning());
+  }
+
+  /** Whether the member was neither heard nor answered. That alone is no reason to act. */
+  public static boolean isAbsent(RuleContext context, Member member) {
+    if (member.isAt(context.self().peerUrl())) {
+      return false;
+    }
+    boolean heard = isHeard(context, member);
+    boolean answered =
+        context.seen().peers().heartbeats().stream()
+            .filter(p -> p.memberId() == member.id())
+            .anyMatch(p -> context.nowNanos() - p.answeredNanos() <= ANSWER_COUNTS_NANOS);
+    return !heard && !answered;
+  }
+}

@@ -1,0 +1,143 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.MemberUrls;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.brain.LocalNode;
+
+/**
+ * This node or a present one, with its vitals.
+ *
+ * @param member the member that is listed at its address; empty for a spare
+ * @param running whether its etcd runs
+ */
+public record MeasuredNode(
+    LocalNode address, Optional<Member> member, boolean running, Stance stance, Vitals vitals) {
+  private static final long STALLED_AFTER_ELECTIONS = 3;
+  private static final long BEHIND_MILLIS = 10_000;
+  private static final int LOOP_CRASHES = 3;
+
+  /** This node first, then the others that are configured for its cluster. */
+  static List<MeasuredNode> all(RuleContext context, List<Member> members) {
+    List<MeasuredNode> nodes = new ArrayList<>();
+    nodes.add(
+        new MeasuredNode(
+            context.self(),
+            at(members, context.self().peerUrl()),
+            context.etcd().running(),
+            context.state().stance(),
+            context.etcd().vitals()));
+    for (NodeInfo peer : context.clusterPeers()) {
+      nodes.add(
+          new MeasuredNode(
+              new LocalNode(
+                  peer.name(), peer.instance(), peer.peerUrl(), peer.clientUrl(), peer.gossip()),
+              at(members, peer.peerUrl()),
+              peer.etcdRunning(),
+              peer.stance().orElse(Stance.ACTIVE),
+              peer.vitals().orElse(Vitals.NONE)));
+    }
+    return nodes;
+  }
+
+  private static Optional<Member> at(List<Member> members, String peerUrl) {
+    return members.stream().filter(m -> m.isAt(peerUrl)).findFirst();
+  }
+
+  public String name() {
+    return address.name();
+  }
+
+  /** The member's ID; 0 for a spare. */
+  public long id() {
+    return member.map(Member::id).orElse(0L);
+  }
+
+  public boolean is(MeasuredNode other) {
+    return address.instance().equals(other.address.instance());
+  }
+
+  public boolean isVoter() {
+    return member.filter(m -> !m.learner()).isPresent();
+  }
+
+  long heartbeatMillis() {
+    return vitals.timers().heartbeatMillis();
+  }
+
+  /** Whether its etcd runs and is not known to be silent. */
+  public boolean answers() {
+    return running && vitals.progress().silentMillis() <= vitals.timers().electionMillis();
+  }
+
+  public boolean isStalled() {
+    return vitals.disk().stalledMillis()
+        >= STALLED_AFTER_ELECTIONS * vitals.timers().electionMillis();
+  }
+
+  /** A learner, and an etcd that still loads its database, are expected to be behind. */
+  public boolean isBehind() {
+    return running
+        && isVoter()
+        && vitals.progress().served()
+        && Math.max(vitals.progress().behindMillis(), vitals.progress().silentMillis())
+            >= BEHIND_MILLIS;
+  }
+
+  /** Whether its database stands still, while Raft goes on voting and writing its log. */
+  public boolean onlyVotes() {
+    return running
+        && isVoter()
+        && !answers()
+        && vitals.progress().served()
+        && vitals.progress().answersPeers()
+        && !isStalled();
+  }
+
+  public boolean isInCrashLoop() {
+    return vitals.crashes().count() >= LOOP_CRASHES;
+  }
+
+  /** Whether a quorum can rely on it, even if it is slow. */
+  public boolean votes() {
+    // A node that measures has no figures of a process in its first moments.
+    boolean starting = !vitals.equals(Vitals.NONE) && !vitals.progress().served();
+    return isVoter()
+        && answers()
+        && !starting
+        && !isStalled()
+        && !isBehind()
+        && !isInCrashLoop()
+        && vitals.disk().failure().isEmpty();
+  }
+
+  boolean hasLink(Predicate<Vitals.Link> test) {
+    for (Vitals.Link link : vitals.links()) {
+      if (test.test(link)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  Optional<Vitals.Link> linkTo(MeasuredNode other) {
+    for (Vitals.Link link : vitals.links()) {
+      if (MemberUrls.isSame(link.peerUrl(), other.address.peerUrl())) {
+        return Optional.of(link);
+      }
+    }
+    return Optional.empty();
+  }
+
+  Optional<Ailment> has(Cause cause, String summary, String remedy) {
+    return Optional.of(new Ailment(name(), cause, summary, remedy));
+  }
+}

@@ -1,0 +1,69 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
+
+/**
+ * Checks whether a member that is listed at this node's address runs on another node. If a node's
+ * address was changed, its member is a healthy voter that the cluster still lists at the previous
+ * address. The quorum may depend on it, so removing it may cost the cluster its quorum.
+ */
+public final class MemberElsewhere {
+  private MemberElsewhere() {}
+
+  /** What to wait for before the member may be removed. Empty when nothing shows that it runs. */
+  public static Optional<String> reasonToWait(
+      RuleContext context, ClusterReading cluster, Member listed) {
+    return holding(context, cluster, listed)
+        .or(() -> answering(cluster, listed))
+        .or(() -> nodeWithSameName(context, listed));
+  }
+
+  /** Includes silent nodes, because unreachable does not mean dead. */
+  private static Optional<String> holding(
+      RuleContext context, ClusterReading cluster, Member listed) {
+    Stream<String> present =
+        DuplicateMembers.holders(context.present(), cluster.clusterId(), listed.id())
+            .filter(p -> !DuplicateMembers.isHere(context, p))
+            .map(p -> label(p) + " holds that member's data" + advice());
+    Stream<String> silent =
+        DuplicateMembers.holders(context.silent(), cluster.clusterId(), listed.id())
+            .filter(p -> !DuplicateMembers.isHere(context, p))
+            .map(p -> label(p) + " held that member's data when it was last heard" + advice());
+    return Stream.concat(present, silent).findFirst();
+  }
+
+  /** No etcd runs here, so one that answers as this member runs on another node. */
+  private static Optional<String> answering(ClusterReading cluster, Member listed) {
+    return Optional.of(cluster.endpoint())
+        .filter(listed.clientUrls()::contains)
+        .map(
+            url ->
+                "the member answers at "
+                    + url
+                    + ": that etcd to stop, or another address for this node");
+  }
+
+  /** A node with the member's name, whose data is not known yet, may hold that member's data. */
+  private static Optional<String> nodeWithSameName(RuleContext context, Member listed) {
+    return context.present().stream()
+        .filter(p -> !listed.name().isEmpty() && p.name().equals(listed.name()))
+        .filter(p -> !DuplicateMembers.isHere(context, p))
+        .filter(p -> p.data().state() == DataDescriptor.State.UNKNOWN)
+        .findFirst()
+        .map(p -> label(p) + " has that member's name: the node to announce its data");
+  }
+
+  private static String label(NodeInfo peer) {
+    return "node " + peer.name() + " at " + peer.gossip();
+  }
+
+  private static String advice() {
+    return ": the member's new address in the cluster, or that data to be moved away if it is only a"
+        + " copy; if that node is lost for good, e2d remove of the member on another node";
+  }
+}

@@ -1,0 +1,210 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.RecoveryRecord;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.LocalNode;
+import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Observation;
+
+/** An observation in the form that the rules need. */
+public final class RuleContext {
+  private static final Comparator<NodeInfo> BY_ADDRESS =
+      Comparator.comparing(NodeInfo::peerUrl).thenComparing(NodeInfo::instance);
+
+  private final ClusterSpec spec;
+  private final Observation seen;
+  private final Memory memory;
+  private final long nowNanos;
+  private final List<NodeInfo> present;
+  private final List<NodeInfo> silent;
+  private final List<NodeInfo> clusterPeers;
+  private final Checkup checkup;
+
+  public RuleContext(ClusterSpec spec, Observation seen, Memory memory, long nowNanos) {
+    this.spec = spec;
+    this.seen = seen;
+    this.memory = memory;
+    this.nowNanos = nowNanos;
+    this.present = peers(s -> isFresh(s) && isLatestInstance(s));
+    this.silent = peers(s -> !isFresh(s)).stream().filter(this::isNotReplaced).toList();
+    this.clusterPeers =
+        present.stream().filter(p -> ConfigurationConflicts.between(this, p).isEmpty()).toList();
+    this.checkup = new Checkup(this);
+  }
+
+  /** The same observation with another memory. */
+  public RuleContext with(Memory other) {
+    return new RuleContext(this, other);
+  }
+
+  private RuleContext(RuleContext same, Memory other) {
+    this.spec = same.spec;
+    this.seen = same.seen;
+    this.memory = other;
+    this.nowNanos = same.nowNanos;
+    this.present = same.present;
+    this.silent = same.silent;
+    this.clusterPeers = same.clusterPeers;
+    this.checkup = same.checkup;
+  }
+
+  private boolean isFresh(PeerSighting sighting) {
+    return nowNanos - sighting.heardNanos() <= spec.presence().toNanos();
+  }
+
+  /** If a node was just restarted, only its newest instance counts. */
+  private boolean isLatestInstance(PeerSighting sighting) {
+    for (PeerSighting other : seen.peers().sightings()) {
+      if (isLater(other, sighting) && other.info().gossip().equals(sighting.info().gossip())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Also chooses between two instances that were heard at the same time. */
+  private static boolean isLater(PeerSighting one, PeerSighting than) {
+    return one.heardNanos() > than.heardNanos()
+        || (one.heardNanos() == than.heardNanos()
+            && one.info().instance().compareTo(than.info().instance()) > 0);
+  }
+
+  /** Sorted, so that every node names and orders its peers in the same way. */
+  private List<NodeInfo> peers(Predicate<PeerSighting> which) {
+    List<NodeInfo> peers = new ArrayList<>();
+    for (PeerSighting sighting : seen.peers().sightings()) {
+      if (which.test(sighting) && !isFromSelf(sighting.info())) {
+        peers.add(sighting.info());
+      }
+    }
+    peers.sort(BY_ADDRESS);
+    return Collections.unmodifiableList(peers);
+  }
+
+  /** Whether this node sent it, also before a restart. */
+  private boolean isFromSelf(NodeInfo word) {
+    return word.instance().equals(self().instance())
+        || (word.name().equals(self().name()) && word.gossip().equals(self().gossip()));
+  }
+
+  /** A node that is heard at the same address replaces the silent one. */
+  private boolean isNotReplaced(NodeInfo silent) {
+    return present.stream().noneMatch(p -> p.gossip().equals(silent.gossip()))
+        && !silent.gossip().equals(self().gossip());
+  }
+
+  /** Which of the present nodes are sick. */
+  public Checkup checkup() {
+    return checkup;
+  }
+
+  public ClusterSpec spec() {
+    return spec;
+  }
+
+  public Observation seen() {
+    return seen;
+  }
+
+  public Observation.LocalEtcd etcd() {
+    return seen.etcd();
+  }
+
+  /** This node's saved state. */
+  public NodeState state() {
+    return seen.state();
+  }
+
+  public Memory memory() {
+    return memory;
+  }
+
+  public long nowNanos() {
+    return nowNanos;
+  }
+
+  public LocalNode self() {
+    return seen.self();
+  }
+
+  public int size() {
+    return spec.requiredClusterSize();
+  }
+
+  /** Every other node heard lately, including those with a conflicting configuration. */
+  public List<NodeInfo> present() {
+    return present;
+  }
+
+  /** Nodes that were heard once and not lately, unless another node is heard at their address. */
+  public List<NodeInfo> silent() {
+    return silent;
+  }
+
+  /** The present nodes that are configured for the same cluster. */
+  public List<NodeInfo> clusterPeers() {
+    return clusterPeers;
+  }
+
+  /** The local data directory. Unknown after etcd has stopped, until it is read again. */
+  public DataDescriptor data() {
+    EtcdProcessState process = seen.etcd().process();
+    if (!process.running() && seen.etcd().data().atNanos() < process.sinceNanos()) {
+      return DataDescriptor.unknown("not read since etcd stopped");
+    }
+    return seen.etcd()
+        .data()
+        .value()
+        .orElseGet(() -> DataDescriptor.unknown(seen.etcd().data().problem()));
+  }
+
+  /** The recoveries that the local data has gone through. */
+  public List<RecoveryRecord> recoveries() {
+    return seen.state().recoveries().stream().filter(r -> r.tookPlaceIn(data())).toList();
+  }
+
+  /** The cluster, if a quorum answered lately. */
+  public Optional<ClusterReading> cluster() {
+    return clusterFact().value();
+  }
+
+  /** Why etcd's authentication keeps this node out; empty if it does not. */
+  public Optional<String> lockout() {
+    return seen.lockout();
+  }
+
+  public Fact<ClusterReading> clusterFact() {
+    return seen.cluster().within(spec.readingLifetime().toNanos(), nowNanos);
+  }
+
+  /** Whether the reading was made after the last step ended, and so includes its result. */
+  public boolean readingIsAfterLastStep() {
+    return seen.cluster().atNanos() >= memory.retries().seenStepNanos().orElse(Long.MIN_VALUE);
+  }
+
+  /** Whether the node has looked for a cluster for longer than the operator allows. */
+  boolean bootstrapOverdue() {
+    return cluster().isEmpty()
+        && seen.state().stance() == Stance.ACTIVE
+        && withoutQuorumNanos() > spec.bootstrapTimeout().toNanos();
+  }
+
+  /** How long this node has seen no cluster with a quorum. */
+  public long withoutQuorumNanos() {
+    return nowNanos - memory.memberFailures().quorumNanos();
+  }
+}

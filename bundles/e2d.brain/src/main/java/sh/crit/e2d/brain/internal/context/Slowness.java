@@ -1,0 +1,206 @@
+package sh.crit.e2d.brain.internal.context;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
+import sh.crit.e2d.api.model.Vitals;
+
+/**
+ * Judges disks, processors and round trips. A member is slow if its figure matters beside etcd's
+ * heartbeat interval, and another voter's is much better.
+ */
+public final class Slowness {
+  private static final long FACTOR = 5;
+
+  /** The figures of two slow members vary widely, so they must be further apart. */
+  private static final long FACTOR_AMONG_SLOW = 20;
+
+  private static final long WAIT_PERCENT = 50;
+  private static final String FASTER_DISK =
+      "look for other programs that use the disk and for a limit of its IOPS, or use a faster one";
+  private static final String MORE_PROCESSOR =
+      "raise the CPU limit, or move other programs off the machine";
+
+  private final List<MeasuredNode> voters;
+  private final long quorum;
+
+  Slowness(List<MeasuredNode> nodes, long quorum) {
+    this.voters = nodes.stream().filter(n -> n.isVoter() && n.running()).toList();
+    this.quorum = quorum;
+  }
+
+  /** Whether a node is known to be much better than a sick one, in what that one lacks. */
+  public boolean isMuchBetter(MeasuredNode node, MeasuredNode sick, Cause cause) {
+    return switch (cause) {
+      case DISK_FAILS, DISK_STALLED, SLOW_DISK ->
+          sync(node) >= 0
+              && node.vitals().disk().failure().isEmpty()
+              && (cause == Cause.DISK_FAILS
+                  || isFarBelow(
+                      diskDelay(node),
+                      cause == Cause.SLOW_DISK ? sync(sick) : diskDelay(sick),
+                      diskDelay(node) * 2 >= node.heartbeatMillis()));
+      case LACKS_PROCESSOR ->
+          isFarBelow(
+              node.vitals().processor().slowdown(),
+              sick.vitals().processor().slowdown(),
+              waitsForProcessor(node));
+      case SLOW_LINKS ->
+          isFarBelow(roundTrip(node), roundTrip(sick), roundTrip(node) >= node.heartbeatMillis());
+      case PEER_PORT_UNREACHABLE -> !node.vitals().links().isEmpty();
+      case HUNG, BEHIND -> node.vitals().progress().served();
+      default -> false;
+    };
+  }
+
+  private static boolean isFarBelow(long figure, long worse, boolean slowToo) {
+    return figure >= 0 && Math.max(1, figure) * (slowToo ? FACTOR_AMONG_SLOW : FACTOR) <= worse;
+  }
+
+  private Optional<MeasuredNode> better(MeasuredNode node, Cause cause) {
+    return voters.stream()
+        .filter(v -> !v.is(node) && v.answers() && isMuchBetter(v, node, cause))
+        .min(Comparator.comparing(MeasuredNode::name));
+  }
+
+  Optional<Ailment> disk(MeasuredNode node) {
+    if (sync(node) * 2 < node.heartbeatMillis()) {
+      return Optional.empty();
+    }
+    return better(node, Cause.SLOW_DISK)
+        .map(other -> "against " + Math.max(1, sync(other)) + " ms on " + other.name())
+        .or(
+            () ->
+                Optional.of(heartbeat(node))
+                    .filter(any -> missesHeartbeats(node) && !all(Slowness::missesHeartbeats)))
+        .flatMap(
+            scale ->
+                node.has(
+                    Cause.SLOW_DISK,
+                    "the disk of "
+                        + node.name()
+                        + " is slow: a sync takes "
+                        + sync(node)
+                        + " ms, "
+                        + scale,
+                    FASTER_DISK));
+  }
+
+  Optional<Ailment> processor(MeasuredNode node) {
+    Vitals.Processor processor = node.vitals().processor();
+    boolean lacks =
+        node.running()
+            && waitsForProcessor(node)
+            && (better(node, Cause.LACKS_PROCESSOR).isPresent()
+                || (processor.throttled() && !all(Slowness::isStarved))
+                || (isStarved(node) && quorum == 1));
+    return !lacks
+        ? Optional.empty()
+        : node.has(
+            Cause.LACKS_PROCESSOR,
+            node.name()
+                + " lacks processor time: its etcd waits "
+                + processor.waitPercent()
+                + " % of the time"
+                + (processor.throttled() ? " because of its CPU limit" : " for a processor"),
+            MORE_PROCESSOR);
+  }
+
+  Optional<Ailment> links(MeasuredNode node) {
+    if (!node.hasLink(link -> link.roundTripMillis() >= node.heartbeatMillis())
+        || roundTrip(node) < node.heartbeatMillis()) {
+      return Optional.empty();
+    }
+    return better(node, Cause.SLOW_LINKS)
+        .flatMap(
+            other ->
+                node.has(
+                    Cause.SLOW_LINKS,
+                    "the network of "
+                        + node.name()
+                        + " is slow: a round trip to a quorum takes "
+                        + roundTrip(node)
+                        + " ms, against "
+                        + Math.max(1, roundTrip(other))
+                        + " ms from "
+                        + other.name(),
+                    "run e2d doctor to see each round trip"));
+  }
+
+  /** What all voters have alike. No action helps against it. */
+  List<Ailment> ofAll() {
+    List<Ailment> found = new ArrayList<>();
+    if (all(Slowness::missesHeartbeats)) {
+      long best = voters.stream().mapToLong(Slowness::sync).min().orElseThrow();
+      found.add(
+          new Ailment(
+              "",
+              Cause.SLOW_DISK,
+              "the disks of all members are slow: a sync takes at least "
+                  + best
+                  + " ms, "
+                  + heartbeat(voters.get(0)),
+              FASTER_DISK));
+    }
+    if (all(Slowness::isStarved)) {
+      found.add(
+          new Ailment(
+              "",
+              Cause.LACKS_PROCESSOR,
+              "all members lack processor time: their etcds wait for it most of the time",
+              MORE_PROCESSOR));
+    }
+    return found;
+  }
+
+  private boolean all(Predicate<MeasuredNode> test) {
+    return voters.size() > 1 && voters.stream().allMatch(test);
+  }
+
+  private static String heartbeat(MeasuredNode node) {
+    return "and etcd's heartbeat interval is " + node.heartbeatMillis() + " ms";
+  }
+
+  private static long sync(MeasuredNode node) {
+    return node.vitals().disk().syncMillis();
+  }
+
+  /** A write that is still waiting is not in the median yet. */
+  private static long diskDelay(MeasuredNode node) {
+    return Math.max(sync(node), node.vitals().disk().stalledMillis());
+  }
+
+  private static boolean missesHeartbeats(MeasuredNode node) {
+    return sync(node) >= node.heartbeatMillis();
+  }
+
+  private static boolean waitsForProcessor(MeasuredNode node) {
+    return node.vitals().processor().waitPercent() >= WAIT_PERCENT;
+  }
+
+  /** Whether it lacks processor time even without a comparison. */
+  private static boolean isStarved(MeasuredNode node) {
+    Vitals.Processor processor = node.vitals().processor();
+    return waitsForProcessor(node)
+        && (processor.throttled() || processor.slowdown() >= FACTOR_AMONG_SLOW);
+  }
+
+  /** How long it would wait as the leader for the nearest voters that make a quorum. */
+  private long roundTrip(MeasuredNode node) {
+    if (quorum < 2 || node.vitals().links().isEmpty()) {
+      return Vitals.UNKNOWN;
+    }
+    return voters.stream()
+        .flatMap(v -> node.linkTo(v).stream())
+        .mapToLong(Vitals.Link::roundTripMillis)
+        .filter(millis -> millis >= 0)
+        .sorted()
+        .skip(quorum - 2)
+        .findFirst()
+        .orElse(Vitals.UNKNOWN);
+  }
+}

@@ -1,0 +1,313 @@
+package sh.crit.e2d.brain.internal.founding;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.FoundingNames;
+import sh.crit.e2d.api.model.FoundingRecord;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.recovery.NoClusterRules;
+
+/**
+ * All nodes agree on one list of founders before any of them starts etcd (situations 1 and 13).
+ *
+ * <p>The candidate with the lowest peer URL proposes a {@link Ballot}. Each founder saves its
+ * promise to disk before it tells the others. A node that has seen the promises of all founders
+ * saves that it is committed, and starts etcd. A committed node makes no other promise until all
+ * founders of its ballot are present without data. One that is not committed promises another
+ * ballot only if that holds a majority of the founders of every ballot that it promised before.
+ *
+ * <p><b>Two lists never both get a quorum.</b> Let all founders of L1, and later all founders of
+ * L2, have promised.
+ *
+ * <ul>
+ *   <li>If the lists share a node, that node made sure that L2 holds a majority of L1. Every node
+ *       of this majority promised L2. So it had not started L1 before, and it does not start L1
+ *       afterwards, because its last promise counts. At most a minority of L1 can ever start.
+ *   <li>If they share no node, the nodes of one list are named by discovery and silent for the
+ *       other. While such a node exists, {@link NoClusterRules} allows no proposal and no promise.
+ *       {@link NonFounders} covers nodes that take no part.
+ * </ul>
+ *
+ * <p><b>A crash</b> at any moment leaves either the old promises or a cluster with a quorum, with
+ * one exception: some founders wrote data, and a majority crashed between its commitment and etcd's
+ * first write. Then all existing data is on a minority, and the nodes wait for their operator.
+ *
+ * <p>The token of the ballot becomes etcd's initial cluster token. So each founding has its own
+ * cluster ID, and members of two foundings never mix.
+ */
+public final class Founding {
+  private Founding() {}
+
+  public static Decision decide(RuleContext context) {
+    List<NodeInfo> peers =
+        empty(context).stream().filter(p -> NonFounders.takesPart(context, p)).toList();
+    List<Ballot.Founder> all = founders(context, peers);
+    DecisionBuilder builder = new DecisionBuilder(context, FoundingFromBackup.situation(context));
+    List<String> missing = NonFounders.missing(context, Founding::isEmpty);
+    if (!missing.isEmpty()) {
+      return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
+          .wait(NodeStatus.WAITING, presence(context, all), missing);
+    }
+    List<String> twice = claimedTwice(all);
+    if (!twice.isEmpty()) {
+      return builder.wait(NodeStatus.WAITING, "nodes contradict each other", twice);
+    }
+    if (!mayVote(context)) {
+      return builder.wait(
+          NodeStatus.FOUNDING,
+          "committed to found a cluster that has not come up",
+          List.of("the other founders, with or without data"));
+    }
+    Optional<Ballot> better = betterProposal(context, peers, all);
+    if (better.isPresent()) {
+      return builder.step(
+          NodeStatus.FOUNDING, "a proposal to found a cluster", new Step.Vote(better.get()));
+    }
+    return all.get(0).equals(context.self().founder())
+        ? propose(context, peers, all.subList(0, context.size()), builder)
+        : awaitProposal(context, peers, all, builder);
+  }
+
+  /**
+   * Whether every founder's last promise is for this ballot. A node whose address has changed is
+   * not the founder that was agreed on.
+   */
+  public static boolean agreed(RuleContext context, Ballot ballot) {
+    return ballot.founders().contains(context.self().founder())
+        && ballot.founders().stream()
+            .filter(f -> !f.name().equals(context.self().name()))
+            .allMatch(
+                f ->
+                    Stream.concat(context.present().stream(), context.silent().stream())
+                        .filter(p -> p.name().equals(f.name()))
+                        .anyMatch(p -> p.founding().current().filter(ballot::isSame).isPresent()));
+  }
+
+  /**
+   * Whether enough founders are present to form a quorum with this node. One that is committed and
+   * has neither data nor a running etcd crashed in between and will not start any more. A start
+   * without it would only leave data that prevents a new founding. A founder that no longer takes
+   * part does not count either.
+   */
+  public static boolean majorityCanStart(RuleContext context, Ballot ballot) {
+    long able =
+        context.present().stream()
+            .filter(p -> ballot.founders().stream().anyMatch(f -> f.name().equals(p.name())))
+            .filter(p -> p.etcdRunning() || !p.data().isAbsent() || mayStart(context, p))
+            .count();
+    return able + 1 >= ClusterSpec.quorum(ballot.founders().size());
+  }
+
+  private static boolean mayStart(RuleContext context, NodeInfo founder) {
+    return !founder.founding().committed() && NonFounders.takesPart(context, founder);
+  }
+
+  private static List<NodeInfo> empty(RuleContext context) {
+    return context.clusterPeers().stream().filter(Founding::isEmpty).toList();
+  }
+
+  private static boolean isEmpty(NodeInfo peer) {
+    return peer.data().isAbsent() && !peer.etcdRunning();
+  }
+
+  private static String presence(RuleContext context, List<Ballot.Founder> all) {
+    boolean nonFounders = empty(context).size() + 1 > all.size();
+    return all.size()
+        + " of "
+        + context.size()
+        + " nodes are present"
+        + (nonFounders ? " and take part" : "");
+  }
+
+  private static List<Ballot.Founder> founders(RuleContext context, List<NodeInfo> peers) {
+    List<Ballot.Founder> all = new ArrayList<>();
+    all.add(context.self().founder());
+    peers.forEach(p -> all.add(new Ballot.Founder(p.name(), p.peerUrl())));
+    all.sort(NonFounders.ORDER);
+    return all;
+  }
+
+  /** If two candidates had the same name or address, the cluster would lack a member. */
+  private static List<String> claimedTwice(List<Ballot.Founder> all) {
+    Set<String> seen = new TreeSet<>();
+    List<String> twice = new ArrayList<>();
+    for (Ballot.Founder founder : all) {
+      if (!seen.add(founder.name())) {
+        twice.add("another name for one of the nodes named " + founder.name());
+      }
+      if (!seen.add(founder.peerUrl())) {
+        twice.add("another peer URL for one of the nodes at " + founder.peerUrl());
+      }
+    }
+    return twice;
+  }
+
+  /**
+   * Other nodes may have seen a committed node starting. It is free again only when all founders of
+   * that ballot are present and none has data.
+   */
+  private static boolean mayVote(RuleContext context) {
+    FoundingRecord own = context.state().founding();
+    if (!own.committed()) {
+      return true;
+    }
+    return own.current()
+        .filter(
+            b ->
+                b.founders().stream()
+                    .allMatch(
+                        f ->
+                            f.name().equals(context.self().name())
+                                || empty(context).stream()
+                                    .anyMatch(p -> p.name().equals(f.name()))))
+        .isPresent();
+  }
+
+  /** The proposal of a present founder that outranks this node's own promise. */
+  private static Optional<Ballot> betterProposal(
+      RuleContext context, List<NodeInfo> peers, List<Ballot.Founder> all) {
+    long own = context.state().founding().current().map(Ballot::number).orElse(0L);
+    return peers.stream()
+        .filter(p -> p.founding().current().filter(b -> proposedBy(b, p)).isPresent())
+        // All founders promised it before this node lost its state, so that cluster may have
+        // existed.
+        .filter(p -> !p.founding().committed())
+        .map(p -> p.founding().current().orElseThrow())
+        .filter(b -> b.number() > own)
+        .filter(b -> b.founders().size() == context.size())
+        .filter(b -> claimedTwice(b.founders()).isEmpty())
+        .filter(b -> b.founders().contains(context.self().founder()))
+        .filter(b -> all.containsAll(b.founders()))
+        .filter(b -> BackupChoice.isAcceptable(context, b))
+        .filter(b -> keepsPromises(context, b))
+        .max(Comparator.comparingLong(Ballot::number).thenComparing(Ballot::token));
+  }
+
+  private static boolean proposedBy(Ballot ballot, NodeInfo peer) {
+    return ballot.founders().get(0).name().equals(peer.name());
+  }
+
+  private static boolean keepsPromises(RuleContext context, Ballot next) {
+    return context.state().founding().votes().stream()
+        .allMatch(v -> v.overlap(next) >= ClusterSpec.quorum(v.founders().size()));
+  }
+
+  private static Decision propose(
+      RuleContext context,
+      List<NodeInfo> peers,
+      List<Ballot.Founder> list,
+      DecisionBuilder builder) {
+    Optional<Ballot> own = context.state().founding().current();
+    long highest =
+        peers.stream()
+            .flatMap(p -> p.founding().current().stream())
+            .mapToLong(Ballot::number)
+            .max()
+            .orElse(0);
+    boolean standing =
+        !context.state().founding().committed()
+            && own.filter(b -> b.founders().equals(list))
+                .filter(b -> b.backup().equals(BackupChoice.wanted(context)))
+                .isPresent()
+            && peers.stream()
+                .flatMap(p -> p.founding().current().stream())
+                .allMatch(b -> b.isSame(own.get()) || b.number() < own.get().number());
+    if (standing) {
+      return awaitVotes(context, peers, own.get(), builder);
+    }
+    return BackupChoice.waitForAnnouncements(context, list)
+        .or(() -> BackupChoice.untilReadable(context, list))
+        .orElseGet(
+            () ->
+                proposeAnew(
+                    context,
+                    Math.max(highest, own.map(Ballot::number).orElse(0L)) + 1,
+                    list,
+                    builder));
+  }
+
+  private static Decision proposeAnew(
+      RuleContext context, long number, List<Ballot.Founder> list, DecisionBuilder builder) {
+    String backup = BackupChoice.wanted(context);
+    Ballot next =
+        new Ballot(
+            number,
+            token(context, number),
+            list,
+            backup,
+            BackupChoice.instead(context),
+            BackupChoice.time(context, backup, list));
+    if (!keepsPromises(context, next)) {
+      return builder.wait(
+          NodeStatus.FOUNDING,
+          "this node promised to found a cluster with other nodes, which may still start it",
+          context.state().founding().current().stream()
+              .flatMap(b -> b.founders().stream())
+              .filter(f -> !list.contains(f))
+              .map(f -> "node " + f.name() + " at " + f.peerUrl())
+              .toList());
+    }
+    return builder.step(
+        NodeStatus.FOUNDING, "all " + list.size() + " nodes are present", new Step.Vote(next));
+  }
+
+  /**
+   * An order to restore a backup in place ends all promises, so the ballot numbers start again. The
+   * order's ID keeps the tokens unique.
+   */
+  private static String token(RuleContext context, long number) {
+    String order = InPlaceRestore.decidedOrder(context).map(r -> "-" + r.mark()).orElse("");
+    return FoundingNames.PREFIX + "-" + context.self().instance() + "-" + number + order;
+  }
+
+  private static Decision awaitVotes(
+      RuleContext context, List<NodeInfo> peers, Ballot own, DecisionBuilder builder) {
+    List<String> without =
+        Stream.concat(
+                peers.stream()
+                    .filter(p -> own.includes(p.peerUrl()))
+                    .filter(p -> p.founding().current().filter(own::isSame).isEmpty())
+                    .map(p -> "the promise of " + p.name()),
+                BackupChoice.contradictions(context, peers).stream())
+            .toList();
+    return builder.wait(
+        NodeStatus.FOUNDING,
+        "proposed to found cluster " + own.name(),
+        without.isEmpty() ? List.of("a majority of the founders") : without);
+  }
+
+  private static Decision awaitProposal(
+      RuleContext context,
+      List<NodeInfo> peers,
+      List<Ballot.Founder> all,
+      DecisionBuilder builder) {
+    Optional<Ballot> own = context.state().founding().current();
+    List<String> waits = new ArrayList<>();
+    waits.add(
+        own.isPresent() ? "the promises of all founders" : "the proposal of " + all.get(0).name());
+    if (own.isEmpty()) {
+      KnownBackups.untold(context).forEach(untold -> waits.add(untold.line()));
+    }
+    waits.addAll(BackupChoice.contradictions(context, peers));
+    own.filter(b -> FoundingFromBackup.isGivenUp(context, b))
+        .map(b -> all.get(0).name() + " to propose another backup than " + b.backup())
+        .ifPresent(waits::add);
+    return builder.wait(
+        NodeStatus.FOUNDING,
+        own.map(b -> "promised to found cluster " + b.name()).orElse("all nodes are present"),
+        waits);
+  }
+}

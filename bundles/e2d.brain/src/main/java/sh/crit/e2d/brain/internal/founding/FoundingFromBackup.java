@@ -1,0 +1,152 @@
+package sh.crit.e2d.brain.internal.founding;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Observation.StepReport;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.EventMemory;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * A cluster that starts with a backup (situations 3, 4 and 12). It is founded like an empty one, by
+ * the promises of all founders. The ballot also names the backup, and each founder prepares its
+ * data from it before it starts. So there are never two restored clusters, nor a restored one
+ * beside an empty one.
+ */
+public final class FoundingFromBackup {
+  private FoundingFromBackup() {}
+
+  /** The situation of a founding: with or without a backup, with one node or more. */
+  public static Situation situation(RuleContext context) {
+    return situation(context, BackupChoice.kind(context) == BackupState.Kind.HOLDS);
+  }
+
+  public static Situation situation(RuleContext context, boolean restores) {
+    boolean alone = context.size() == 1;
+    if (restores) {
+      return alone ? Situation.SINGLE_RESTORES : Situation.ALL_RESTORE;
+    }
+    return alone ? Situation.SINGLE_FOUNDS : Situation.FOUND_TOGETHER;
+  }
+
+  /** The next step of a founder towards the cluster that all founders have promised. */
+  public static Decision carryOut(
+      RuleContext context, DecisionBuilder builder, String reason, Ballot ballot) {
+    if (!ballot.restores() || isReady(context, ballot)) {
+      return builder.step(NodeStatus.FOUNDING, reason, new Step.Found(ballot));
+    }
+    String backup = ballot.backup();
+    Step prepare = new Step.Prepare(ballot);
+    return isGone(context, ballot)
+        ? builder
+            .step(
+                NodeStatus.WAITING, "backup " + backup + " is gone, and there is no other", prepare)
+            .alsoWaitingFor(
+                List.of(
+                    "backup " + backup + ", or another one, in the store" + BackupChoice.OR_EMPTY))
+        : builder.step(
+            NodeStatus.RESTORING, reason + "; backup " + backup + " is being restored", prepare);
+  }
+
+  /**
+   * Whether the backup was removed from the only store that had it, and nothing took its place. An
+   * emptied store does not count as empty, so only the operator can say that no backup is wanted.
+   */
+  private static boolean isGone(RuleContext context, Ballot ballot) {
+    return failure(context, ballot).filter(ErrorCode.NOT_FOUND::equals).isPresent()
+        && KnownBackups.all(context).isEmpty()
+        && !hasBegun(context, ballot);
+  }
+
+  /**
+   * Whether this node gives up a restore that all founders promised: because the backup is damaged
+   * or unreadable for all nodes, and there is another one; because its changes cannot be applied;
+   * or because the operator wants an empty cluster. A restore is never given up once a founder has
+   * data from it.
+   */
+  public static boolean isGivenUp(RuleContext context, Ballot agreed) {
+    if (!agreed.restores() || isReady(context, agreed) || context.state().founding().committed()) {
+      return false;
+    }
+    BackupState.Kind kind = BackupChoice.kind(context);
+    boolean another =
+        kind == BackupState.Kind.HOLDS && !BackupChoice.wanted(context).equals(agreed.backup());
+    boolean prevented =
+        agreed.instead() == 0
+            && (RejectedChanges.prevent(context, agreed.backup())
+                || (failed(context, agreed)
+                    && DoubtedStates.isPassedOver(context, agreed.backup())));
+    return kind == BackupState.Kind.DISREGARDED
+        || (prevented && !hasBegun(context, agreed))
+        || (another
+            && RejectedChanges.awaited(context).isEmpty()
+            && !hasBegun(context, agreed)
+            && (context.memory().restoreProgress().rejected().contains(agreed.backup())
+                || (failed(context, agreed)
+                    && KnownBackups.isUnavailable(context, agreed.backup()))));
+  }
+
+  /** Whether a founder has data, or had some when last heard. */
+  private static boolean hasBegun(RuleContext context, Ballot agreed) {
+    return Stream.concat(context.present().stream(), context.silent().stream())
+        .filter(p -> p.etcdRunning() || !p.data().isAbsent())
+        .anyMatch(p -> agreed.includes(p.peerUrl()));
+  }
+
+  /**
+   * Whether this founder has failed to get the backup so often that its pauses have stopped
+   * growing.
+   */
+  public static boolean isOutOfReach(RuleContext context, Ballot agreed) {
+    return agreed.restores()
+        && !isReady(context, agreed)
+        && (context.memory().restoreProgress().rejected().contains(agreed.backup())
+            || (failed(context, agreed) && EventMemory.isPersistent(context.memory())));
+  }
+
+  /** Whether the last attempt to fetch its backup failed. */
+  private static boolean failed(RuleContext context, Ballot ballot) {
+    return failure(context, ballot).isPresent();
+  }
+
+  private static Optional<ErrorCode> failure(RuleContext context, Ballot ballot) {
+    return context
+        .seen()
+        .lastStep()
+        .filter(r -> r.step().equals(new Step.Prepare(ballot)))
+        .flatMap(StepReport::failure);
+  }
+
+  private static boolean isReady(RuleContext context, Ballot ballot) {
+    return context.memory().restoreProgress().prepared().equals(ballot.token());
+  }
+
+  /** Marks the cluster as restored, once. Only the leader's node does this. */
+  public static Optional<Decision> mark(RuleContext context, ClusterReading cluster) {
+    return context
+        .state()
+        .founding()
+        .current()
+        .filter(Ballot::restores)
+        .filter(b -> context.state().founding().committed())
+        .filter(b -> !context.memory().restoreProgress().marked().equals(b.token()))
+        .filter(b -> cluster.leaderId() == context.data().memberId())
+        .filter(b -> context.readingIsAfterLastStep())
+        .map(
+            b ->
+                new DecisionBuilder(context, situation(context, true))
+                    .step(
+                        NodeStatus.RUNNING,
+                        "the cluster was restored from backup " + b.backup(),
+                        new Step.MarkRestored(cluster, b)));
+  }
+}

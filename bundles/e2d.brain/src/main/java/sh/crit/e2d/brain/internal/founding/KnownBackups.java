@@ -1,0 +1,223 @@
+package sh.crit.e2d.brain.internal.founding;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.BackupState.Offer;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * The backups that can be restored: those that this node can read, and those that its peers
+ * announce. Peers of an earlier version announce none.
+ */
+public final class KnownBackups {
+  /**
+   * A node that has not announced yet which backups it can read.
+   *
+   * @param node its instance, so that this node waits again after a restart of that one
+   * @param founder the node as a founder
+   * @param holds whether it has announced a backup before
+   * @param reading whether it is reading its store, which has not failed
+   * @param line what this node waits for, in words
+   */
+  record SilentNode(
+      String node, Ballot.Founder founder, boolean holds, boolean reading, String line) {}
+
+  private KnownBackups() {}
+
+  /** What this node can read, or has verified. */
+  private static Stream<Offer> own(RuleContext context) {
+    return Stream.concat(
+        context.seen().backup().value().flatMap(BackupState::newest).stream(),
+        context.memory().restoreProgress().proven().stream());
+  }
+
+  /** The best known backup of each node. */
+  static List<Offer> all(RuleContext context) {
+    return Stream.concat(
+            own(context), context.clusterPeers().stream().flatMap(p -> told(p).stream()))
+        .toList();
+  }
+
+  /**
+   * The known backups that no node has rejected. A node that restores nothing does not know that a
+   * backup is damaged and still announces it, so the others announce which ones they rejected. Once
+   * the operator has chosen, only that counts.
+   */
+  public static Stream<Offer> usable(RuleContext context) {
+    List<Offer> chosen = DoubtedStates.chosen(context);
+    return chosen.isEmpty()
+        ? all(context).stream().filter(o -> !isRejected(context, o))
+        : chosen.stream();
+  }
+
+  static boolean isRejected(RuleContext context, Offer offer) {
+    return rejected(context).anyMatch(offer.id()::equals);
+  }
+
+  /** The IDs that this node or a present one has rejected. */
+  static Stream<String> rejected(RuleContext context) {
+    return Stream.concat(
+        context.memory().restoreProgress().rejected().stream(),
+        context.clusterPeers().stream()
+            .flatMap(p -> p.backup().stream())
+            .flatMap(b -> b.rejected().stream()));
+  }
+
+  private static Optional<Offer> told(NodeInfo peer) {
+    return peer.backup().flatMap(BackupState::newest);
+  }
+
+  /** The best of them. All nodes that know the same backups make the same choice. */
+  public static Optional<Offer> best(Stream<Offer> offers) {
+    return offers
+        .sorted(Comparator.comparing(Offer::id))
+        .reduce((one, other) -> other.isBetterThan(one) ? other : one);
+  }
+
+  /**
+   * The best known backup. If all are rejected, the best of those, so that no empty cluster is
+   * founded instead.
+   */
+  public static Optional<Offer> best(RuleContext context) {
+    return best(usable(context)).or(() -> best(all(context).stream()));
+  }
+
+  /** The best backup that this node can read by itself. */
+  static Optional<Offer> ownBest(RuleContext context) {
+    return best(own(context).filter(o -> !isRejected(context, o)));
+  }
+
+  /** Whether every present node announces what it can read, and this backup is not among it. */
+  static boolean isUnavailable(RuleContext context, String backup) {
+    boolean allTell =
+        context.seen().backup().value().isPresent()
+            && context.clusterPeers().stream()
+                .allMatch(p -> p.backup().filter(b -> !b.isUnknown()).isPresent());
+    return allTell && all(context).stream().noneMatch(o -> o.id().equals(backup));
+  }
+
+  /**
+   * The founders that cannot read a backup from their own store. Those of earlier versions do not
+   * tell.
+   */
+  static List<String> withoutAccess(
+      RuleContext context, String backup, List<Ballot.Founder> founders) {
+    Map<String, BackupState> told = new TreeMap<>();
+    told.put(context.self().name(), context.seen().backup().value().orElse(BackupState.UNKNOWN));
+    context.clusterPeers().forEach(p -> p.backup().ifPresent(b -> told.put(p.name(), b)));
+    List<String> stores =
+        told.values().stream()
+            .filter(b -> holds(b, backup))
+            .map(BackupState::store)
+            .filter(s -> !s.isEmpty())
+            .toList();
+    return founders.stream()
+        .map(Ballot.Founder::name)
+        .filter(told::containsKey)
+        .filter(n -> !holds(told.get(n), backup) && !stores.contains(told.get(n).store()))
+        .toList();
+  }
+
+  private static boolean holds(BackupState state, String backup) {
+    // A node that waits for the operator can read every state of its backup.
+    return state
+        .newest()
+        .map(Offer::id)
+        .filter(
+            id ->
+                id.equals(backup)
+                    || (state.awaitsChoice() && DoubtedStates.isOfSameBackup(id, backup)))
+        .isPresent();
+  }
+
+  /**
+   * The nodes that may have a better backup than the best known one: those that have not announced
+   * theirs yet, and silent ones that announced a better backup before.
+   */
+  static List<SilentNode> untold(RuleContext context) {
+    List<SilentNode> untold = new ArrayList<>();
+    boolean told = !context.seen().backup().isPending() && RejectedChanges.areLeftOut(context);
+    if (context.seen().backup().value().isEmpty() && !told) {
+      String line = "the backup store of this node: " + context.seen().backup().problem();
+      untold.add(
+          new SilentNode(
+              context.self().instance(),
+              context.self().founder(),
+              false,
+              context.seen().backup().isPending(),
+              line));
+    }
+    withUnreadStore(context)
+        .map(p -> untold(p, false, p.name() + announcement(p)))
+        .forEach(untold::add);
+    Optional<Offer> best = best(context);
+    context.silent().stream()
+        .filter(p -> ConfigurationConflicts.between(context, p).isEmpty())
+        .filter(
+            p ->
+                told(p)
+                    .filter(b -> !isRejected(context, b))
+                    .filter(b -> best.filter(o -> !b.isBetterThan(o)).isEmpty())
+                    .isPresent())
+        .map(
+            p ->
+                untold(
+                    p,
+                    true,
+                    p.name()
+                        + " at "
+                        + p.gossip()
+                        + ", unreachable now, which can read backup "
+                        + told(p).orElseThrow().id()))
+        .forEach(untold::add);
+    return untold;
+  }
+
+  private static SilentNode untold(NodeInfo node, boolean holds, String line) {
+    return new SilentNode(
+        node.instance(),
+        new Ballot.Founder(node.name(), node.peerUrl()),
+        holds,
+        !holds && isReading(node),
+        line);
+  }
+
+  private static boolean isReading(NodeInfo node) {
+    return node.backup().filter(b -> b.kind() == BackupState.Kind.READING).isPresent();
+  }
+
+  /** What a node has still to do, in words that follow its name. */
+  public static String announcement(NodeInfo node) {
+    return isReading(node)
+        ? BackupState.TO_FINISH_READING
+        : " to announce which backups it can read";
+  }
+
+  /**
+   * The present nodes that have not read their store yet, unless another node has read the same
+   * one.
+   */
+  public static Stream<NodeInfo> withUnreadStore(RuleContext context) {
+    List<String> read =
+        Stream.concat(
+                context.seen().backup().value().stream(),
+                context.clusterPeers().stream().flatMap(p -> p.backup().stream()))
+            .filter(b -> b.kind() == BackupState.Kind.HOLDS || b.kind() == BackupState.Kind.EMPTY)
+            .map(BackupState::store)
+            .filter(s -> !s.isEmpty())
+            .toList();
+    return context.clusterPeers().stream()
+        .filter(p -> isReading(p) || !RejectedChanges.areLeftOut(context))
+        .filter(
+            p -> p.backup().filter(b -> b.isUnknown() && !read.contains(b.store())).isPresent());
+  }
+}

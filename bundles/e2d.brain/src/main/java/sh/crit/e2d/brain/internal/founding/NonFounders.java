@@ -1,0 +1,92 @@
+package sh.crit.e2d.brain.internal.founding;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Nodes without data that take no part in a founding: those that a cluster removed, which only
+ * join, and those that are paused or were ordered to leave. They promise nothing, so the others
+ * must not wait for them, in particular not for a proposal of theirs.
+ *
+ * <p>Nodes learn through gossip which of them take part, so two nodes may disagree about it for a
+ * while. Founders are the first of them by peer URL, and fewer nodes than a cluster has may be
+ * skipped for them. So the lists of any two have a node in common: otherwise the one that ends
+ * higher would have skipped all of the other. A common node is what the promises need to prevent
+ * two clusters.
+ */
+public final class NonFounders {
+  /** The first nodes in this order are the founders, and the very first one proposes. */
+  static final Comparator<Ballot.Founder> ORDER =
+      Comparator.comparing(Ballot.Founder::peerUrl).thenComparing(Ballot.Founder::name);
+
+  private NonFounders() {}
+
+  /** Whether this peer takes part in a founding. One that does not announce its state does. */
+  static boolean takesPart(RuleContext context, NodeInfo peer) {
+    return !isRemoved(context, peer.letGoBy())
+        && peer.stance().filter(s -> s != Stance.ACTIVE).isEmpty();
+  }
+
+  /** Whether a node that this cluster removed (0 for none) must not found another one. */
+  public static boolean isRemoved(RuleContext context, long cluster) {
+    return cluster != 0 && !InPlaceRestore.isOver(context, cluster);
+  }
+
+  /** What a founding by the eligible peers still needs; empty when it can begin. */
+  public static List<String> missing(RuleContext context, Predicate<NodeInfo> canFound) {
+    List<NodeInfo> able = context.clusterPeers().stream().filter(canFound).toList();
+    List<NodeInfo> aside = able.stream().filter(p -> !takesPart(context, p)).toList();
+    int ready = able.size() - aside.size() + 1;
+    List<String> missing = new ArrayList<>();
+    if (ready < context.size()) {
+      missing.add((context.size() - ready) + " more nodes: check discovery and listen.gossip");
+    } else if (skipped(context, able, aside) < context.size()) {
+      return List.of();
+    } else {
+      missing.add(
+          "fewer than "
+              + context.size()
+              + " nodes with lower peer URLs that take no part, because they could found another"
+              + " cluster: stop those that are not needed, and remove them from discovery");
+    }
+    aside.forEach(p -> missing.add(p.name() + describe(context, p)));
+    return missing;
+  }
+
+  /** The number of nodes that take no part and come before the last founder. */
+  private static long skipped(RuleContext context, List<NodeInfo> able, List<NodeInfo> aside) {
+    Ballot.Founder last =
+        Stream.concat(
+                Stream.of(context.self().founder()),
+                able.stream().filter(p -> !aside.contains(p)).map(NonFounders::asFounder))
+            .sorted(ORDER)
+            .skip(context.size() - 1L)
+            .findFirst()
+            .orElseThrow();
+    return aside.stream().filter(p -> ORDER.compare(asFounder(p), last) < 0).count();
+  }
+
+  private static Ballot.Founder asFounder(NodeInfo peer) {
+    return new Ballot.Founder(peer.name(), peer.peerUrl());
+  }
+
+  private static String describe(RuleContext context, NodeInfo peer) {
+    if (isRemoved(context, peer.letGoBy())) {
+      return ", which takes no part: cluster "
+          + HexId.format(peer.letGoBy())
+          + " removed it (if that cluster is lost for good: e2d bootstrap --new there"
+          + (peer.stance().filter(s -> s != Stance.ACTIVE).isPresent() ? ", and e2d resume)" : ")");
+    }
+    return peer.stance().filter(s -> s == Stance.LEFT).isPresent()
+        ? ", which takes no part: it was ordered to leave (e2d resume there)"
+        : ", which takes no part: it is paused (e2d resume there)";
+  }
+}

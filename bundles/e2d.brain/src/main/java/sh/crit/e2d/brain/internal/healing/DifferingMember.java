@@ -1,0 +1,63 @@
+package sh.crit.e2d.brain.internal.healing;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.Checkup;
+import sh.crit.e2d.brain.internal.context.MeasuredNode;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Takes the local member out of the cluster when the majority contradicts its data (situation 26).
+ * The rules for a removed member then move the data aside and join anew. Only this node's own
+ * comparison counts, because membership never changes on gossip alone.
+ */
+final class DifferingMember {
+  private DifferingMember() {}
+
+  static Optional<Healing.Treatment> treat(RuleContext context, ClusterReading cluster) {
+    MeasuredNode self = context.checkup().self();
+    return context
+        .checkup()
+        .versions()
+        .differing(self, List.of(self))
+        .filter(differs -> context.data().isOf(cluster.clusterId(), self.id()))
+        .map(differs -> treatment(context, cluster, differs));
+  }
+
+  /**
+   * A new member gets its data from the leader, so the leader must have the right version first.
+   */
+  private static Healing.Treatment treatment(
+      RuleContext context, ClusterReading cluster, Ailment differs) {
+    Checkup checkup = context.checkup();
+    MeasuredNode self = checkup.self();
+    List<Member> majority = checkup.versions().majority(self);
+    Optional<Member> successor =
+        majority.stream()
+            .flatMap(m -> checkup.node(m.id()).stream())
+            .filter(MeasuredNode::votes)
+            .min(
+                Comparator.comparing((MeasuredNode n) -> checkup.sickness(n).isPresent())
+                    .thenComparingLong(MeasuredNode::id))
+            .flatMap(MeasuredNode::member);
+    String reading = context.readingIsAfterLastStep() ? "" : "a new reading of the cluster";
+    if (cluster.leaderId() == self.id() && successor.isPresent()) {
+      return new Healing.Treatment(
+          Situation.DATA_DIFFERS, differs, new Step.MoveLeader(cluster, successor.get()), reading);
+    }
+    String obstacle = self.isVoter() ? Healing.obstacleToRemoval(context, cluster, self) : reading;
+    return new Healing.Treatment(
+        Situation.DATA_DIFFERS,
+        differs,
+        new Step.Leave(cluster, self.member().orElseThrow()),
+        majority.stream().anyMatch(m -> m.id() == cluster.leaderId())
+            ? obstacle
+            : Healing.UNDISPUTED_LEADER);
+  }
+}

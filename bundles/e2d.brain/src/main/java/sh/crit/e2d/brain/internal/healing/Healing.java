@@ -1,0 +1,148 @@
+package sh.crit.e2d.brain.internal.healing;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.Sickness;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.Checkup;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.MeasuredNode;
+import sh.crit.e2d.brain.internal.context.Reachability;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * The actions on members that are alive but sick (situations 23 to 26). An action that cannot be
+ * taken yet only adds a line to the usual decision, so that it never holds up the other rules.
+ */
+public final class Healing {
+  /** In these situations nobody can be sure which member is which. */
+  private static final List<Situation> DISPUTED =
+      List.of(
+          Situation.TWO_CLUSTERS,
+          Situation.CONTRADICTION,
+          Situation.ADDRESS_CHANGED,
+          Situation.REMOVED,
+          Situation.MAJORITY_LOST);
+
+  /** A new voter has a copy of the leader's data, and could make a majority of a wrong version. */
+  public static final String UNDISPUTED_LEADER = "a leader that has the majority's data";
+
+  private Healing() {}
+
+  /**
+   * A step against an ailment.
+   *
+   * @param obstacle what must happen first; empty if nothing
+   */
+  record Treatment(Situation situation, Ailment ailment, Step step, String obstacle) {}
+
+  /** The memory with what is sick now. Time in which this node did not observe does not count. */
+  public static Memory update(RuleContext context) {
+    Sickness before = context.memory().sickness();
+    boolean slept =
+        context.nowNanos() - context.memory().memberFailures().lookedNanos()
+            > context.spec().presence().toNanos();
+    return context
+        .memory()
+        .withSickness(
+            new Sickness(
+                slept ? Map.of() : SickLeader.since(context, before.leaderSince()),
+                slept ? Map.of() : UselessMember.since(context, before.uselessSince()),
+                SickLeader.probation(context, before.probation())));
+  }
+
+  public static Decision decide(RuleContext context, Decision usual) {
+    List<Treatment> treatments = new ArrayList<>();
+    HungEtcd.treat(context).ifPresent(treatments::add);
+    if (!DISPUTED.contains(usual.situation()) && context.state().stance() != Stance.LEFT) {
+      StuckLeader.treat(context).ifPresent(treatments::add);
+      context.cluster().flatMap(c -> DifferingMember.treat(context, c)).ifPresent(treatments::add);
+      if (usual.step().isEmpty()) {
+        SickLeader.treat(context).ifPresent(treatments::add);
+        context.cluster().flatMap(c -> UselessMember.treat(context, c)).ifPresent(treatments::add);
+      }
+    }
+    List<String> waitingFor = new ArrayList<>();
+    for (Treatment treatment : treatments) {
+      if (!context.spec().heals()) {
+        waitingFor.add(
+            "the operator: cluster.healing is manual, so this node does not "
+                + treatment.step().describe());
+      } else if (!treatment.obstacle().isEmpty()) {
+        waitingFor.add(
+            treatment.obstacle() + "; then this node will " + treatment.step().describe());
+      } else {
+        boolean own = treatment.ailment().member().equals(context.self().name());
+        return new DecisionBuilder(context, treatment.situation())
+            .step(
+                own ? NodeStatus.DEGRADED : usual.status(),
+                treatment.ailment().summary(),
+                treatment.step());
+      }
+    }
+    return waitingFor.isEmpty() || usual.step().isPresent()
+        ? usual
+        : usual.alsoWaitingFor(waitingFor);
+  }
+
+  /**
+   * Holds back a change of the membership while the quorum needs a member that only votes. etcd
+   * takes no further part in Raft until it has applied such a change.
+   */
+  public static Decision keepQuorum(RuleContext context, Decision decision) {
+    Optional<Step> change =
+        decision
+            .step()
+            .filter(s -> s instanceof Step.MembershipChange && !(s instanceof Step.MoveLeader));
+    if (change.isEmpty() || context.checkup().neededForTheirVotes().isEmpty()) {
+      return decision;
+    }
+    String needed = context.checkup().neededForTheirVotes().get(0).name();
+    return new DecisionBuilder(context.with(decision.memory()), decision.situation())
+        .wait(
+            decision.status(),
+            decision.reason(),
+            List.of(
+                needed
+                    + " to serve again, because the quorum needs it; then this node will "
+                    + change.get().describe()));
+  }
+
+  /** What must happen before a voter can be taken out of the cluster; empty if nothing. */
+  static String obstacleToRemoval(RuleContext context, ClusterReading cluster, MeasuredNode node) {
+    if (!context.readingIsAfterLastStep()) {
+      return "a new reading of the cluster";
+    }
+    Checkup checkup = context.checkup();
+    if (checkup.isLeaderDisputed(cluster)) {
+      return UNDISPUTED_LEADER;
+    }
+    MeasuredNode leader = checkup.node(cluster.leaderId()).orElse(checkup.self());
+    if (!checkup.reachesQuorum(leader, n -> !n.is(node))
+        || cluster.voters() - 1 < ClusterSpec.quorum(context.size())) {
+      return "a quorum of healthy voters besides " + node.name();
+    }
+    // etcd adds no member while a voter is disconnected, so such a voter cannot wait for a join.
+    boolean connected = node.answers() && !Reachability.isCut(leader, node, Vitals.Port.PEER);
+    // In a full cluster, a learner is promoted only after a voter has gone.
+    boolean joining =
+        cluster.voters() < context.size()
+            && (cluster.members().stream().anyMatch(Member::learner)
+                || (connected
+                    && checkup.nodes().stream()
+                        .anyMatch(n -> n.member().isEmpty() && n.stance() == Stance.ACTIVE)));
+    return joining ? "another node to finish joining" : "";
+  }
+}

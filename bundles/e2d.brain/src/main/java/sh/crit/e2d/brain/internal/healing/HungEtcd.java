@@ -1,0 +1,130 @@
+package sh.crit.e2d.brain.internal.healing;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.Checkup;
+import sh.crit.e2d.brain.internal.context.MeasuredNode;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Restarts the local etcd when it hangs (situation 24). An etcd in a deadlock still votes, so its
+ * restart may cost the quorum. If all members hang, they have a common cause that e2d does not
+ * know.
+ */
+final class HungEtcd {
+  private static final long PATIENCE_MILLIS = 30_000;
+
+  /** How long a node waits for each hung member before it, whose node may never act. */
+  private static final long TURN_MILLIS = 15_000;
+
+  /** One reading that fails does not show that nobody is served. */
+  private static final long UNSERVED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final Comparator<MeasuredNode> TURNS =
+      Comparator.comparingLong(MeasuredNode::id).thenComparing(MeasuredNode::name);
+
+  private HungEtcd() {}
+
+  static Optional<Healing.Treatment> treat(RuleContext context) {
+    Checkup checkup = context.checkup();
+    long pid = context.etcd().process().pid();
+    return checkup
+        .hung(checkup.self())
+        .filter(hung -> checkup.self().vitals().progress().pid() == pid)
+        .map(
+            hung ->
+                new Healing.Treatment(
+                    Situation.HUNG_ETCD,
+                    hung,
+                    new Step.AbortEtcd(pid, context.self().clientUrl()),
+                    obstacle(context)));
+  }
+
+  private static String obstacle(RuleContext context) {
+    Checkup checkup = context.checkup();
+    // A founder learns who the members are only when an etcd has answered.
+    boolean listed = checkup.voters() > 0;
+    MeasuredNode self = checkup.self();
+    List<MeasuredNode> hung =
+        checkup.nodes().stream()
+            .filter(n -> (n.isVoter() || !listed) && checkup.seemsHung(n))
+            .toList();
+    if (hung.size() > 1 && hung.size() >= (listed ? checkup.voters() : context.size())) {
+      return "the operator to restart one etcd, because all of them hang";
+    }
+    if (stillLeads(context)) {
+      return "";
+    }
+    if (isNeeded(context)) {
+      return "another voter to serve, because the quorum needs the vote of this member";
+    }
+    long patience =
+        PATIENCE_MILLIS
+            + TURN_MILLIS
+                * hung.stream()
+                    .filter(n -> checkup.isHung(n) && TURNS.compare(n, self) < 0)
+                    .count();
+    return self.vitals().progress().idleMillis() < patience
+        ? "etcd to have hung for " + Checkup.seconds(patience)
+        : "";
+  }
+
+  /** A hung leader that could not hand over lets all leases run out, so waiting serves nobody. */
+  private static boolean stillLeads(RuleContext context) {
+    MeasuredNode self = context.checkup().self();
+    return self.onlyVotes()
+        && context.readingIsAfterLastStep()
+        && context.cluster().filter(c -> c.voters() > 1 && c.leaderId() == self.id()).isPresent();
+  }
+
+  /**
+   * Whether clients are served now, and would not be during a restart. Of two that hang, the first
+   * relies on the vote of the second, and the second waits until the first serves again.
+   */
+  private static boolean isNeeded(RuleContext context) {
+    Checkup checkup = context.checkup();
+    MeasuredNode self = checkup.self();
+    long remaining =
+        checkup.nodes().stream()
+            .filter(
+                n ->
+                    n.votes() || (n.onlyVotes() && checkup.isHung(n) && TURNS.compare(n, self) > 0))
+            .count();
+    boolean served =
+        context.withoutQuorumNanos() < UNSERVED_NANOS
+            || context.clusterPeers().stream().anyMatch(p -> p.status() == NodeStatus.RUNNING);
+    return checkup.voters() > 1
+        && self.onlyVotes()
+        && remaining < checkup.quorum()
+        && served
+        && !holdsUpAJoin(context);
+  }
+
+  /**
+   * Nobody can join before this member applies its log again. So waiting does not help once the
+   * missing voter counts as lost, and another node is ready to take its place.
+   */
+  private static boolean holdsUpAJoin(RuleContext context) {
+    Checkup checkup = context.checkup();
+    List<String> withoutData =
+        context.clusterPeers().stream()
+            .filter(p -> p.data().isAbsent() || p.data().state() == DataDescriptor.State.CORRUPT)
+            .map(NodeInfo::name)
+            .toList();
+    return checkup.self().vitals().progress().idleMillis()
+            > context.spec().healthTimeout().toMillis()
+        && checkup.nodes().stream()
+            .anyMatch(
+                n ->
+                    n.stance() == Stance.ACTIVE
+                        && (!n.isVoter() || withoutData.contains(n.name())));
+  }
+}

@@ -1,0 +1,165 @@
+package sh.crit.e2d.brain.internal.healing;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.Ailment.Cause;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Sickness;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.Checkup;
+import sh.crit.e2d.brain.internal.context.MeasuredNode;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Takes the leadership from a sick leader (situation 23). The successor's node decides, because the
+ * leader's may be too sick for that. It needs no reading of the cluster, which a slow leader may
+ * not deliver in time. Raft itself keeps a hand-over safe.
+ */
+final class SickLeader {
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Every node must have probed a link again before one of its ends is blamed. */
+  private static final long LINK_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  /** How long a successor waits for each one before it, which may be on probation. */
+  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** A leader drops writes during each attempt, also during one that fails. */
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long FORGIVEN_NANOS = TimeUnit.DAYS.toNanos(1);
+  private static final int MAX_TERMS = 5;
+
+  private SickLeader() {}
+
+  /** The voters that would lead much better than the leader, in the order of their turns. */
+  private static List<MeasuredNode> successors(RuleContext context) {
+    Checkup checkup = context.checkup();
+    Optional<MeasuredNode> leader = checkup.node(context.etcd().leaderId());
+    Optional<Ailment> ailment = leader.flatMap(checkup::sickness);
+    if (ailment.isEmpty() || !context.etcd().running()) {
+      return List.of();
+    }
+    return checkup.nodes().stream()
+        .filter(n -> n.votes() && n.stance() != Stance.LEFT && checkup.sickness(n).isEmpty())
+        .filter(n -> checkup.slowness().isMuchBetter(n, leader.get(), ailment.get().cause()))
+        .sorted(Comparator.comparingLong(MeasuredNode::id))
+        .toList();
+  }
+
+  static Map<Long, Long> since(RuleContext context, Map<Long, Long> before) {
+    long term = context.data().term();
+    return successors(context).contains(context.checkup().self())
+        ? Map.of(term, before.getOrDefault(term, context.nowNanos()))
+        : Map.of();
+  }
+
+  /**
+   * A member may be slow only under the load of a leader, and look well once it has handed over. So
+   * each term that it led while sick makes its probation four times as long.
+   */
+  static Sickness.Probation probation(RuleContext context, Sickness.Probation before) {
+    MeasuredNode self = context.checkup().self();
+    long now = context.nowNanos();
+    if (context.checkup().sickness(self).isEmpty()) {
+      return before.untilNanos() < now - FORGIVEN_NANOS ? Sickness.Probation.NONE : before;
+    }
+    boolean leads = context.etcd().leaderId() == self.id();
+    if (!leads || successors(context).isEmpty()) {
+      return new Sickness.Probation(
+          now,
+          Math.max(
+              before.untilNanos(),
+              now + (leads ? PROBATION_NANOS : followersProbation(context, before))),
+          before.terms(),
+          before.lastTerm());
+    }
+    long term = context.data().term();
+    int terms = Math.min(MAX_TERMS, before.terms() + (term == before.lastTerm() ? 0 : 1));
+    return new Sickness.Probation(now, now + (PROBATION_NANOS << (2 * terms - 1)), terms, term);
+  }
+
+  /**
+   * Grows with the time of sickness, so that a bad moment does not keep a sick leader in office.
+   */
+  private static long followersProbation(RuleContext context, Sickness.Probation before) {
+    long now = context.nowNanos();
+    boolean continues = before.sickNanos() >= now - context.spec().presence().toNanos();
+    return continues
+        ? Math.min(
+            PROBATION_NANOS,
+            (before.untilNanos() - before.sickNanos()) + (now - before.sickNanos()))
+        : 0;
+  }
+
+  static Optional<Healing.Treatment> treat(RuleContext context) {
+    Checkup checkup = context.checkup();
+    long term = context.data().term();
+    Long since = context.memory().sickness().leaderSince().get(term);
+    if (since == null || context.data().memberId() != checkup.self().id()) {
+      return Optional.empty();
+    }
+    MeasuredNode leader = checkup.node(context.etcd().leaderId()).orElseThrow();
+    Ailment ailment = checkup.sickness(leader).orElseThrow();
+    boolean links =
+        ailment.cause() == Cause.SLOW_LINKS || ailment.cause() == Cause.PEER_PORT_UNREACHABLE;
+    long due =
+        since
+            + (links ? LINK_PATIENCE_NANOS : PATIENCE_NANOS)
+            + TURN_NANOS * successors(context).indexOf(checkup.self());
+    Step step =
+        new Step.TakeLeadership(leader.member().orElseThrow(), term, context.self().clientUrl());
+    return Optional.of(
+        new Healing.Treatment(
+            Situation.SICK_LEADER, ailment, step, obstacle(context, leader, due)));
+  }
+
+  /** The obstacle if another voter is paused, because its operator may rely on who leads. */
+  static String pausedVoter(Checkup checkup) {
+    return checkup.nodes().stream()
+        .filter(n -> n.isVoter() && n.stance() == Stance.PAUSED && !n.is(checkup.self()))
+        .map(n -> "e2d resume on " + n.name())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Whether the last step was such an attempt, lately. One that was never sent does not count. */
+  static boolean hasTried(RuleContext context, Predicate<Step> attempt, long withinNanos) {
+    return context
+        .seen()
+        .lastStep()
+        .filter(r -> attempt.test(r.step()) && context.nowNanos() - r.atNanos() < withinNanos)
+        .filter(r -> !r.failure().equals(Optional.of(ErrorCode.PRECONDITION_FAILED)))
+        .isPresent();
+  }
+
+  private static String obstacle(RuleContext context, MeasuredNode leader, long dueNanos) {
+    Checkup checkup = context.checkup();
+    long now = context.nowNanos();
+    if (!pausedVoter(checkup).isEmpty()) {
+      return pausedVoter(checkup);
+    }
+    // A leader that has only lost a link is as good a follower as any, and may be needed as one.
+    boolean follows = checkup.sickness(leader).orElseThrow().cause() == Cause.PEER_PORT_UNREACHABLE;
+    if (!checkup.reachesQuorum(checkup.self(), n -> follows || !n.is(leader))) {
+      return "a quorum of healthy voters besides " + leader.name();
+    }
+    if (now < context.memory().sickness().probation().untilNanos()) {
+      return "this member to have been well for longer";
+    }
+    long term = context.data().term();
+    if (hasTried(
+        context, s -> s instanceof Step.TakeLeadership t && t.term() == term, RETRY_NANOS)) {
+      return "a minute to pass since the last attempt";
+    }
+    return now < dueNanos ? "some more seconds in which " + leader.name() + " stays sick" : "";
+  }
+}

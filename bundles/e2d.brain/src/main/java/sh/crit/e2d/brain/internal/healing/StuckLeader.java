@@ -1,0 +1,84 @@
+package sh.crit.e2d.brain.internal.healing;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.Checkup;
+import sh.crit.e2d.brain.internal.context.MeasuredNode;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Gives up the leadership of the local etcd while its database stands still or is far behind
+ * (situation 23). Such a leader renews no lease, and revokes each one when its time is up. So this
+ * cannot wait until the cause is known, or until gossip has told a successor.
+ */
+final class StuckLeader {
+  private static final long SILENT_ELECTIONS = 4;
+
+  /** Followers begin an election after one to two timeouts. */
+  private static final long SUSPENDED_ELECTIONS = 3;
+
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private StuckLeader() {}
+
+  static Optional<Healing.Treatment> treat(RuleContext context) {
+    Checkup checkup = context.checkup();
+    MeasuredNode self = checkup.self();
+    Vitals.Progress progress = self.vitals().progress();
+    long election = self.vitals().timers().electionMillis();
+    // Raft itself replaces a leader that takes no part in it.
+    boolean stuck =
+        progress.pid() == context.etcd().process().pid()
+            && progress.answersPeers()
+            && (self.isBehind()
+                || (self.onlyVotes()
+                    && progress.silentMillis() >= SILENT_ELECTIONS * Math.max(1000, election)));
+    if (!stuck || leaderId(context) != self.id() || successors(checkup).isEmpty()) {
+      return Optional.empty();
+    }
+    boolean dispensable = checkup.reachesQuorum(self, n -> !n.is(self));
+    Step step =
+        new Step.GiveUpLeadership(
+            self.id(),
+            successors(checkup),
+            Duration.ofMillis(dispensable ? SUSPENDED_ELECTIONS * Math.max(1000, election) : 0),
+            context.self().clientUrl());
+    Ailment ailment = checkup.sickness(self).orElseGet(() -> Checkup.standstill(self));
+    return Optional.of(
+        new Healing.Treatment(Situation.SICK_LEADER, ailment, step, obstacle(context)));
+  }
+
+  /** A silent etcd cannot tell that it has won or lost an election since. */
+  private static long leaderId(RuleContext context) {
+    return context.cluster().map(ClusterReading::leaderId).orElse(context.etcd().leaderId());
+  }
+
+  /** Those that are well come first, but any that serves is better than this one. */
+  private static List<Member> successors(Checkup checkup) {
+    return checkup.nodes().stream()
+        .filter(n -> n.votes() && n.stance() != Stance.LEFT)
+        .filter(
+            n -> checkup.sickness(n).filter(a -> a.cause() == Ailment.Cause.DATA_DIFFERS).isEmpty())
+        .sorted(
+            Comparator.comparing((MeasuredNode n) -> checkup.sickness(n).isPresent())
+                .thenComparingLong(MeasuredNode::id))
+        .map(n -> n.member().orElseThrow())
+        .toList();
+  }
+
+  private static String obstacle(RuleContext context) {
+    return SickLeader.hasTried(context, Step.GiveUpLeadership.class::isInstance, RETRY_NANOS)
+        ? "some seconds to pass since the last attempt"
+        : SickLeader.pausedVoter(context.checkup());
+  }
+}

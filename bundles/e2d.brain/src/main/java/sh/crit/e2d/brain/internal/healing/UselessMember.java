@@ -1,0 +1,122 @@
+package sh.crit.e2d.brain.internal.healing;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.Checkup;
+import sh.crit.e2d.brain.internal.context.FailureDetector;
+import sh.crit.e2d.brain.internal.context.MeasuredNode;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Makes room for a spare by removing a voter that is present but serves nobody (situation 25). Only
+ * the leader's node does this.
+ */
+public final class UselessMember {
+  /** A restart gets its chance first. */
+  private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** For so long after it was sick, a node leaves a free place to a spare. */
+  private static final long YIELD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private UselessMember() {}
+
+  /** An etcd that runs after its crashes may be mended, and be loading or serving. */
+  private static boolean isUseless(Checkup checkup, MeasuredNode node) {
+    return node.isStalled()
+        || node.isBehind()
+        || (node.isInCrashLoop() && !node.running())
+        || checkup.isHung(node)
+        || (!node.answers() && !node.vitals().disk().failure().isEmpty());
+  }
+
+  /** A restart does not end the count, unless the member serves after it. */
+  static Map<Long, Long> since(RuleContext context, Map<Long, Long> before) {
+    if (context.cluster().filter(c -> FailureDetector.leads(context, c)).isEmpty()) {
+      return Map.of();
+    }
+    Checkup checkup = context.checkup();
+    Map<Long, Long> since = new TreeMap<>();
+    for (MeasuredNode node : checkup.nodes()) {
+      boolean serves = node.answers() && node.vitals().progress().served() && !node.isInCrashLoop();
+      if (node.isVoter()
+          && !node.is(checkup.self())
+          && (isUseless(checkup, node) || (before.containsKey(node.id()) && !serves))) {
+        since.put(node.id(), before.getOrDefault(node.id(), context.nowNanos()));
+      }
+    }
+    return since;
+  }
+
+  static Optional<Healing.Treatment> treat(RuleContext context, ClusterReading cluster) {
+    Checkup checkup = context.checkup();
+    return context.memory().sickness().uselessSince().keySet().stream()
+        .flatMap(id -> checkup.node(id).stream())
+        .filter(
+            node ->
+                isUseless(checkup, node)
+                    && node.stance() == Stance.ACTIVE
+                    && isOverdue(context, node)
+                    && spare(context).isPresent())
+        .findFirst()
+        .map(
+            node ->
+                new Healing.Treatment(
+                    Situation.USELESS_MEMBER,
+                    checkup.sickness(node).orElseThrow(),
+                    new Step.RemoveUseless(cluster, node.member().orElseThrow()),
+                    Healing.obstacleToRemoval(context, cluster, node)));
+  }
+
+  /**
+   * A member that is behind for no known cause may be receiving a snapshot, which a spare would
+   * need too. So it gets as long as a learner.
+   */
+  private static boolean isOverdue(RuleContext context, MeasuredNode node) {
+    long least =
+        switch (context.checkup().sickness(node).orElseThrow().cause()) {
+          case HUNG -> HUNG_NANOS;
+          case BEHIND -> context.spec().bootstrapTimeout().toNanos();
+          default -> 0;
+        };
+    return context.nowNanos() - context.memory().sickness().uselessSince().get(node.id())
+        > Math.max(least, context.spec().healthTimeout().toNanos());
+  }
+
+  /** The name of another node that is well and waits for a place. */
+  private static Optional<String> spare(RuleContext context) {
+    Checkup checkup = context.checkup();
+    List<String> waiting =
+        context.clusterPeers().stream()
+            .filter(
+                p ->
+                    p.data().isAbsent()
+                        && (p.status() == NodeStatus.WAITING || p.status() == NodeStatus.JOINING))
+            .map(NodeInfo::name)
+            .toList();
+    return checkup.nodes().stream()
+        .filter(
+            n ->
+                n.member().isEmpty()
+                    && n.stance() == Stance.ACTIVE
+                    && checkup.sickness(n).isEmpty())
+        .map(MeasuredNode::name)
+        .filter(waiting::contains)
+        .findFirst();
+  }
+
+  /** The spare that should join instead of this node, if this one was sick just now. */
+  public static Optional<String> preferredSpare(RuleContext context) {
+    boolean wasSick =
+        context.memory().sickness().probation().sickNanos() > context.nowNanos() - YIELD_NANOS;
+    return wasSick && context.state().removedBy() != 0 ? spare(context) : Optional.empty();
+  }
+}

@@ -1,0 +1,73 @@
+package sh.crit.e2d.brain.internal.recovery;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.RecoveryRecord;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Compares two copies of one cluster's data by the records of recoveries.
+ *
+ * <p>A recovery keeps the cluster's ID, so the ID does not show whether a copy was given up. Each
+ * recovery is recorded before its etcd starts. The record counts only if the member list in the
+ * data has none of the voters that were given up; otherwise the recovery was not carried out. With
+ * a record, three cases are certain:
+ *
+ * <ul>
+ *   <li>A copy that was given up and ends at or before the last common entry is part of how the
+ *       cluster went on. Its node comes back as a new member.
+ *   <li>A copy that was given up and holds more went on by itself, or knows writes that the
+ *       recovery did not. It is refused.
+ *   <li>Of a copy that no record mentions, the lists of members decide, see {@link
+ *       DivergedClusters}.
+ * </ul>
+ */
+public final class AbandonedCopies {
+  private AbandonedCopies() {}
+
+  /** The recovery in which the local data continued without the other copy. */
+  static Optional<RecoveryRecord> byThisNode(RuleContext context, DataDescriptor other) {
+    return context.recoveries().stream().filter(r -> r.gaveUp(other)).findFirst();
+  }
+
+  /** A recovery from another node's data, without the local data. */
+  public static Optional<RecoveryRecord> byOthers(RuleContext context) {
+    return context.clusterPeers().stream()
+        .flatMap(p -> p.recoveries().stream())
+        .filter(r -> r.gaveUp(context.data()))
+        .findFirst();
+  }
+
+  /**
+   * Whether this node has once heard of a recovery without its data, whose result may still exist.
+   * The copies that were given up can be a majority, and would elect a leader of their own.
+   */
+  static boolean isRemembered(RuleContext context) {
+    return context.state().recoveries().stream()
+        .anyMatch(
+            r -> r.gaveUp(context.data()) && !r.isBehind(context.data()) && !isLost(context, r));
+  }
+
+  /** Whether all nodes are heard, and none has other data than what the recovery gave up. */
+  private static boolean isLost(RuleContext context, RecoveryRecord recovery) {
+    return areAllKnown(context)
+        && context.clusterPeers().stream()
+            .allMatch(p -> !p.data().isIntact() || recovery.gaveUp(p.data()));
+  }
+
+  /** Whether all nodes are heard, and have read their data. */
+  static boolean areAllKnown(RuleContext context) {
+    return context.clusterPeers().size() + 1 >= context.size()
+        && NoClusterRules.unheard(context).isEmpty()
+        && QuorumLossDetector.unread(context).isEmpty();
+  }
+
+  /** Whether any known recovery continued without this copy. */
+  static boolean isAbandoned(RuleContext context, DataDescriptor copy) {
+    return Stream.concat(
+            context.recoveries().stream(),
+            context.clusterPeers().stream().flatMap(p -> p.recoveries().stream()))
+        .anyMatch(r -> r.gaveUp(copy));
+  }
+}

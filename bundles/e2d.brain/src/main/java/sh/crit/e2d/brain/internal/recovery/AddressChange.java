@@ -1,0 +1,317 @@
+package sh.crit.e2d.brain.internal.recovery;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.DuplicateMembers;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Nodes whose addresses have changed since their cluster listed them (situation 22).
+ *
+ * <p>A member with a new address connects to the others, and they use that connection. So it takes
+ * part if the leader is where the list says, and then has its own entry updated. If no such member
+ * can be elected, the cluster must be recovered.
+ *
+ * <p>An etcd must not start at an address that is listed for another member. It would refuse the
+ * messages for that one, and their sender would take that for its own removal, and end.
+ */
+public final class AddressChange {
+  private static final long SLOW_START_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private AddressChange() {}
+
+  /**
+   * Has the cluster list this node's present address, if it lists its member elsewhere. The etcd
+   * here may not be connected yet: two members that both have new addresses need that.
+   */
+  public static Optional<Decision> announce(
+      RuleContext context, ClusterReading cluster, Member own) {
+    String here = context.self().peerUrl();
+    boolean due =
+        !own.peerUrls().isEmpty()
+            && !own.isAt(here)
+            && context.readingIsAfterLastStep()
+            && hasListened(context)
+            && occupant(context, cluster.members()).isEmpty()
+            && DuplicateMembers.lines(context).isEmpty();
+    return due
+        ? Optional.of(
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                    .step(
+                        NodeStatus.RUNNING,
+                        "the address of this node has changed",
+                        new Step.UpdateAddress(cluster, own.id(), here)))
+            // A failed update must not keep this node from looking after the cluster.
+            .filter(decision -> decision.step().isPresent())
+        : Optional.empty();
+  }
+
+  /**
+   * A member that is listed elsewhere has a new address, or this machine is a copy of another one.
+   * That one would have been heard by now.
+   */
+  public static Optional<Decision> unlessCopied(RuleContext context, List<Member> members) {
+    return members.stream()
+        .filter(m -> m.id() == context.data().memberId())
+        .filter(m -> !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
+        .filter(m -> members.size() > 1 && !hasListened(context))
+        .findFirst()
+        .map(
+            m ->
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                    .wait(
+                        NodeStatus.STARTING,
+                        "the cluster lists this member at " + String.join(",", m.peerUrls()),
+                        List.of(
+                            context.spec().listening().toSeconds()
+                                + " s after the start, in which another node with the same data"
+                                + " would be heard")));
+  }
+
+  /**
+   * A copy may be older than its original, and would vote without what that has acknowledged. Where
+   * a cluster has a quorum, it has all data, so such a node joins again.
+   */
+  public static Optional<Decision> ofAnotherMachine(RuleContext context, ClusterReading cluster) {
+    return cluster
+        .member(context.data().memberId())
+        .filter(m -> context.spec().hasDataOfAnotherMachine() && cluster.members().size() > 1)
+        .filter(m -> !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
+        .filter(m -> context.readingIsAfterLastStep())
+        .map(
+            m ->
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                    .step(
+                        NodeStatus.JOINING,
+                        "the data is that of a member on another machine, which is gone",
+                        new Step.RemoveStale(cluster, m)));
+  }
+
+  private static boolean hasListened(RuleContext context) {
+    return context.nowNanos() - context.memory().startedNanos()
+        > context.spec().listening().toNanos();
+  }
+
+  /**
+   * What to do beside a running cluster that lists another member at this node's address. If each
+   * of several nodes has the address of the next one, one of them joins again as a new member.
+   */
+  public static Optional<Decision> whileOccupied(RuleContext context, ClusterReading cluster) {
+    Optional<Member> occupant = occupant(context, cluster.members());
+    Optional<Member> own = cluster.member(context.data().memberId());
+    if (occupant.isEmpty() || own.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!context.readingIsAfterLastStep()) {
+      return Optional.of(awaitOccupant(context, occupant.get()));
+    }
+    if (isGone(context, cluster, occupant.get())) {
+      return Optional.of(
+          new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+              .step(
+                  NodeStatus.STARTING,
+                  "a member whose data is gone is listed at this node's new address",
+                  new Step.RemoveStale(cluster, occupant.get())));
+    }
+    return isFirstOfRing(context, cluster, occupant.get())
+        ? Optional.of(
+            new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                .step(
+                    NodeStatus.JOINING,
+                    "several members have each other's former addresses",
+                    new Step.RemoveStale(cluster, own.get())))
+        : Optional.of(awaitOccupant(context, occupant.get()));
+  }
+
+  /**
+   * A learner with a new address joins again. etcd may take an updated learner for a voter, and its
+   * data is a copy.
+   */
+  public static Optional<Decision> ofLearner(RuleContext context, ClusterReading cluster) {
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.ADDRESS_CHANGED);
+    String why = "the address of this learner has changed";
+    return cluster
+        .member(context.data().memberId())
+        .filter(m -> m.learner() && !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
+        .filter(m -> hasListened(context) && DuplicateMembers.lines(context).isEmpty())
+        .map(
+            m ->
+                context.readingIsAfterLastStep()
+                    ? builder.step(NodeStatus.JOINING, why, new Step.RemoveStale(cluster, m))
+                    : builder.wait(
+                        NodeStatus.JOINING, why, List.of("a new reading of the cluster")));
+  }
+
+  /**
+   * Stops such a learner if it does not catch up: when its leader has moved too, they never find
+   * each other.
+   */
+  public static Optional<Decision> haltLearner(RuleContext context, Member own) {
+    long runs = context.nowNanos() - context.etcd().process().sinceNanos();
+    return Optional.of(own)
+        .filter(m -> !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
+        .filter(m -> runs > context.spec().healthTimeout().toNanos())
+        .map(
+            m ->
+                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                    .step(
+                        NodeStatus.LEARNER,
+                        "the address of this learner has changed, and it does not catch up",
+                        new Step.Halt()));
+  }
+
+  /**
+   * Stops an etcd that has found no quorum since its start, because only then its data can be read.
+   * It shows whether members with new addresses are what prevents the quorum. Where all nodes are
+   * here and none can show its data, that is likely.
+   */
+  public static Optional<Decision> inspectData(RuleContext context) {
+    long runs = context.nowNanos() - context.etcd().process().sinceNanos();
+    boolean due =
+        context.data().state() == DataDescriptor.State.UNKNOWN
+            && runs > Math.max(SLOW_START_NANOS, context.spec().healthTimeout().toNanos())
+            && (context.clusterPeers().stream().anyMatch(p -> hasNewAddress(context, p.data()))
+                || isNothingKnown(context));
+    return due
+        ? Optional.of(
+            new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                .step(
+                    NodeStatus.DEGRADED,
+                    "no quorum since etcd started; its data has to show where the members were",
+                    new Step.Halt()))
+        : Optional.empty();
+  }
+
+  /**
+   * The etcds that this one would not find, nor they it, and whose data is not known. Empty while
+   * any member is where this node's data lists it.
+   */
+  public static List<String> unknownEtcds(RuleContext context) {
+    List<Member> members = context.data().members();
+    boolean found =
+        members.stream()
+            .anyMatch(
+                m ->
+                    (m.id() == context.data().memberId() && m.isAt(context.self().peerUrl()))
+                        || context.clusterPeers().stream()
+                            .anyMatch(p -> p.name().equals(m.name()) && m.isAt(p.peerUrl())));
+    return found || members.isEmpty()
+        ? List.of()
+        : context.clusterPeers().stream()
+            .filter(p -> p.etcdRunning() && p.data().state() == DataDescriptor.State.UNKNOWN)
+            .map(p -> "etcd on " + p.name() + " to stop, so that its data can be read")
+            .toList();
+  }
+
+  private static boolean isNothingKnown(RuleContext context) {
+    return context.clusterPeers().size() + 1 >= context.size()
+        && context.clusterPeers().stream().allMatch(p -> p.data().members().isEmpty());
+  }
+
+  /** Whether a node that is present is not where this data lists the member of its name. */
+  private static boolean hasNewAddress(RuleContext context, DataDescriptor data) {
+    return data.members().stream()
+        .anyMatch(
+            m ->
+                (m.name().equals(context.self().name()) && !m.isAt(context.self().peerUrl()))
+                    || context.clusterPeers().stream()
+                        .anyMatch(p -> p.name().equals(m.name()) && !m.isAt(p.peerUrl())));
+  }
+
+  /**
+   * Whether this node has listened for as long as a member may be unreachable, and has heard nobody
+   * in that time who may have the member's data. So a member that only restarts is not gone.
+   */
+  public static boolean isGone(RuleContext context, ClusterReading cluster, Member member) {
+    long timeout = context.spec().healthTimeout().toNanos();
+    return context.nowNanos() - context.memory().startedNanos() > timeout
+        && member.id() != cluster.leaderId()
+        && context.seen().peers().sightings().stream()
+            .filter(s -> context.nowNanos() - s.heardNanos() <= timeout)
+            .noneMatch(s -> mayHold(s.info(), cluster, member));
+  }
+
+  private static boolean mayHold(NodeInfo node, ClusterReading cluster, Member member) {
+    return node.data().isOf(cluster.clusterId(), member.id())
+        || (node.data().state() == DataDescriptor.State.UNKNOWN
+            && (member.isAt(node.peerUrl()) || node.name().equals(member.name())));
+  }
+
+  private static boolean isFirstOfRing(
+      RuleContext context, ClusterReading cluster, Member occupant) {
+    long own = context.data().memberId();
+    Optional<Member> next = Optional.of(occupant);
+    for (int i = 0; i <= cluster.members().size() && next.isPresent(); i++) {
+      long id = next.get().id();
+      if (id == own) {
+        return true;
+      }
+      List<NodeInfo> holders =
+          DuplicateMembers.holders(context.present(), cluster.clusterId(), id).toList();
+      // Right after its node has moved, the member is heard at two addresses.
+      next =
+          holders.size() == 1 && id > own
+              ? at(cluster.members(), holders.get(0).peerUrl(), id)
+              : Optional.empty();
+    }
+    return false;
+  }
+
+  private static Optional<Member> at(List<Member> members, String peerUrl, long except) {
+    return members.stream().filter(m -> m.id() != except && m.isAt(peerUrl)).findFirst();
+  }
+
+  /** The other member that is listed at this node's address. */
+  public static Optional<Member> occupant(RuleContext context, List<Member> members) {
+    return at(members, context.self().peerUrl(), context.data().memberId());
+  }
+
+  /** Waits for another member to leave this node's address. */
+  public static Decision awaitOccupant(RuleContext context, Member occupant) {
+    String name = occupant.name().isEmpty() ? HexId.format(occupant.id()) : occupant.name();
+    return new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+        .wait(
+            "the cluster still lists member " + name + " at this node's new address",
+            "the new address of " + name + " in the cluster");
+  }
+
+  /**
+   * Whether none of these voters can be elected, because some are not where others look for them.
+   * Two members are connected if one of them finds the other.
+   *
+   * @param triedInVain whether their etcds have run, and elected nobody
+   */
+  static boolean separates(
+      List<QuorumLossDetector.Survivor> holders, List<Member> voters, boolean triedInVain) {
+    if (holders.stream().noneMatch(s -> holders.stream().anyMatch(s::seeksElsewhere))) {
+      return false;
+    }
+    if (triedInVain) {
+      return true;
+    }
+    List<QuorumLossDetector.Survivor> startable =
+        holders.stream()
+            .filter(s -> at(voters, s.peerUrl(), s.data().memberId()).isEmpty())
+            .toList();
+    return startable.stream()
+        .noneMatch(
+            candidate ->
+                startable.stream()
+                        .filter(s -> !s.equals(candidate) && s.mayElect(candidate))
+                        .filter(s -> s.finds(candidate) || candidate.finds(s))
+                        .count()
+                    >= ClusterSpec.quorum(voters.size()) - 1);
+  }
+}

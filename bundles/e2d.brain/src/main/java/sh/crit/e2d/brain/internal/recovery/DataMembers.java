@@ -1,0 +1,129 @@
+package sh.crit.e2d.brain.internal.recovery;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.FoundingRecord;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.internal.context.DuplicateMembers;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * The members of the local data's cluster, according to all present copies of that data, and which
+ * of them are present with their data.
+ *
+ * @param voters the number of voters, at least 1
+ * @param listed whether this node's member is among the voters or learners
+ * @param holders voters present with intact data of the cluster, including this node; an etcd that
+ *     runs at a voter's address and does not report its data counts too, as it may be waiting for
+ *     this node; a member whose data two nodes hold does not count
+ * @param missing the other voters, by name or address
+ */
+public record DataMembers(long voters, boolean listed, long holders, List<String> missing) {
+
+  /**
+   * The member list of a copy may be older than its term and index: the database is behind the log,
+   * and an etcd without a quorum cannot be asked for the list. So it is enough if a majority is
+   * present by any of the lists: starting intact data does no harm, while nodes that wait for each
+   * other would wait forever.
+   */
+  public static DataMembers of(RuleContext context) {
+    DataDescriptor own = context.data();
+    List<DataDescriptor> copies = new ArrayList<>(List.of(own));
+    context.clusterPeers().stream()
+        .map(NodeInfo::data)
+        .filter(d -> d.isOf(own.clusterId()))
+        .filter(d -> !DivergedClusters.isApart(context, d))
+        .forEach(copies::add);
+    List<DataDescriptor> counted =
+        copies.stream()
+            .filter(
+                d -> d.memberId() == own.memberId() || claimants(context, d.memberId()).isEmpty())
+            .toList();
+    List<NodeInfo> mute =
+        context.clusterPeers().stream()
+            .filter(p -> p.etcdRunning() && p.data().state() == DataDescriptor.State.UNKNOWN)
+            .toList();
+    List<DataMembers> freshestFirst =
+        copies.stream()
+            .filter(d -> !d.members().isEmpty())
+            .sorted(
+                Comparator.comparingLong(DataDescriptor::term)
+                    .thenComparingLong(DataDescriptor::index)
+                    .reversed())
+            .map(d -> ofMembers(context, counted, mute, d.members()))
+            .toList();
+    if (freshestFirst.isEmpty()) {
+      return ofPromises(context, counted, mute);
+    }
+    return freshestFirst.stream()
+        .filter(r -> r.listed() && r.majorityHere())
+        .findFirst()
+        .orElse(freshestFirst.get(0));
+  }
+
+  private static DataMembers ofMembers(
+      RuleContext context, List<DataDescriptor> copies, List<NodeInfo> mute, List<Member> members) {
+    List<Member> voters = members.stream().filter(m -> !m.learner()).toList();
+    List<Member> missing =
+        voters.stream()
+            .filter(m -> copies.stream().noneMatch(d -> d.memberId() == m.id()))
+            .filter(m -> mute.stream().noneMatch(p -> m.isAt(p.peerUrl())))
+            .toList();
+    return new DataMembers(
+        voters.size(),
+        members.stream().anyMatch(m -> m.id() == context.data().memberId()),
+        voters.size() - missing.size(),
+        missing.stream().map(m -> label(m) + claim(claimants(context, m.id()))).toList());
+  }
+
+  private static List<String> claimants(RuleContext context, long memberId) {
+    return DuplicateMembers.claimants(context, context.data().clusterId(), memberId);
+  }
+
+  private static String claim(List<String> claimants) {
+    return claimants.isEmpty()
+        ? ""
+        : ", whose data is on two nodes: " + String.join(" and ", claimants);
+  }
+
+  /**
+   * An etcd that was killed right after its founding may not have written its members yet. Then the
+   * ballot lists them, or if there is none, the configured size is used.
+   */
+  private static DataMembers ofPromises(
+      RuleContext context, List<DataDescriptor> copies, List<NodeInfo> mute) {
+    FoundingRecord founding = context.state().founding();
+    long voters =
+        founding.committed()
+            ? founding.current().map(b -> (long) b.founders().size()).orElse((long) context.size())
+            : context.size();
+    List<String> present =
+        Stream.concat(
+                Stream.of(context.self().name()),
+                context.clusterPeers().stream()
+                    .filter(p -> copies.contains(p.data()) || mute.contains(p))
+                    .map(NodeInfo::name))
+            .toList();
+    List<String> missing =
+        founding.current().stream()
+            .flatMap(b -> b.founders().stream())
+            .filter(f -> !present.contains(f.name()))
+            .map(f -> f.name() + " (" + f.peerUrl() + ")")
+            .toList();
+    return new DataMembers(voters, true, Math.min(copies.size() + mute.size(), voters), missing);
+  }
+
+  private static String label(Member member) {
+    String url = member.peerUrls().isEmpty() ? "" : " (" + member.peerUrls().get(0) + ")";
+    return (member.name().isEmpty() ? "unstarted member" : member.name()) + url;
+  }
+
+  public boolean majorityHere() {
+    return holders >= ClusterSpec.quorum(voters);
+  }
+}

@@ -1,0 +1,205 @@
+package sh.crit.e2d.brain.internal.recovery;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.RecoveryRecord;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Two continuations of one cluster (situation 15). A recovery keeps the cluster's ID, so when the
+ * abandoned data comes back, only the members distinguish the two. Each may hold acknowledged
+ * writes, so nothing is started and nothing moved aside.
+ */
+public final class DivergedClusters {
+  private static final String NO_COMMON_MEMBER =
+      "they have no other member in common, so each may hold writes that the other does not";
+  private static final String WRITES_BEYOND =
+      "a recovery continued without one side, which holds writes that the recovery did not"
+          + " know";
+
+  private DivergedClusters() {}
+
+  /**
+   * Beside a cluster with a quorum, which may list this member or not: whether they have no other
+   * member in common. A member that was away knows at least one of those that continued without it,
+   * unless all of them have been replaced since; then the operator must decide. A learner of this
+   * cluster never continued by itself, whatever members it knows: it may only have read the start
+   * of a long log.
+   */
+  public static Optional<Decision> beside(RuleContext context, ClusterReading cluster) {
+    Optional<RecoveryRecord> without = AbandonedCopies.byOthers(context);
+    if (without.isPresent() && cluster.member(ownId(context)).isEmpty()) {
+      return without.get().isBehind(context.data())
+          ? Optional.of(
+              refuse(context, "the cluster that runs at " + cluster.endpoint(), WRITES_BEYOND))
+          : Optional.empty();
+    }
+    if (cluster.member(ownId(context)).filter(Member::learner).isPresent()) {
+      return Optional.empty();
+    }
+    List<Member> own = others(context, context.data().members());
+    List<Member> there = others(context, cluster.members());
+    boolean common = own.stream().anyMatch(m -> cluster.member(m.id()).isPresent());
+    return context.data().members().isEmpty() || there.isEmpty() || common
+        ? Optional.empty()
+        : Optional.of(
+            refuse(context, "the cluster that runs at " + cluster.endpoint(), NO_COMMON_MEMBER));
+  }
+
+  private static List<Member> others(RuleContext context, List<Member> members) {
+    return members.stream().filter(m -> m.id() != ownId(context)).toList();
+  }
+
+  /**
+   * Without a quorum: whether a node holds another continuation that runs, or is fresher than the
+   * local data. An abandoned continuation does not run and is not fresher; a fresher one continued
+   * without this node.
+   */
+  public static Optional<Decision> among(RuleContext context) {
+    return leftBehind(context)
+        .or(() -> sameCluster(context).flatMap(p -> contradiction(context, p).stream()).findFirst())
+        .or(() -> awaitRecovered(context));
+  }
+
+  private static Optional<Decision> awaitRecovered(RuleContext context) {
+    return !AbandonedCopies.isRemembered(context)
+        ? Optional.empty()
+        : Optional.of(
+            new DecisionBuilder(context, Situation.REMOVED)
+                .wait(
+                    "the cluster was recovered without this member",
+                    "the recovered cluster; or, if it is lost for good, the operator: e2d recover"
+                        + " on the node with the freshest data"));
+  }
+
+  /**
+   * A copy that a recovery gave up is neither started nor moved aside: it may become the only one
+   * left.
+   */
+  private static Optional<Decision> leftBehind(RuleContext context) {
+    return AbandonedCopies.byOthers(context)
+        .map(
+            r ->
+                r.isBehind(context.data())
+                    ? refuse(context, "the nodes that recovered it without this one", WRITES_BEYOND)
+                    : new DecisionBuilder(context, Situation.REMOVED)
+                        .wait(
+                            "the cluster was recovered without this member, and includes all"
+                                + " of its data",
+                            "a quorum that confirms it; until then the data stays where it is"));
+  }
+
+  private static Optional<Decision> contradiction(RuleContext context, NodeInfo peer) {
+    Optional<RecoveryRecord> without = AbandonedCopies.byThisNode(context, peer.data());
+    if (without.isPresent()) {
+      return without.get().isBehind(peer.data())
+          ? Optional.of(refuse(context, "node " + peer.name(), WRITES_BEYOND))
+          : Optional.empty();
+    }
+    boolean another =
+        isApart(context, peer.data())
+            && (peer.etcdRunning() || isFresher(peer.data(), context.data()));
+    return another
+        ? Optional.of(refuse(context, "node " + peer.name(), NO_COMMON_MEMBER))
+        : Optional.empty();
+  }
+
+  /** Whether a copy's member list and the local one belong to different continuations. */
+  static boolean isApart(RuleContext context, DataDescriptor copy) {
+    DataDescriptor own = context.data();
+    boolean known =
+        own.members().isEmpty() || copy.members().isEmpty() || lists(own, copy.memberId());
+    return !known && others(context, own.members()).stream().noneMatch(m -> lists(copy, m.id()));
+  }
+
+  /** Before the only voter of its copy starts, the other nodes get time to be heard. */
+  public static Optional<Decision> beforeSoleVoter(RuleContext context) {
+    boolean early =
+        context.nowNanos() - context.memory().startedNanos() <= context.spec().presence().toNanos();
+    List<String> unheard = context.size() > 1 ? NoClusterRules.unheard(context) : List.of();
+    return unheard.isEmpty() || !early
+        ? Optional.empty()
+        : Optional.of(
+            new DecisionBuilder(context, Situation.SINGLE_RESTARTS)
+                .wait("this node is the only member in its data", String.join(", ", unheard)));
+  }
+
+  /** Nodes that run the same cluster without this member, as this one runs it without theirs. */
+  public static List<String> runningApart(RuleContext context, ClusterReading cluster) {
+    return sameCluster(context)
+        .filter(NodeInfo::etcdRunning)
+        .filter(p -> cluster.member(p.data().memberId()).isEmpty())
+        .filter(p -> !p.data().members().isEmpty() && !lists(p.data(), ownId(context)))
+        .map(
+            p ->
+                "node "
+                    + p.name()
+                    + " at "
+                    + p.gossip()
+                    + " runs another continuation of cluster "
+                    + HexId.format(cluster.clusterId())
+                    + "; decide which one is right, stop the other and move its data away")
+        .toList();
+  }
+
+  private static long ownId(RuleContext context) {
+    return context.data().memberId();
+  }
+
+  private static boolean isFresher(DataDescriptor data, DataDescriptor than) {
+    return data.lastTerm() > than.lastTerm()
+        || (data.lastTerm() == than.lastTerm() && data.index() > than.index());
+  }
+
+  /** Nodes with data of the same cluster. */
+  private static Stream<NodeInfo> sameCluster(RuleContext context) {
+    return context.clusterPeers().stream().filter(p -> p.data().isOf(context.data().clusterId()));
+  }
+
+  private static boolean lists(DataDescriptor data, long memberId) {
+    return data.members().stream().anyMatch(m -> m.id() == memberId);
+  }
+
+  /**
+   * Two cluster IDs where there must be one. A majority of the voters of one does not choose
+   * between them: it may be the abandoned cluster, whose disks have come back.
+   */
+  public static Decision refuseOther(RuleContext context, long here, long there) {
+    return refuseOther(context, here, there, "");
+  }
+
+  public static Decision refuseOther(RuleContext context, long here, long there, String hint) {
+    return new DecisionBuilder(context, Situation.TWO_CLUSTERS)
+        .refuse(
+            "two different clusters: " + HexId.format(here) + " and " + HexId.format(there),
+            List.of(
+                "e2d does not choose between cluster "
+                    + HexId.format(here)
+                    + " (here) and cluster "
+                    + HexId.format(there)
+                    + hint
+                    + "; move the unwanted data directory away and start again"));
+  }
+
+  private static Decision refuse(RuleContext context, String other, String why) {
+    String choice =
+        "e2d does not choose between the data here and that of "
+            + other
+            + ": "
+            + why
+            + "; move the unwanted data directory away and start again";
+    return new DecisionBuilder(context, Situation.TWO_CLUSTERS)
+        .refuse(
+            "two continuations of cluster " + HexId.format(context.data().clusterId()),
+            List.of(choice));
+  }
+}

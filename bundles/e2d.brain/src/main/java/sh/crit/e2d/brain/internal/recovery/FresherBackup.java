@@ -1,0 +1,67 @@
+package sh.crit.e2d.brain.internal.recovery;
+
+import java.util.Optional;
+import sh.crit.e2d.api.model.BackupState.Offer;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.founding.DoubtedStates;
+import sh.crit.e2d.brain.internal.founding.KnownBackups;
+import sh.crit.e2d.brain.internal.founding.RejectedChanges;
+
+/**
+ * A backup that is fresher than the remaining data of a cluster. Only positions in the log can show
+ * that: a revision counts applied entries, and the remaining data may hold more than those. A later
+ * position in the log of one cluster includes all earlier ones.
+ */
+final class FresherBackup {
+  private FresherBackup() {}
+
+  /**
+   * The fresher backup; empty when there is none, or no store answers. A backup that was verified
+   * here counts even if the store has stopped answering. A rejected one does not count, because
+   * there is data to continue with.
+   */
+  static Optional<Offer> than(RuleContext context, QuorumLossDetector.Survivor freshest) {
+    return ahead(context, freshest).filter(o -> DoubtedStates.awaited(context, o).isEmpty());
+  }
+
+  private static Optional<Offer> ahead(RuleContext context, QuorumLossDetector.Survivor freshest) {
+    return KnownBackups.best(
+        KnownBackups.usable(context)
+            .filter(offer -> offer.clusterId() == freshest.data().clusterId())
+            .filter(offer -> isAhead(offer, freshest)));
+  }
+
+  /** Whether this node has verified it. */
+  static boolean isVerified(RuleContext context, Offer backup) {
+    return context.memory().restoreProgress().proven().filter(backup::equals).isPresent();
+  }
+
+  /**
+   * The store or node that may still have such a backup and has not answered; empty when all have.
+   */
+  static Optional<String> unknown(RuleContext context, QuorumLossDetector.Survivor freshest) {
+    boolean proven = context.memory().restoreProgress().proven().isPresent();
+    Optional<String> choice =
+        RejectedChanges.awaited(context)
+            .or(() -> ahead(context, freshest).flatMap(o -> DoubtedStates.awaited(context, o)));
+    if (choice.isPresent()) {
+      return choice;
+    }
+    if (context.seen().backup().value().isEmpty() && !proven) {
+      return Optional.of(
+          "the backup store, which may have a fresher backup: "
+              + context.seen().backup().problem());
+    }
+    return KnownBackups.withUnreadStore(context)
+        .map(p -> p.name() + KnownBackups.announcement(p) + ", as one may be fresher")
+        .findFirst();
+  }
+
+  /** Only a verified backup counts. */
+  private static boolean isAhead(Offer offer, QuorumLossDetector.Survivor survivor) {
+    long term = survivor.data().lastTerm();
+    return offer.verified()
+        && (offer.term() > term
+            || (offer.term() == term && offer.index() > survivor.data().index()));
+  }
+}

@@ -1,0 +1,270 @@
+package sh.crit.e2d.brain.internal.recovery;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.api.model.FoundingRecord;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * Detects that a cluster has lost the majority of its data for good (situation 11).
+ *
+ * <p>That is certain when all nodes that the cluster needs are present and their data is known, the
+ * intact data is of one cluster and on less than a majority, and every other voter is lost, because
+ * a node without its data runs at its address. A voter that is only silent may run behind a
+ * partition, with a quorum: then nothing is certain.
+ *
+ * <p>Nothing is lost, but no quorum is possible either, if a majority is here with its data and the
+ * members have changed their addresses so that they cannot find each other. The freshest of these
+ * copies has all that was acknowledged, whatever became of the other members.
+ *
+ * <p>A learner's copy cannot be continued: started alone on it, etcd removes the last voter and
+ * stops.
+ *
+ * @param clusterId the cluster; meaningful when it is certain
+ * @param survivors the voters that hold its data, freshest first; this node among them if it does
+ * @param separated whether a majority holds its data, at addresses that the members do not know
+ * @param doubts why it is not certain; empty when it is
+ */
+public record QuorumLossDetector(
+    long clusterId, List<Survivor> survivors, boolean separated, List<String> doubts) {
+  /**
+   * A node with intact data.
+   *
+   * @param name its name
+   * @param peerUrl its peer URL
+   * @param data what it holds
+   * @param running whether its etcd runs, so that its log may still change
+   */
+  record Survivor(String name, String peerUrl, DataDescriptor data, boolean running) {
+    /** Raft elects nobody whose log ends earlier. The end of a log is known once etcd has ended. */
+    boolean mayElect(Survivor candidate) {
+      return running || candidate.running || FRESHEST.compare(candidate, this) <= 0;
+    }
+
+    /** Whether the other member is where the list in this data says. */
+    boolean finds(Survivor other) {
+      return other.listedIn(data).filter(m -> m.isAt(other.peerUrl)).isPresent();
+    }
+
+    /** Whether the list in this data has another address for that member. */
+    boolean seeksElsewhere(Survivor other) {
+      return other.listedIn(data).filter(m -> !m.isAt(other.peerUrl)).isPresent();
+    }
+
+    private Optional<Member> listedIn(DataDescriptor copy) {
+      return copy.members().stream()
+          .filter(m -> m.id() == data.memberId() && !m.peerUrls().isEmpty())
+          .findFirst();
+    }
+  }
+
+  private static final Comparator<Survivor> FRESHEST =
+      Comparator.comparingLong((Survivor s) -> s.data().lastTerm())
+          .thenComparingLong(s -> s.data().index())
+          .reversed();
+
+  /** A quick check that nearly always rules out a loss. */
+  static boolean isImpossible(RuleContext context) {
+    return context.cluster().isPresent() || context.clusterPeers().size() + 1 < context.size();
+  }
+
+  /** The result of all checks. */
+  public static QuorumLossDetector of(RuleContext context) {
+    List<String> doubts = new ArrayList<>(doubts(context));
+    List<Survivor> survivors = survivors(context);
+    List<Long> clusters = survivors.stream().map(s -> s.data().clusterId()).distinct().toList();
+    if (clusters.size() != 1) {
+      doubts.add(clusters.isEmpty() ? "no node holds data" : "there is data of two clusters");
+      return new QuorumLossDetector(0, survivors, false, doubts);
+    }
+    List<Member> members = members(survivors);
+    if (members.isEmpty()) {
+      doubts.add("no surviving data lists the members");
+    }
+    duplicates(survivors).forEach(doubts::add);
+    List<Member> voters = members.stream().filter(m -> !m.learner()).toList();
+    List<Member> missing =
+        voters.stream()
+            .filter(m -> survivors.stream().noneMatch(s -> s.data().memberId() == m.id()))
+            .toList();
+    List<Survivor> candidates =
+        survivors.stream()
+            .filter(s -> voters.stream().anyMatch(m -> m.id() == s.data().memberId()))
+            .toList();
+    boolean majority = voters.size() - missing.size() >= ClusterSpec.quorum(voters.size());
+    boolean separated =
+        majority && AddressChange.separates(candidates, voters, hasLongLackedQuorum(context));
+    if (!separated) {
+      foundings(context).forEach(doubts::add);
+      missing.stream()
+          .filter(m -> !isLost(context, m))
+          .map(QuorumLossDetector::mayBeAlive)
+          .forEach(doubts::add);
+    }
+    if (majority && !separated) {
+      doubts.add("a majority holds its data");
+    }
+    if (candidates.isEmpty()) {
+      doubts.add("no voter's data is left");
+    }
+    return new QuorumLossDetector(clusters.get(0), candidates, separated, List.copyOf(doubts));
+  }
+
+  boolean isCertain() {
+    return doubts.isEmpty();
+  }
+
+  /** The reason for a recovery, in one line. */
+  public String describe() {
+    return separated
+        ? "the members have new addresses, and cannot find each other"
+        : "the majority of the cluster's data is lost";
+  }
+
+  Survivor freshest() {
+    return survivors.get(0);
+  }
+
+  /**
+   * Whether etcd has run for long without a quorum, and was perhaps stopped because of that.
+   * Another node that proposes a recovery has seen that too.
+   */
+  private static boolean hasLongLackedQuorum(RuleContext context) {
+    EtcdProcessState etcd = context.etcd().process();
+    return etcd.running()
+        ? context.nowNanos() - etcd.sinceNanos() > context.spec().healthTimeout().toNanos()
+        : context.memory().quorumLoss().sinceNanos().isPresent()
+            || context.clusterPeers().stream().anyMatch(p -> p.recovery().isPresent());
+  }
+
+  private static List<String> doubts(RuleContext context) {
+    List<String> doubts = new ArrayList<>();
+    if (context.cluster().isPresent()) {
+      doubts.add("the cluster has a quorum");
+    }
+    if (context.clusterPeers().size() + 1 < context.size()) {
+      doubts.add((context.size() - context.clusterPeers().size() - 1) + " more nodes");
+    }
+    doubts.addAll(ConfigurationConflicts.all(context));
+    doubts.addAll(NoClusterRules.unheard(context));
+    doubts.addAll(unread(context));
+    return doubts;
+  }
+
+  /** The data directories that are being read, as after each end of etcd. */
+  static List<String> unread(RuleContext context) {
+    List<String> unread = new ArrayList<>();
+    if (context.data().state() == DataDescriptor.State.UNKNOWN) {
+      unread.add("a readable data directory: " + context.data().detail());
+    }
+    context.clusterPeers().stream()
+        .filter(p -> p.data().state() == DataDescriptor.State.UNKNOWN)
+        .map(p -> p.name() + ", whose data directory is not known")
+        .forEach(unread::add);
+    return unread;
+  }
+
+  /** A new cluster may begin instead, unless a majority of this one has its data. */
+  private static Stream<String> foundings(RuleContext context) {
+    return Stream.concat(
+            Stream.of(context.state().founding())
+                .filter(f -> context.data().isAbsent() && mayFound(f)),
+            context.clusterPeers().stream()
+                .filter(p -> p.data().isAbsent())
+                .map(NodeInfo::founding)
+                .filter(QuorumLossDetector::mayFound))
+        .map(f -> "the end of the founding of " + f.current().orElseThrow().name());
+  }
+
+  /** A node that promised a founding and has not started may still start it. */
+  private static boolean mayFound(FoundingRecord founding) {
+    return founding.current().isPresent() && !founding.committed();
+  }
+
+  /**
+   * Data that etcd refused does not count; other nodes announce theirs as corrupt. Copies that an
+   * earlier recovery gave up do not count either.
+   */
+  private static List<Survivor> survivors(RuleContext context) {
+    Stream<Survivor> own =
+        context.data().isIntact() && context.etcd().refusal().isEmpty()
+            ? Stream.of(
+                new Survivor(
+                    context.self().name(),
+                    context.self().peerUrl(),
+                    context.data(),
+                    context.etcd().running()))
+            : Stream.empty();
+    Stream<Survivor> others =
+        context.clusterPeers().stream()
+            .filter(p -> p.data().isIntact())
+            .map(p -> new Survivor(p.name(), p.peerUrl(), p.data(), p.etcdRunning()));
+    return Stream.concat(own, others)
+        .filter(s -> !AbandonedCopies.isAbandoned(context, s.data()))
+        .sorted(FRESHEST.thenComparing(Survivor::peerUrl))
+        .toList();
+  }
+
+  /** If two copies of one member exist, either may be the one that voted last. */
+  private static Stream<String> duplicates(List<Survivor> survivors) {
+    return survivors.stream()
+        .filter(
+            s ->
+                survivors.stream()
+                    .anyMatch(
+                        other ->
+                            other.data().memberId() == s.data().memberId()
+                                && !other.peerUrl().equals(s.peerUrl())))
+        .map(
+            s ->
+                s.name()
+                    + " at "
+                    + s.peerUrl()
+                    + ", but another node also has the data of member "
+                    + HexId.format(s.data().memberId()));
+  }
+
+  /** Uses the list in the freshest copy that names members at all. */
+  private static List<Member> members(List<Survivor> survivors) {
+    return survivors.stream()
+        .map(s -> s.data().members())
+        .filter(m -> !m.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private static boolean isLost(RuleContext context, Member member) {
+    boolean here =
+        member.isAt(context.self().peerUrl())
+            && context.data().state() != DataDescriptor.State.UNKNOWN
+            && !context.etcd().running();
+    return here || context.clusterPeers().stream().anyMatch(p -> isLostAt(p, member));
+  }
+
+  /** Whether the node at the member's address holds no data of it. */
+  private static boolean isLostAt(NodeInfo node, Member member) {
+    return member.isAt(node.peerUrl())
+        && !node.etcdRunning()
+        && node.data().state() != DataDescriptor.State.UNKNOWN
+        && node.data().memberId() != member.id();
+  }
+
+  private static String mayBeAlive(Member member) {
+    String name = member.name().isEmpty() ? HexId.format(member.id()) : member.name();
+    return "member "
+        + name
+        + " at "
+        + String.join(",", member.peerUrls())
+        + ", which may still run and hold data";
+  }
+}

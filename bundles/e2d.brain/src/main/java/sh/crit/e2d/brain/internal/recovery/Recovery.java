@@ -1,0 +1,365 @@
+package sh.crit.e2d.brain.internal.recovery;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.RecoveryBallot;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.QuorumLossState;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.EventMemory;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.founding.NonFounders;
+
+/**
+ * Recovers a cluster whose majority is lost from the freshest remaining data (situation 11).
+ *
+ * <p>When the loss has been certain for {@code healthCheckTimeout}, or for some seconds if all
+ * acknowledged writes are here (see {@link QuorumLossDetector}), the survivors stop their etcds,
+ * which serve no client without a quorum, so that all of each log can be read. The log whose last
+ * entry has the highest term, then the highest index, is the freshest: raft compares logs in the
+ * same way. Its node proposes itself in a {@link RecoveryBallot}. It acts when this ballot is the
+ * last promise of every present node, itself included, and its data is still as the ballot says.
+ *
+ * <p><b>Two candidates never both act.</b> Each needs the promise of the other. Let A act on ballot
+ * n and B on ballot m, with n below m. For m, B needs A's promise.
+ *
+ * <ul>
+ *   <li>If A promised m before it acted, its last promise was no longer n, so it did not act on n.
+ *   <li>If A acted first, from then on its log is ahead of B's and it has a quorum by itself, so it
+ *       never promises m.
+ * </ul>
+ *
+ * <p>A node that restarts forgets its promises. But each ballot names the instance that proposed
+ * it, so an old promise does not count for a new ballot. After a change of addresses it remembers
+ * to whom it has promised, see {@link #awaitCandidate}.
+ */
+public final class Recovery {
+  private static final List<ErrorCode> OUT_OF_REACH =
+      List.of(ErrorCode.UNREACHABLE, ErrorCode.WRONG_KEY);
+
+  private Recovery() {}
+
+  /** The memory with the state of the loss, and with this node's promise. */
+  public static Memory update(RuleContext context) {
+    Memory memory = context.memory();
+    if (QuorumLossDetector.isImpossible(context)) {
+      return memory.withQuorumLoss(QuorumLossState.NONE);
+    }
+    QuorumLossDetector loss = QuorumLossDetector.of(context);
+    if (!loss.isCertain()) {
+      boolean reading = !QuorumLossDetector.unread(context).isEmpty();
+      return memory.withQuorumLoss(
+          reading
+              ? new QuorumLossState(memory.quorumLoss().sinceNanos(), Optional.empty())
+              : QuorumLossState.NONE);
+    }
+    long now = context.nowNanos();
+    boolean slept =
+        now - memory.memberFailures().lookedNanos() > context.spec().presence().toNanos();
+    QuorumLossState before = slept ? QuorumLossState.NONE : memory.quorumLoss();
+    long since = before.sinceNanos().orElse(now);
+    boolean ripe =
+        isDue(context, loss, since) && loss.survivors().stream().noneMatch(s -> s.running());
+    RuleContext settled =
+        context.with(isOverdue(context, since) ? withoutUnreadable(context) : memory);
+    Optional<RecoveryBallot> promise = ripe ? promise(settled, loss, before) : Optional.empty();
+    boolean binding =
+        loss.separated()
+            && context.data().isIntact()
+            && promise.filter(b -> !b.peerUrl().equals(context.self().peerUrl())).isPresent();
+    return settled
+        .memory()
+        .withQuorumLoss(new QuorumLossState(OptionalLong.of(since), promise, binding));
+  }
+
+  /** Rejects a backup that this node still cannot read, or whose store does not answer. */
+  private static Memory withoutUnreadable(RuleContext context) {
+    Memory memory = context.memory();
+    return context
+        .seen()
+        .lastStep()
+        .filter(r -> r.step() instanceof Step.Prove)
+        .filter(r -> r.failure().filter(OUT_OF_REACH::contains).isPresent())
+        .flatMap(r -> EventMemory.backup(r.step()))
+        .map(b -> memory.withRestoreProgress(memory.restoreProgress().withRejected(b)))
+        .orElse(memory);
+  }
+
+  /** Proposes nothing where the operator decides, so no node promises anything either. */
+  private static boolean isDue(RuleContext context, QuorumLossDetector loss, long since) {
+    Duration timeout =
+        loss.separated()
+            ? context.spec().presence().multipliedBy(2)
+            : context.spec().healthTimeout();
+    return !context.spec().operatorRecovers() && context.nowNanos() - since > timeout.toNanos();
+  }
+
+  /** The candidate's own proposal, or this node's agreement with the candidate's. */
+  private static Optional<RecoveryBallot> promise(
+      RuleContext context, QuorumLossDetector loss, QuorumLossState before) {
+    QuorumLossDetector.Survivor best = loss.freshest();
+    Optional<RecoveryBallot> own = before.promise();
+    if (!best.peerUrl().equals(context.self().peerUrl())) {
+      return context.clusterPeers().stream()
+          .filter(p -> p.peerUrl().equals(best.peerUrl()))
+          .flatMap(p -> p.recovery().stream())
+          .filter(b -> describes(b, best))
+          .filter(b -> b.restores() == fresherBackup(context, loss).isPresent())
+          .filter(b -> b.number() >= own.map(RecoveryBallot::number).orElse(0L))
+          .findFirst()
+          .or(() -> own)
+          .or(() -> invitation(loss));
+    }
+    if (!loss.separated()
+        && awaitsStore(context, loss, before.sinceNanos().orElse(context.nowNanos()))) {
+      return own;
+    }
+    long highest = ballots(context).mapToLong(RecoveryBallot::number).max().orElse(0);
+    Optional<BackupState.Offer> fresher = fresherBackup(context, loss);
+    if (fresher.filter(b -> !FresherBackup.isVerified(context, b)).isPresent()) {
+      return Optional.empty();
+    }
+    String backup = fresher.map(BackupState.Offer::id).orElse("");
+    boolean stands =
+        own.filter(b -> describes(b, best) && b.backup().equals(backup))
+            .filter(b -> b.number() >= highest)
+            .isPresent();
+    return stands ? own : Optional.of(proposal(context, best, highest + 1, backup));
+  }
+
+  /**
+   * Tells the node with the freshest data that etcd has run here in vain. It may have started
+   * later, and cannot know that. Its own ballot has a higher number.
+   */
+  private static Optional<RecoveryBallot> invitation(QuorumLossDetector loss) {
+    QuorumLossDetector.Survivor best = loss.freshest();
+    return loss.separated()
+        ? Optional.of(
+            new RecoveryBallot(
+                0,
+                "",
+                best.name(),
+                best.peerUrl(),
+                best.data().clusterId(),
+                best.data().lastTerm(),
+                best.data().index(),
+                ""))
+        : Optional.empty();
+  }
+
+  /** No backup has more than the majority of the cluster. */
+  private static Optional<BackupState.Offer> fresherBackup(
+      RuleContext context, QuorumLossDetector loss) {
+    return loss.separated() ? Optional.empty() : FresherBackup.than(context, loss.freshest());
+  }
+
+  /**
+   * Waits for a store that does not answer, but not forever, because there is data to continue
+   * with.
+   */
+  private static boolean awaitsStore(RuleContext context, QuorumLossDetector loss, long since) {
+    return FresherBackup.unknown(context, loss.freshest()).isPresent()
+        && !isOverdue(context, since);
+  }
+
+  private static boolean isOverdue(RuleContext context, long since) {
+    return context.nowNanos() - since > 2 * context.spec().healthTimeout().toNanos();
+  }
+
+  private static Stream<RecoveryBallot> ballots(RuleContext context) {
+    return Stream.concat(
+        context.memory().quorumLoss().promise().stream(),
+        context.clusterPeers().stream().flatMap(p -> p.recovery().stream()));
+  }
+
+  private static boolean describes(RecoveryBallot ballot, QuorumLossDetector.Survivor survivor) {
+    return ballot.peerUrl().equals(survivor.peerUrl())
+        && ballot.clusterId() == survivor.data().clusterId()
+        && ballot.lastTerm() == survivor.data().lastTerm()
+        && ballot.lastIndex() == survivor.data().index();
+  }
+
+  private static RecoveryBallot proposal(
+      RuleContext context, QuorumLossDetector.Survivor best, long number, String backup) {
+    return new RecoveryBallot(
+        number,
+        context.self().instance() + "-" + number,
+        best.name(),
+        best.peerUrl(),
+        best.data().clusterId(),
+        best.data().lastTerm(),
+        best.data().index(),
+        backup);
+  }
+
+  /**
+   * Keeps a stopped member from starting while others, which have just stopped to compare their
+   * data with its own, still read theirs. Otherwise members would stop and start in turns.
+   */
+  public static Optional<Decision> awaitReading(RuleContext context) {
+    List<String> unread = QuorumLossDetector.unread(context);
+    return context.memory().quorumLoss().sinceNanos().stream()
+        .filter(since -> !unread.isEmpty() && !isOverdue(context, since))
+        .mapToObj(
+            since ->
+                new DecisionBuilder(context, Situation.MAJORITY_LOST)
+                    .wait(NodeStatus.WAITING, "the nodes compare their data", unread))
+        .findFirst();
+  }
+
+  /**
+   * Keeps a member from starting while the node that got its promise is silent. That node may have
+   * recovered the cluster without having been able to tell anybody.
+   */
+  public static Optional<Decision> awaitCandidate(RuleContext context) {
+    String candidate = context.state().promisedTo();
+    if (candidate.isEmpty()
+        || AbandonedCopies.areAllKnown(context)
+        || context.clusterPeers().stream()
+            .anyMatch(p -> p.name().equals(candidate) && p.data().isIntact())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new DecisionBuilder(context, Situation.MAJORITY_LOST)
+            .wait(
+                "node " + candidate + " may have recovered the cluster without this member",
+                "that node; or, if it is lost for good, the operator: e2d recover on the node with"
+                    + " the freshest data"));
+  }
+
+  /** The next step of the recovery. Empty when no majority is lost. */
+  public static Optional<Decision> decide(RuleContext context) {
+    QuorumLossState quorumLoss = context.memory().quorumLoss();
+    if (quorumLoss.sinceNanos().isEmpty()) {
+      return Optional.empty();
+    }
+    QuorumLossDetector loss = QuorumLossDetector.of(context);
+    if (!loss.isCertain()) {
+      return Optional.empty();
+    }
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.MAJORITY_LOST);
+    if (context.spec().operatorRecovers()) {
+      return Optional.of(
+          builder.wait(
+              NodeStatus.WAITING,
+              loss.describe() + "; recovery is left to the operator",
+              List.of(
+                  "e2d recover --from "
+                      + loss.freshest().name()
+                      + ", run on that node, which has the freshest data")));
+    }
+    if (!isDue(context, loss, quorumLoss.sinceNanos().getAsLong())) {
+      return Optional.of(
+          builder.wait(
+              NodeStatus.WAITING,
+              loss.describe(),
+              List.of(
+                  (loss.separated() ? "some seconds" : "healthCheckTimeout")
+                      + " to pass; then the cluster recovers from the data of "
+                      + loss.freshest().name())));
+    }
+    if (context.etcd().running()) {
+      return Optional.of(
+          builder.step(
+              NodeStatus.DEGRADED,
+              loss.describe() + "; the nodes compare their data",
+              new Step.Halt()));
+    }
+    return Optional.of(agree(context, loss, builder));
+  }
+
+  private static Decision agree(
+      RuleContext context, QuorumLossDetector loss, DecisionBuilder builder) {
+    String reason = loss.describe() + "; the freshest data is on " + loss.freshest().name();
+    List<String> running =
+        loss.survivors().stream()
+            .filter(QuorumLossDetector.Survivor::running)
+            .map(s -> "etcd on " + s.name() + " to stop, so that its log can be read")
+            .toList();
+    if (!running.isEmpty()) {
+      return builder.wait(NodeStatus.WAITING, reason, running);
+    }
+    return unproven(context, loss, builder, reason)
+        .orElseGet(() -> promised(context, loss, builder, reason));
+  }
+
+  /** A node verifies a backup before it moves its own data aside for it. */
+  private static Optional<Decision> unproven(
+      RuleContext context, QuorumLossDetector loss, DecisionBuilder builder, String reason) {
+    return fresherBackup(context, loss)
+        .filter(b -> context.data().isIntact() && !FresherBackup.isVerified(context, b))
+        .map(
+            b ->
+                builder.step(
+                    NodeStatus.RESTORING,
+                    reason + ", and backup " + b.id() + " may be fresher",
+                    new Step.Prove(b)));
+  }
+
+  private static Decision promised(
+      RuleContext context, QuorumLossDetector loss, DecisionBuilder builder, String reason) {
+    Optional<RecoveryBallot> own = context.memory().quorumLoss().promise();
+    boolean candidate = own.filter(b -> b.peerUrl().equals(context.self().peerUrl())).isPresent();
+    boolean movesDataAside =
+        own.filter(RecoveryBallot::restores).isPresent() && context.data().isIntact();
+    if (!candidate && !movesDataAside) {
+      return builder.wait(NodeStatus.WAITING, reason, List.of(awaited(context, loss, own)));
+    }
+    List<String> silent =
+        context.clusterPeers().stream()
+            .filter(p -> !p.recovery().equals(own))
+            .map(NodeInfo::name)
+            .map(n -> "the promise of " + n)
+            .toList();
+    if (!silent.isEmpty()) {
+      return builder.wait(NodeStatus.WAITING, reason, silent);
+    }
+    List<String> missing =
+        movesDataAside ? NonFounders.missing(context, Recovery::willBeEmpty) : List.of();
+    if (!missing.isEmpty()) {
+      return builder.wait(
+          NodeStatus.WAITING,
+          reason
+              + "; backup "
+              + own.get().backup()
+              + " is fresher, but too few nodes can restore it",
+          missing);
+    }
+    return movesDataAside
+        ? builder.step(
+            NodeStatus.RESTORING,
+            reason + ", and backup " + own.get().backup() + " is fresher",
+            new Step.MoveAside("behind-backup"))
+        : builder.step(NodeStatus.STARTING, reason, new Step.Recover(own.get()));
+  }
+
+  /** Whether the node can restore a backup, now or after it has moved its data aside too. */
+  private static boolean willBeEmpty(NodeInfo peer) {
+    return !peer.etcdRunning() && (peer.data().isAbsent() || peer.data().isIntact());
+  }
+
+  private static String awaited(
+      RuleContext context, QuorumLossDetector loss, Optional<RecoveryBallot> own) {
+    String freshest = loss.freshest().name();
+    Optional<String> unknown =
+        own.isEmpty() && !loss.separated()
+            ? FresherBackup.unknown(context, loss.freshest())
+            : Optional.empty();
+    if (unknown.isPresent()) {
+      return unknown.get() + "; without it the cluster recovers from the data of " + freshest;
+    }
+    return own.filter(RecoveryBallot::restores).isPresent()
+        ? freshest + " to move its data aside for backup " + own.get().backup()
+        : freshest + " to recover the cluster from its data";
+  }
+}

@@ -1,0 +1,222 @@
+package sh.crit.e2d.brain.internal.recovery;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.brain.SuccessorSigns.Occupant;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+
+/**
+ * While a cluster was switched off, its backup may have been restored at other addresses. Its own
+ * members cannot tell, so before they start without a running quorum, they listen to the nodes that
+ * discovery names now.
+ *
+ * <p>A node that does not answer may be gone for good, and discovery may depend on this very
+ * cluster. So silence alone delays a start only briefly. A longer wait needs a sign of a successor.
+ */
+public final class Successors {
+  /** A node that runs is heard well within this time. */
+  private static final Duration FOR_SILENT_NODES = Duration.ofSeconds(8);
+
+  private static final Duration FOR_DISCOVERY = Duration.ofSeconds(12);
+
+  /** Long enough to start the bundles for backups on a busy machine, and to ask the store. */
+  private static final Duration FOR_STORE = Duration.ofSeconds(30);
+
+  private static final String RESTORED =
+      ", because the backup store says that the cluster was restored; stop e2d here, and start those nodes. Only if they are gone for good and you want the older data here, let discovery no longer name them";
+
+  private static final String REMEDY =
+      "; if they are gone for good, let discovery no longer name them";
+
+  /** A restore raises the revision by at least this. */
+  private static final long RESTORED_REVISION = 1_000_000_000L;
+
+  private Successors() {}
+
+  /** Refuses if a node holds another cluster that may have replaced this one. */
+  public static Optional<Decision> refuse(RuleContext context) {
+    long own = context.data().clusterId();
+    return sameToken(context)
+        .filter(p -> context.clusterPeers().contains(p) || mayBeRestored(context, p.data()))
+        .map(NodeInfo::data)
+        .filter(data -> data.isIntact() && data.clusterId() != own)
+        .findFirst()
+        .map(
+            other ->
+                DivergedClusters.refuseOther(
+                    context, own, other.clusterId(), later(context.data(), other)));
+  }
+
+  /** Helps the operator to choose. It proves nothing, because both may have taken writes since. */
+  private static String later(DataDescriptor here, DataDescriptor there) {
+    if (Math.abs(here.revision() - there.revision()) < RESTORED_REVISION) {
+      return "";
+    }
+    long later = (here.revision() > there.revision() ? here : there).clusterId();
+    return "; the revision of " + HexId.format(later) + " is much higher, as after a restore";
+  }
+
+  /**
+   * A node with another size or with this node's name may be a successor, or a machine that was
+   * never configured and has founded a cluster for itself. The revision tells them apart.
+   */
+  private static boolean mayBeRestored(RuleContext context, DataDescriptor other) {
+    return wasOff(context)
+        && other.revision() >= RESTORED_REVISION
+        && other.revision() > context.data().revision();
+  }
+
+  /** Whether no etcd has run since this appliance started. */
+  private static boolean wasOff(RuleContext context) {
+    return context.etcd().process().lastExit().isEmpty();
+  }
+
+  /** Waits while other nodes may have a cluster that replaces this one. */
+  public static Optional<Decision> await(RuleContext context, Situation situation) {
+    if (!wasOff(context)) {
+      return Optional.empty();
+    }
+    List<String> waits = restoring(context);
+    if (waits.isEmpty()) {
+      waits = silence(context);
+    }
+    return waits.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new DecisionBuilder(context, situation)
+                .wait(NodeStatus.WAITING, SuccessorSigns.AWAITED, waits));
+  }
+
+  /** Founders that have agreed go on whatever they hear, and have data only at the end. */
+  private static List<String> restoring(RuleContext context) {
+    return sameToken(context)
+        .filter(p -> p.status() == NodeStatus.RESTORING && !p.data().isIntact())
+        .filter(p -> isFounderWithout(p, context.self().peerUrl()))
+        .map(p -> "node " + p.name() + " at " + p.gossip() + ", which restores a backup")
+        .toList();
+  }
+
+  private static boolean isFounderWithout(NodeInfo node, String peerUrl) {
+    return node.founding().current().filter(ballot -> !ballot.includes(peerUrl)).isPresent();
+  }
+
+  private static List<String> silence(RuleContext context) {
+    Fact<List<HostPort>> discovery = context.seen().peers().discovered();
+    Fact<RestoreTrace> store = context.seen().peers().signs().restored();
+    RestoreTrace trace = store.value().orElse(RestoreTrace.NONE);
+    List<HostPort> unheard =
+        discovery.value().orElse(List.of()).stream().filter(a -> !isKnown(context, a)).toList();
+    List<String> waits = new ArrayList<>();
+    if (discovery.value().isEmpty()) {
+      limit(context, trace == RestoreTrace.NONE ? FOR_DISCOVERY : context.spec().healthTimeout())
+          .ifPresent(
+              limit -> waits.add("an answer of discovery" + limit + ": " + discovery.problem()));
+    } else if (!canRunCluster(context, unheard)) {
+      return List.of();
+    } else if (trace == RestoreTrace.NONE) {
+      ofAddresses(context, unheard).ifPresent(waits::add);
+    } else {
+      (trace == RestoreTrace.BEGUN
+              ? limit(context, context.spec().healthTimeout())
+              : Optional.of(""))
+          .ifPresent(limit -> waits.add(nodes(unheard) + limit + RESTORED));
+    }
+    // A store that fails may be starting, because it has lost its power too.
+    limit(context, FOR_STORE)
+        .filter(any -> store.value().isEmpty())
+        .ifPresent(
+            limit ->
+                waits.add(
+                    "the backup store to say whether the cluster was restored"
+                        + limit
+                        + ": "
+                        + store.problem()));
+    return waits;
+  }
+
+  private static Optional<String> ofAddresses(RuleContext context, List<HostPort> unheard) {
+    List<HostPort> running =
+        unheard.stream().filter(a -> occupant(context, a) == Occupant.ETCD).toList();
+    if (canRunCluster(context, running)) {
+      return limit(context, context.spec().healthTimeout())
+          .map(
+              limit ->
+                  nodes(running)
+                      + ", where etcd's peer port answers"
+                      + limit
+                      + "; start e2d there, or let discovery no longer name them");
+    }
+    List<HostPort> possible =
+        unheard.stream().filter(a -> occupant(context, a) != Occupant.NOTHING).toList();
+    return limit(context, FOR_SILENT_NODES)
+        .filter(any -> canRunCluster(context, possible))
+        .map(limit -> nodes(possible) + limit + REMEDY);
+  }
+
+  /** A node that was heard with an etcd may still have it, also if it is silent now. */
+  private static Occupant occupant(RuleContext context, HostPort address) {
+    boolean heard =
+        context.seen().peers().sightings().stream()
+            .map(PeerSighting::info)
+            .anyMatch(p -> p.gossip().equals(address) && p.etcdRunning());
+    return heard ? Occupant.ETCD : context.seen().peers().signs().at(address);
+  }
+
+  /**
+   * A restore needs as many nodes as the cluster has, and what it made runs with a majority of
+   * them. The only member of a larger cluster has waited for the other nodes already.
+   */
+  private static boolean canRunCluster(RuleContext context, List<HostPort> nodes) {
+    boolean alone = context.data().members().size() == 1;
+    return nodes.size() >= (alone ? context.size() : ClusterSpec.quorum(context.size()));
+  }
+
+  /** The words for the limit of a wait; empty when it has passed. */
+  private static Optional<String> limit(RuleContext context, Duration patience) {
+    long since =
+        Math.max(context.memory().startedNanos(), context.seen().peers().signs().sinceNanos());
+    return context.nowNanos() - since >= patience.toNanos()
+        ? Optional.empty()
+        : Optional.of(", for up to " + patience.toSeconds() + " s");
+  }
+
+  private static String nodes(List<HostPort> addresses) {
+    return addresses.stream()
+        .map(HostPort::toString)
+        .collect(Collectors.joining(", ", "the nodes at ", ""));
+  }
+
+  /** An etcd that does not tell its cluster yet counts only at the address of a member. */
+  private static boolean isKnown(RuleContext context, HostPort address) {
+    return address.equals(context.self().gossip())
+        || context.present().stream()
+            .filter(p -> p.gossip().equals(address))
+            .anyMatch(
+                p ->
+                    !p.etcdRunning()
+                        || p.data().isIntact()
+                        || context.data().members().stream().anyMatch(m -> m.isAt(p.peerUrl())));
+  }
+
+  private static Stream<NodeInfo> sameToken(RuleContext context) {
+    return context.present().stream()
+        .filter(p -> p.clusterToken().equals(context.spec().clusterToken()));
+  }
+}

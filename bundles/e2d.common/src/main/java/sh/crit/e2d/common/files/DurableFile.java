@@ -1,0 +1,105 @@
+package sh.crit.e2d.common.files;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.Set;
+
+/** Files that survive a power failure. Only the owner can read the files that are created here. */
+public final class DurableFile {
+  private static final Set<OpenOption> OVERWRITE =
+      Set.of(
+          StandardOpenOption.CREATE,
+          StandardOpenOption.WRITE,
+          StandardOpenOption.TRUNCATE_EXISTING);
+
+  private DurableFile() {}
+
+  /**
+   * Syncs a file or the names in a directory to disk (fsync). Some file systems do not support the
+   * latter and write names at their own time.
+   */
+  public static void sync(Path path) throws IOException {
+    try {
+      force(path);
+    } catch (IOException e) {
+      if (!Files.isDirectory(path) || !isUnsupported(e)) {
+        throw e;
+      }
+    }
+  }
+
+  private static void force(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+
+  /**
+   * Some mounts of CIFS and Ceph reject the fsync of a directory as an invalid argument. Java
+   * reports that only in the system's words, which are in the user's language, so they are compared
+   * with the answer for this device, which is the same.
+   */
+  private static boolean isUnsupported(IOException e) {
+    try {
+      force(Path.of("/dev/null"));
+      return false;
+    } catch (IOException same) {
+      return same.getClass() == e.getClass() && Objects.equals(same.getMessage(), e.getMessage());
+    }
+  }
+
+  /**
+   * Creates a file whose content is on disk when this returns; its name is on disk after {@link
+   * #sync} of the directory.
+   *
+   * @throws java.nio.file.FileAlreadyExistsException if it exists
+   */
+  public static void create(Path file, byte[] content) throws IOException {
+    write(file, content, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), true);
+  }
+
+  /**
+   * Replaces a file, or creates it and its directory. Readers find the old text or the new one,
+   * even after a crash or a power failure. Only one thread may write a file at a time.
+   */
+  public static void replace(Path file, String text) throws IOException {
+    replace(file, text, true);
+    sync(file.toAbsolutePath().getParent());
+  }
+
+  /**
+   * The same without waiting for the disk, for data that may be lost: a power failure can leave an
+   * empty file.
+   */
+  public static void replaceUnsynced(Path file, String text) throws IOException {
+    replace(file, text, false);
+  }
+
+  private static void replace(Path file, String text, boolean sync) throws IOException {
+    Files.createDirectories(file.toAbsolutePath().getParent(), Permissions.OWNER_DIRECTORY);
+    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    write(fresh, text.getBytes(StandardCharsets.UTF_8), OVERWRITE, sync);
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  private static void write(Path file, byte[] content, Set<OpenOption> options, boolean sync)
+      throws IOException {
+    try (FileChannel channel = FileChannel.open(file, options, Permissions.OWNER_FILE)) {
+      ByteBuffer bytes = ByteBuffer.wrap(content);
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      if (sync) {
+        channel.force(true);
+      }
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package sh.crit.e2d.common.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Tells a file from one that has replaced it. */
+public final class FileIdentity {
+  private FileIdentity() {}
+
+  /**
+   * Returns a string that identifies the file and changes with it. Besides path, size and
+   * modification time it contains the inode's change time, which nobody can set back.
+   *
+   * @throws IOException when the file cannot be examined
+   */
+  public static String of(Path file) throws IOException {
+    return file
+        + " "
+        + Files.size(file)
+        + " "
+        + Files.getLastModifiedTime(file).toInstant()
+        + " "
+        + Files.getAttribute(file, "unix:ctime");
+  }
+}

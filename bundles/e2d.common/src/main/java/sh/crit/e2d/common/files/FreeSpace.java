@@ -1,0 +1,31 @@
+package sh.crit.e2d.common.files;
+
+import java.io.File;
+import java.nio.file.Path;
+
+/** The free space of a file system. */
+public interface FreeSpace {
+  /**
+   * More than any disk has, so that an unknown size prevents nothing; writing then shows whether
+   * there is enough.
+   */
+  long UNKNOWN = Long.MAX_VALUE / 2;
+
+  /**
+   * The number of bytes that this user can still write.
+   *
+   * @param path an existing file or directory
+   * @return {@link #UNKNOWN} if the system does not report it
+   */
+  long at(Path path);
+
+  /**
+   * Does not use a FileStore, which looks for the mount point. A container may hide that, while the
+   * system answers for any path.
+   */
+  static long ofSystem(Path path) {
+    File file = path.toFile();
+    // Zero may also mean a failure, or a file system without a size.
+    return file.getTotalSpace() == 0 ? UNKNOWN : file.getUsableSpace();
+  }
+}

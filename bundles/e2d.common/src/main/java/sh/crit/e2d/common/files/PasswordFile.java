@@ -1,0 +1,32 @@
+package sh.crit.e2d.common.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A file with the password of one of etcd's users. */
+public final class PasswordFile {
+  /** etcd hashes passwords with bcrypt, which takes no more. */
+  private static final int MAX_BYTES = 72;
+
+  private PasswordFile() {}
+
+  /**
+   * Returns the password without the end of its line. Spaces are part of it.
+   *
+   * @throws IOException also if the content is no password; the message never repeats it
+   */
+  public static String read(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      String text = new String(in.readNBytes(2 * MAX_BYTES), UTF_8).replaceFirst("[\r\n]+\\z", "");
+      boolean binary = text.indexOf(0xFFFD) >= 0;
+      if (binary || text.lines().count() != 1 || text.getBytes(UTF_8).length > MAX_BYTES) {
+        throw new IOException("it must hold one line of text, of 1 to " + MAX_BYTES + " bytes");
+      }
+      return text;
+    }
+  }
+}

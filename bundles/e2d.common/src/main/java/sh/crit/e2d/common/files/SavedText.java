@@ -1,0 +1,34 @@
+package sh.crit.e2d.common.files;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+
+/** Text as editors save it: in UTF-8 or UTF-16, with or without a byte order mark. */
+public final class SavedText {
+  private static final String BYTE_ORDER_MARK = "\ufeff";
+
+  private SavedText() {}
+
+  /**
+   * The text without its byte order mark.
+   *
+   * @throws CharacterCodingException if it is in another encoding, or no text
+   */
+  public static String decode(byte[] bytes) throws CharacterCodingException {
+    String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+  }
+
+  /** The files that people write for a program begin with an ASCII character, or with a mark. */
+  private static Charset charset(byte[] bytes) {
+    int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
+    if (first == 0xfffe || (first > 0 && (first & 0xff) == 0)) {
+      return StandardCharsets.UTF_16LE;
+    }
+    return first == 0xfeff || (first > 0 && first < 0x80)
+        ? StandardCharsets.UTF_16BE
+        : StandardCharsets.UTF_8;
+  }
+}

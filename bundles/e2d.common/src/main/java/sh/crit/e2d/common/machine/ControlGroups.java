@@ -1,0 +1,169 @@
+package sh.crit.e2d.common.machine;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * The limits of a process: those of its control groups in version 1 or 2, of their parents as far
+ * as these are visible, and of the machine. The groups are found once, and can still be read when
+ * the process has ended. Any thread; nothing here waits for a disk.
+ */
+public final class ControlGroups {
+  /** The lines of memory.stat that count what cannot be reclaimed, in version 1 and 2. */
+  private static final List<String> HELD_1 = List.of("total_rss", "total_shmem");
+
+  private static final List<String> HELD_2 =
+      List.of("anon", "shmem", "slab_unreclaimable", "kernel_stack", "pagetables", "sock");
+
+  private final Path proc;
+  private final KernelFile membership;
+  private final List<Path> memory;
+  private final List<Path> processor;
+
+  /**
+   * A limit of memory.
+   *
+   * @param usedBytes what the kernel cannot reclaim, so without cached files
+   * @param ofGroup whether a control group sets it, and not the size of the machine
+   */
+  public record MemoryLimit(long limitBytes, long usedBytes, boolean ofGroup) {}
+
+  /** Finds the groups of a process in a directory that has the form of /proc. */
+  public ControlGroups(Path proc, long pid) {
+    this.membership = KernelFile.read(proc.resolve(pid + "/cgroup"));
+    List<String> groups = membership.text().lines().toList();
+    List<MountPoint> mounts = MountPoint.read(proc.resolve("self/mountinfo"));
+    this.proc = proc;
+    this.memory = directories("memory", groups, mounts);
+    this.processor = directories("cpu", groups, mounts);
+  }
+
+  public static ControlGroups of(long pid) {
+    return new ControlGroups(Path.of("/proc"), pid);
+  }
+
+  /** The groups of a process, if it lives and is in others than these. */
+  public Optional<ControlGroups> othersOf(long pid) {
+    KernelFile now = KernelFile.read(proc.resolve(pid + "/cgroup"));
+    if (now.equals(membership)) {
+      return Optional.empty();
+    }
+    ControlGroups others = new ControlGroups(proc, pid);
+    // A process that is ending has no memory any more, and version 1 lists it in the root group.
+    boolean lives = KernelFile.read(proc.resolve(pid + "/statm")).number().orElse(0) > 0;
+    return lives ? Optional.of(others) : Optional.empty();
+  }
+
+  Path proc() {
+    return proc;
+  }
+
+  /** The directory of the group, and then those of its parents. */
+  private static List<Path> directories(
+      String controller, List<String> groups, List<MountPoint> mounts) {
+    Optional<Path> first = group(controller, groups);
+    Optional<Path> group = first.or(() -> group("", groups));
+    for (MountPoint mount : mounts) {
+      boolean fits =
+          first.isPresent()
+              ? mount.type().equals("cgroup") && mount.options().contains(controller)
+              : mount.type().equals("cgroup2");
+      // A container may see its own group as the root.
+      if (fits && group.isPresent() && group.get().startsWith(mount.root())) {
+        Path own = mount.place().resolve(mount.root().relativize(group.get()));
+        return Stream.iterate(
+                own, at -> at != null && at.startsWith(mount.place()), Path::getParent)
+            .toList();
+      }
+    }
+    return List.of();
+  }
+
+  private static Optional<Path> group(String controller, List<String> groups) {
+    return groups.stream()
+        .map(line -> line.split(":", 3))
+        .filter(parts -> parts.length == 3 && !parts[2].startsWith("/.."))
+        .filter(parts -> List.of(parts[1].split(",", -1)).contains(controller))
+        .findFirst()
+        .flatMap(parts -> ListedDisk.path(parts[2]));
+  }
+
+  /** The limit that has the least left; empty if none can be read. */
+  public Optional<MemoryLimit> memory() {
+    List<MemoryLimit> limits = new ArrayList<>();
+    KernelFile machine = KernelFile.read(proc.resolve("meminfo"));
+    long total = machine.number("MemTotal:").orElse(0) * 1024;
+    machine
+        .number("MemAvailable:")
+        .ifPresent(left -> limits.add(new MemoryLimit(total, total - left * 1024, false)));
+    memory.forEach(group -> limitOf(group).ifPresent(limits::add));
+    return limits.stream()
+        .filter(limit -> limit.limitBytes() > 0)
+        .min(Comparator.comparingLong(limit -> limit.limitBytes() - limit.usedBytes()));
+  }
+
+  private static Optional<MemoryLimit> limitOf(Path group) {
+    KernelFile stat = KernelFile.read(group.resolve("memory.stat"));
+    boolean first = stat.number("total_rss").isPresent();
+    // Above memory.high a process is not killed, but slowed down until it is useless.
+    OptionalLong limit =
+        first
+            ? stat.number("hierarchical_memory_limit")
+            : Stream.of("memory.max", "memory.high")
+                .flatMapToLong(name -> KernelFile.read(group.resolve(name)).number().stream())
+                .min();
+    if (limit.isEmpty()) {
+      return Optional.empty();
+    }
+    long used = (first ? HELD_1 : HELD_2).stream().mapToLong(n -> stat.number(n).orElse(0)).sum();
+    return Optional.of(new MemoryLimit(limit.getAsLong(), used, true));
+  }
+
+  /**
+   * How many processes of the group the kernel has killed for lack of memory, whichever limit was
+   * reached. Without a group that counts them, those of the whole machine.
+   */
+  public OptionalLong killsForMemory() {
+    Stream<Path> ofGroups =
+        memory.stream()
+            .flatMap(
+                at -> Stream.of(at.resolve("memory.events"), at.resolve("memory.oom_control")));
+    return Stream.concat(ofGroups, Stream.of(proc.resolve("vmstat")))
+        .flatMapToLong(file -> KernelFile.read(file).number("oom_kill").stream())
+        .findFirst();
+  }
+
+  /**
+   * How much limits of processor time have held the group up so far.
+   *
+   * @param nanos summed over all processors
+   * @param periodNanos the length of all periods in which that happened
+   */
+  record Throttling(long nanos, long periodNanos) {}
+
+  Throttling throttling() {
+    long nanos = 0;
+    long periodMicros = 0;
+    for (Path group : processor) {
+      KernelFile stat = KernelFile.read(group.resolve("cpu.stat"));
+      long periods = stat.number("nr_throttled").orElse(0);
+      if (periods > 0) {
+        nanos +=
+            stat.number("throttled_time").orElse(stat.number("throttled_usec").orElse(0) * 1000);
+        periodMicros += periods * periodMicros(group);
+      }
+    }
+    return new Throttling(nanos, periodMicros * 1000);
+  }
+
+  private static long periodMicros(Path group) {
+    return KernelFile.read(group.resolve("cpu.max"))
+        .secondNumber()
+        .orElseGet(() -> KernelFile.read(group.resolve("cpu.cfs_period_us")).number().orElse(0));
+  }
+}

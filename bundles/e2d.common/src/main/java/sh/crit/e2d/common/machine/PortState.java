@@ -1,0 +1,56 @@
+package sh.crit.e2d.common.machine;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+
+/** What a port answers to one connection. */
+public enum PortState {
+  /** The machine says that nothing listens there. */
+  REFUSED,
+  /** The machine is off, cannot be reached, or has a name without an address. */
+  UNREACHABLE,
+  /** The connection was made, and nothing came over it. */
+  OPEN,
+  /** A program has answered, or has closed the connection. */
+  REACTS;
+
+  /** Needs no database. From etcd 3.6 on, the path /version does, and hangs with it. */
+  private static final String OF_RAFT = "GET /raft/probing HTTP/1.0\r\n\r\n";
+
+  private static final int PEER_MILLIS = 1_000;
+
+  /** Connects and sends nothing. */
+  public static PortState connect(InetSocketAddress port, int millis) {
+    return send("", port, millis);
+  }
+
+  /** Asks the peer port of an etcd. One with TLS reacts by closing the connection. */
+  public static PortState askPeerPort(InetSocketAddress port) {
+    return send(OF_RAFT, port, PEER_MILLIS);
+  }
+
+  private static PortState send(String request, InetSocketAddress port, int millis) {
+    boolean connected = false;
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(port, millis);
+      connected = true;
+      if (request.isEmpty()) {
+        return OPEN;
+      }
+      socket.setSoTimeout(millis);
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      int unused = socket.getInputStream().read();
+      return REACTS;
+    } catch (IOException e) {
+      if (connected) {
+        return e instanceof SocketTimeoutException ? OPEN : REACTS;
+      }
+      return e instanceof ConnectException ? REFUSED : UNREACHABLE;
+    }
+  }
+}

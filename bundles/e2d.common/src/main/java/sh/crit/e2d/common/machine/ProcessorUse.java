@@ -1,0 +1,55 @@
+package sh.crit.e2d.common.machine;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The scheduler's counters for the threads of a process at one moment. */
+public final class ProcessorUse {
+  private final Map<String, KernelFile> threads = new HashMap<>();
+  private final ControlGroups.Throttling throttling;
+
+  /**
+   * The times between two moments, summed over the threads.
+   *
+   * @param throttledNanos the part of the waiting that the limit of a control group explains
+   */
+  public record Times(long ranNanos, long waitedNanos, long throttledNanos) {}
+
+  /** Reads the counters of a process that is in these groups. */
+  public ProcessorUse(long pid, ControlGroups groups) {
+    Path tasks = groups.proc().resolve(pid + "/task");
+    String[] ids = tasks.toFile().list();
+    for (String id : ids == null ? new String[0] : ids) {
+      KernelFile counters = KernelFile.read(tasks.resolve(id + "/schedstat"));
+      // A kernel that does not count shows zeros.
+      if (counters.number().orElse(0) > 0) {
+        threads.put(id, counters);
+      }
+    }
+    throttling = groups.throttling();
+  }
+
+  /** The times since an earlier reading; empty if the kernel does not count them. */
+  public Optional<Times> since(ProcessorUse before) {
+    if (threads.isEmpty() || before.threads.isEmpty()) {
+      return Optional.empty();
+    }
+    long ran = 0;
+    long waited = 0;
+    for (Map.Entry<String, KernelFile> thread : threads.entrySet()) {
+      KernelFile now = thread.getValue();
+      KernelFile then = before.threads.getOrDefault(thread.getKey(), now);
+      ran += now.number().orElse(0) - then.number().orElse(0);
+      waited += now.secondNumber().orElse(0) - then.secondNumber().orElse(0);
+    }
+    long ofGroup =
+        Math.min(
+            throttling.nanos() - before.throttling.nanos(),
+            throttling.periodNanos() - before.throttling.periodNanos());
+    // Not every kernel counts a throttled thread as waiting.
+    long throttled = ran > 0 ? Math.max(0, ofGroup) : 0;
+    return Optional.of(new Times(ran, Math.max(waited, throttled), throttled));
+  }
+}

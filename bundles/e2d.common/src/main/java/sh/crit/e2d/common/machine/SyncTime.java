@@ -1,0 +1,51 @@
+package sh.crit.e2d.common.machine;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Measures what etcd waits for at each write: a small block that is written and synced. */
+public final class SyncTime {
+  private static final int BLOCK_BYTES = 4096;
+
+  private SyncTime() {}
+
+  /**
+   * Overwrites the first block of a file, and blocks for as long as the disk does.
+   *
+   * @param file is created if it is missing, but its directory is not; the caller deletes it
+   */
+  public static Duration measure(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, CREATE, WRITE, NOFOLLOW_LINKS)) {
+      return measure(channel);
+    }
+  }
+
+  /** The same at the position of an open file. */
+  public static Duration measure(FileChannel channel) throws IOException {
+    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+    // Some file systems skip a block of zeros, or one that has not changed.
+    block.putLong(0, ThreadLocalRandom.current().nextLong());
+
+    long start = System.nanoTime();
+    long waited = waitedForProcessor();
+    while (block.hasRemaining()) {
+      channel.write(block);
+    }
+    channel.force(false);
+    waited = waitedForProcessor() - waited;
+    return Duration.ofNanos(Math.max(1, System.nanoTime() - start - Math.max(0, waited)));
+  }
+
+  /** A busy processor must not look like a slow disk. */
+  private static long waitedForProcessor() {
+    return KernelFile.read(Path.of("/proc/thread-self/schedstat")).secondNumber().orElse(0);
+  }
+}

@@ -1,0 +1,240 @@
+package sh.crit.e2d.common.process;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A process as /proc shows it. A process may end at any moment, and those of other users may be
+ * hidden, so every result is empty if it cannot be read.
+ *
+ * <p>The JDK's own view of arguments ends after one page, and it treats an ended process that was
+ * not reaped yet as alive.
+ */
+public final class ProcessInfo {
+  private static final Path PROC = Path.of("/proc");
+
+  /** The kernel appends this to the name of an open file that was deleted. */
+  private static final String REMOVED = " (deleted)";
+
+  private static final String CALLS = "syscr|syscw";
+
+  private final ProcessHandle process;
+  private final Path directory;
+
+  private ProcessInfo(ProcessHandle process) {
+    this.process = process;
+    this.directory = PROC.resolve(Long.toString(process.pid()));
+  }
+
+  public static ProcessInfo of(ProcessHandle process) {
+    return new ProcessInfo(process);
+  }
+
+  /** Whether the process can still run. One that only waits to be reaped cannot. */
+  public static boolean isAlive(ProcessHandle process) {
+    char state = of(process).state();
+    return state != 'Z' && state != 'X' && process.isAlive();
+  }
+
+  /** The program and its arguments. */
+  public List<String> commandLine() {
+    try {
+      String text =
+          new String(Files.readAllBytes(directory.resolve("cmdline")), StandardCharsets.UTF_8);
+      return text.isEmpty() ? List.of() : List.of(text.split("\0", -1));
+    } catch (IOException e) {
+      // There is no /proc on this system, or the process has just ended.
+      List<String> words = new ArrayList<>(process.info().command().stream().toList());
+      process.info().arguments().ifPresent(arguments -> words.addAll(List.of(arguments)));
+      return words;
+    }
+  }
+
+  /** The kernel's state letter: T for stopped, Z for ended and not reaped yet. */
+  public char state() {
+    try {
+      String line = Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
+      return line.charAt(line.lastIndexOf(')') + 2);
+    } catch (IOException e) {
+      return '?';
+    }
+  }
+
+  /** Whether one of its threads has this name. */
+  public boolean hasThread(String name) {
+    return ofThreads("comm").anyMatch(text -> text.strip().equals(name));
+  }
+
+  /** Whether one of its threads waits for a disk. A long sync shows in no counter. */
+  public boolean waitsForDisk() {
+    return ofThreads("stat").anyMatch(text -> text.contains(") D "));
+  }
+
+  /**
+   * A mark for each thread that computes or waits for a disk. A mark changes when the thread begins
+   * something else, so one that is seen twice stands for one long piece of work. A thread that
+   * syncs a log again and again has another mark each time.
+   */
+  public Set<String> busyThreads() {
+    Set<String> marks = new HashSet<>();
+    for (String thread : threads().toList()) {
+      String stat = text(thread + "stat");
+      if (stat.contains(") D ")) {
+        marks.add(thread + "D" + counted(thread + "io", CALLS));
+      } else if (stat.contains(") R ")) {
+        marks.add(thread + "R" + counted(thread + "status", "voluntary_ctxt_switches"));
+      }
+    }
+    return marks;
+  }
+
+  /** How often it has asked the kernel to read or to write. */
+  public long readsAndWrites() {
+    return counted("io", CALLS);
+  }
+
+  /** Its limit of open files, if it may open no more than so many further ones. */
+  public OptionalLong reachedFileLimit(long reserve) {
+    long limit = counted("limits", "Max open files");
+    // The size of the table is known at once, while the files have to be counted.
+    if (limit == 0 || counted("status", "FDSize") < limit - reserve) {
+      return OptionalLong.empty();
+    }
+    String[] open = directory.resolve("fd").toFile().list();
+    return open != null && open.length >= limit - reserve
+        ? OptionalLong.of(limit)
+        : OptionalLong.empty();
+  }
+
+  /** Whether a signal has stopped it. A debugger that holds it does not count. */
+  public boolean isSuspended() {
+    return state() == 'T';
+  }
+
+  private Stream<String> ofThreads(String file) {
+    return threads().map(thread -> text(thread + file));
+  }
+
+  private Stream<String> threads() {
+    return Stream.ofNullable(directory.resolve("task").toFile().list())
+        .flatMap(Arrays::stream)
+        .map(id -> "task/" + id + "/");
+  }
+
+  /** The bytes that it has read and written so far, on disks and through system calls. */
+  public long bytesMoved() {
+    return counted("io", "rchar|wchar|read_bytes|write_bytes");
+  }
+
+  /** The same without what it has read from the cache or the network. */
+  public long bytesWrittenOrReadFromDisk() {
+    return counted("io", "wchar|read_bytes|write_bytes");
+  }
+
+  /** The bytes that it has written through system calls. */
+  public long bytesWritten() {
+    return counted("io", "wchar");
+  }
+
+  /** The bytes that it has read from disks. */
+  public long bytesReadFromDisk() {
+    return counted("io", "read_bytes");
+  }
+
+  /** The bytes that it has read from disks, and the most that it has held in memory. */
+  public long bytesLoaded() {
+    return bytesReadFromDisk() + counted("status", "VmHWM") * 1024;
+  }
+
+  /** The processor time that it has used. */
+  public Duration processorTime() {
+    return process.info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+
+  private long counted(String file, String names) {
+    return Pattern.compile("(?m)^(?:" + names + "):?\\s+(\\d+)")
+        .matcher(text(file))
+        .results()
+        .mapToLong(number -> Long.parseLong(number.group(1)))
+        .sum();
+  }
+
+  private String text(String file) {
+    try {
+      return Files.readString(directory.resolve(file), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  /** Whether it runs as the current user. */
+  public boolean isOfOurUser() {
+    Optional<Object> user = user();
+    return user.isPresent() && user.equals(of(ProcessHandle.current()).user());
+  }
+
+  /** Whether it certainly runs as another user. */
+  public boolean isOfAnotherUser() {
+    return user().isPresent() && !isOfOurUser();
+  }
+
+  private Optional<Object> user() {
+    try {
+      return Optional.of(Files.getAttribute(directory, "unix:uid"));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Its open files, by their last names. */
+  public List<Path> openFiles() {
+    List<Path> files = new ArrayList<>();
+    try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(directory.resolve("fd"))) {
+      for (Path descriptor : descriptors) {
+        link(descriptor).ifPresent(files::add);
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      return List.of();
+    }
+    return files;
+  }
+
+  /**
+   * Whether it has a file of this name open, but only in another directory: the record of a process
+   * may lie in a copy of its directory.
+   */
+  public boolean holdsOnlyAnother(Path file) {
+    List<Path> same =
+        openFiles().stream().filter(open -> open.endsWith(file.getFileName())).toList();
+    try {
+      return !same.isEmpty() && !same.contains(file) && !same.contains(file.toRealPath());
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  private static Optional<Path> link(Path descriptor) {
+    try {
+      String name = Files.readSymbolicLink(descriptor).toString();
+      return Optional.of(
+          Path.of(
+              name.endsWith(REMOVED) ? name.substring(0, name.length() - REMOVED.length()) : name));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

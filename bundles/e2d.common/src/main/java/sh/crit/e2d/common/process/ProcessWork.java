@@ -1,0 +1,62 @@
+package sh.crit.e2d.common.process;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.ToLongFunction;
+import sh.crit.e2d.common.files.FileTree;
+
+/**
+ * Measures the work of a process, because neither etcd nor its tool reports how far it has come.
+ * Used by one thread at a time.
+ */
+public final class ProcessWork {
+  private final ProcessInfo process;
+  private final ToLongFunction<ProcessInfo> counter;
+  private long bytes;
+  private Duration processor;
+
+  /** The bytes that a process has moved, and the processor time that it has used. */
+  public record Amount(long bytes, Duration processor) {}
+
+  /**
+   * Begins to measure.
+   *
+   * @param counter which bytes count as work
+   */
+  public ProcessWork(ProcessHandle handle, ToLongFunction<ProcessInfo> counter) {
+    this.process = ProcessInfo.of(handle);
+    this.counter = counter;
+    this.bytes = counter.applyAsLong(process);
+    this.processor = process.processorTime();
+  }
+
+  /** Returns the work since the last call, or since the beginning. */
+  public Amount sinceLastCall() {
+    Amount before = new Amount(bytes, processor);
+    bytes = counter.applyAsLong(process);
+    processor = process.processorTime();
+    return new Amount(bytes - before.bytes(), processor.minus(before.processor()));
+  }
+
+  /**
+   * Returns bytes that grow while a process reads a database from disk, builds its index in memory,
+   * or receives or writes one. A {@link StallDetector} tells when they stop growing.
+   *
+   * @param directory where the database is; it counts as empty while it cannot be read
+   */
+  public static long loaded(long pid, Path directory) {
+    long loaded =
+        ProcessHandle.of(pid).map(ProcessInfo::of).map(ProcessInfo::bytesLoaded).orElse(0L);
+    try {
+      return loaded + FileTree.size(directory);
+    } catch (IOException e) {
+      return loaded;
+    }
+  }
+
+  /** Returns the bytes that a process has written. */
+  public static long written(long pid) {
+    return ProcessHandle.of(pid).map(ProcessInfo::of).map(ProcessInfo::bytesWritten).orElse(0L);
+  }
+}

@@ -1,0 +1,41 @@
+package sh.crit.e2d.common.process;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/** Tells when another process has stopped making progress. Used by one thread at a time. */
+public final class StallDetector {
+  /** A process that only waits also writes its log and takes some memory. */
+  private static final long MIN_BYTES = 16 << 20;
+
+  private final Duration limit;
+  private final LongSupplier nanos;
+  private final LongSupplier work;
+  private long done;
+  private long since;
+
+  /**
+   * Begins to watch.
+   *
+   * @param limit how long there may be no progress
+   * @param nanos a monotonic clock
+   * @param work bytes that the process has dealt with; only a new highest value is progress
+   */
+  public StallDetector(Duration limit, LongSupplier nanos, LongSupplier work) {
+    this.limit = limit;
+    this.nanos = nanos;
+    this.work = work;
+    this.done = work.getAsLong();
+    this.since = nanos.getAsLong();
+  }
+
+  /** Whether there was no progress within the limit. */
+  public boolean isStalled() {
+    long now = work.getAsLong();
+    if (now - done >= MIN_BYTES) {
+      done = now;
+      since = nanos.getAsLong();
+    }
+    return nanos.getAsLong() - since >= limit.toNanos();
+  }
+}

@@ -1,0 +1,44 @@
+package sh.crit.e2d.common.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EtcdTrialTest {
+  private static final Path ETCD = Path.of(System.getProperty("e2d.etcd.dir"), "etcd");
+
+  /** etcd prints its version with each of these. */
+  @ParameterizedTest
+  @CsvSource({
+    "--log-level=WARNING, unrecognized level",
+    "--cipher-suites=FOO, unexpected TLS cipher suite",
+    "--heartbeat-interval=900, should be at least as 5 times",
+    "--auto-compaction-retention=1x, error parsing CompactionRetention",
+    "--auth-token=foo, invalid auth options",
+  })
+  void tellsWhichValueEtcdRefuses(String flag, String why) throws Exception {
+    String refusal = EtcdTrial.refusal(ETCD, List.of(flag)).orElseThrow();
+    assertTrue(refusal.contains(why), refusal);
+  }
+
+  /** The port is that of the etcd whose flags are to change. */
+  @Test
+  void aPortInUseIsNoWrongValue() throws Exception {
+    try (ServerSocket metrics = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      List<String> flags =
+          List.of(
+              "--quota-backend-bytes=8000000000",
+              "--log-level=error",
+              "--listen-metrics-urls=http://127.0.0.1:" + metrics.getLocalPort());
+      assertEquals(Optional.empty(), EtcdTrial.refusal(ETCD, flags));
+    }
+  }
+}

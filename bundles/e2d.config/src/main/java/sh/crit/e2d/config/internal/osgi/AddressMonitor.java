@@ -1,0 +1,163 @@
+package sh.crit.e2d.config.internal.osgi;
+
+import java.net.InetAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.config.internal.values.Address;
+
+/**
+ * Detects that this machine's address was replaced, as by another lease of DHCP.
+ *
+ * <p>Where a machine had only loopback, its first network counts. A new address of the same
+ * interface counts at once. One that was there before may be about to move to another machine, and
+ * one of another interface may belong to another network. So these count only when the old one has
+ * been away for a while, and never if they are floating or inside of this machine.
+ */
+final class AddressMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
+  private static final long AWAY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final Runnable changed;
+  private final LongSupplier nanos;
+  private InetAddress address;
+  private String device = "";
+
+  /** What was there when the address was last seen. */
+  private Set<InetAddress> known = Set.of();
+
+  private long seenNanos;
+  private Optional<String> warning = Optional.empty();
+
+  AddressMonitor(Runnable changed) {
+    this(changed, System::nanoTime);
+  }
+
+  AddressMonitor(Runnable changed, LongSupplier nanos) {
+    this.changed = changed;
+    this.nanos = nanos;
+  }
+
+  /** Follows another address; null for none. Names and addresses of others are not followed. */
+  synchronized void follow(String host) {
+    try {
+      InetAddress literal =
+          host == null || !Address.isLiteral(host) ? null : InetAddress.getByName(host);
+      if (literal != null && literal.equals(address)) {
+        // It may be gone already, and then its interface cannot be found any more.
+        return;
+      }
+      address = null;
+      warning = Optional.empty();
+      NetworkInterface own = literal == null ? null : NetworkInterface.getByInetAddress(literal);
+      if (own != null) {
+        address = literal;
+        device = own.getName();
+        // The network may have come up since it was searched for.
+        known = own.isLoopback() ? Set.of() : addresses().keySet();
+        seenNanos = nanos.getAsLong();
+      }
+    } catch (UnknownHostException | SocketException e) {
+      LOG.debug("{} cannot be followed", host, e);
+    }
+  }
+
+  /** Checks once. */
+  void poll() {
+    if (isReplaced()) {
+      LOG.warn("{} is no longer the address of this machine", address.getHostAddress());
+      changed.run();
+    }
+  }
+
+  /** Tells that the address is gone. */
+  synchronized Optional<String> warning() {
+    return warning;
+  }
+
+  private synchronized boolean isReplaced() {
+    if (address == null) {
+      return false;
+    }
+    try {
+      Map<InetAddress, Place> now = addresses();
+      Set<InetAddress> before = known;
+      if (address.isLoopbackAddress()) {
+        known = now.keySet();
+        return hasNewNetwork(now, before);
+      }
+      if (now.containsKey(address)) {
+        known = now.keySet();
+        device = now.get(address).device();
+        seenNanos = nanos.getAsLong();
+        warning = Optional.empty();
+        // A machine whose network came late may have had nothing better.
+        return !now.get(address).lasting() && hasNewNetwork(now, before);
+      }
+      boolean away = nanos.getAsLong() - seenNanos > AWAY_NANOS;
+      warning = Optional.of(gone());
+      return now.entrySet().stream()
+          .anyMatch(
+              each -> {
+                boolean fresh = isNew(each.getKey(), before);
+                boolean here = each.getValue().device().equals(device);
+                return (here && fresh)
+                    || (away
+                        && each.getValue().lasting()
+                        && (fresh || (here && isNew(each.getKey(), Set.of()))));
+              });
+    } catch (SocketException e) {
+      LOG.debug("cannot list the addresses of this machine", e);
+      return false;
+    }
+  }
+
+  private boolean hasNewNetwork(Map<InetAddress, Place> now, Set<InetAddress> before) {
+    return now.entrySet().stream()
+        .anyMatch(each -> each.getValue().lasting() && isNew(each.getKey(), before));
+  }
+
+  private String gone() {
+    return address.getHostAddress()
+        + " is no longer an address of this machine; e2d waits for it or for another one, and must"
+        + " be restarted to change between IPv4 and IPv6";
+  }
+
+  private boolean isNew(InetAddress other, Set<InetAddress> before) {
+    return other.getClass() == address.getClass() && !before.contains(other);
+  }
+
+  /**
+   * Where an address is.
+   *
+   * @param lasting whether it has a network of its own, to which other machines belong
+   */
+  private record Place(String device, boolean lasting) {}
+
+  private static Map<InetAddress, Place> addresses() throws SocketException {
+    Map<InetAddress, Place> found = new HashMap<>();
+    for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+      if (each.isLoopback() || !each.isUp()) {
+        continue;
+      }
+      for (InterfaceAddress one : each.getInterfaceAddresses()) {
+        int bits = one.getAddress().getAddress().length * Byte.SIZE;
+        boolean lasting = one.getNetworkPrefixLength() < bits && !Address.isInside(each.getName());
+        if (!one.getAddress().isLinkLocalAddress()) {
+          found.put(one.getAddress(), new Place(each.getName(), lasting));
+        }
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,86 @@
+package sh.crit.e2d.config.internal.osgi;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.config.internal.yaml.YamlReader;
+
+/**
+ * Detects changes of a file's content, however they are made: by overwriting it, by a rename, or by
+ * a symbolic link in its path that changes its target. It reads and compares the file at intervals,
+ * because the file is small and every other method misses one of the three.
+ *
+ * <p>A change counts if two readings in a row agree, so that a half-written file is ignored.
+ */
+final class ConfigFilePoller {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigFilePoller.class);
+
+  private final Path file;
+  private final Runnable changed;
+
+  private byte[] told;
+  private byte[] last;
+  private volatile Optional<String> problem = Optional.empty();
+
+  ConfigFilePoller(Path file, Runnable changed) {
+    this.file = file;
+    this.changed = changed;
+    this.told = read();
+    this.last = told;
+  }
+
+  /**
+   * Why the file has no usable content at present, as of the last check; empty if it has. Any
+   * thread.
+   */
+  Optional<String> problem() {
+    return problem;
+  }
+
+  /** Checks the file once. */
+  void poll() {
+    byte[] now = read();
+    boolean settled = Arrays.equals(now, last);
+    last = now;
+    if (now.length > 0 && settled && !Arrays.equals(now, told)) {
+      told = now;
+      changed.run();
+    }
+  }
+
+  /**
+   * The content, or the last known one if the file is unreadable. An empty file is treated as one
+   * that is being replaced, because running on defaults alone should only be decided at a start.
+   */
+  private byte[] read() {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(YamlReader.MAX + 1);
+      boolean emptied = bytes.length == 0 && told != null && told.length > 0;
+      note(emptied ? Optional.of("is empty") : Optional.empty());
+      return bytes;
+    } catch (NoSuchFileException e) {
+      note(Optional.of("does not exist any more"));
+    } catch (AccessDeniedException e) {
+      note(Optional.of("cannot be read by this user any more"));
+    } catch (IOException e) {
+      note(Optional.of("cannot be read any more: " + e.getMessage()));
+    }
+    return last == null ? new byte[0] : last;
+  }
+
+  private void note(Optional<String> now) {
+    if (!now.equals(problem)) {
+      now.ifPresentOrElse(
+          what -> LOG.warn("{} {}; its last content stays active", file, what),
+          () -> LOG.info("{} is readable again", file));
+    }
+    problem = now;
+  }
+}

@@ -1,0 +1,75 @@
+package sh.crit.e2d.core.internal.engine;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+
+/**
+ * Reads the cluster with a quorum, through any member that answers. Used on the decision thread
+ * only.
+ */
+final class ClusterPoller {
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /** A slow quorum must not look like a lost one. */
+  private static final Duration PATIENT_DEADLINE = Duration.ofSeconds(9);
+
+  private final EtcdCluster client;
+  private final String clientUrl;
+  private final LastVoter lastVoter;
+  private final FactPoller<ClusterReading> watch;
+  private volatile boolean patient;
+
+  ClusterPoller(EngineParts parts, String clientUrl, Runnable onNews) {
+    this.client = parts.cluster();
+    this.clientUrl = clientUrl;
+    this.lastVoter = new LastVoter(parts, clientUrl);
+    this.watch = new FactPoller<>(parts.scheduler(), "etcd", onNews);
+  }
+
+  Fact<ClusterReading> fact() {
+    return watch.fact();
+  }
+
+  List<Member> members() {
+    return watch.fact().value().map(ClusterReading::members).orElse(List.of());
+  }
+
+  void bePatient(boolean slow) {
+    patient = slow;
+  }
+
+  void refresh() {
+    watch.refresh();
+  }
+
+  void poll(
+      Duration interval, boolean running, Optional<DataDescriptor> data, List<PeerSighting> heard) {
+    fact().value().ifPresent(lastVoter::settleIfAlone);
+    List<Member> members = members();
+    watch.poll(
+        interval,
+        () ->
+            Endpoints.withOwn(
+                read(Endpoints.of(running, clientUrl, members, data, heard)),
+                running,
+                data,
+                clientUrl));
+  }
+
+  private ClusterReading read(List<String> endpoints) throws E2dException {
+    if (endpoints.isEmpty()) {
+      throw new E2dException(
+          ErrorCode.UNREACHABLE, "etcd.read", "", "no etcd member of this cluster is known yet");
+    }
+    return client.read(endpoints, patient ? PATIENT_DEADLINE : DEADLINE);
+  }
+}

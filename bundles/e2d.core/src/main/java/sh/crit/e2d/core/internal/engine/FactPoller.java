@@ -1,0 +1,97 @@
+package sh.crit.e2d.core.internal.engine;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import sh.crit.e2d.brain.Fact;
+
+/**
+ * Keeps one fact up to date. It asks outside the decision thread, one question at a time, again
+ * after an interval or on request, and drops answers that are outdated. Used on the decision thread
+ * only.
+ *
+ * @param <T> the type of the fact
+ */
+final class FactPoller<T> {
+  private final Scheduler scheduler;
+  private final String source;
+  private final Runnable onNews;
+  private Fact<T> fact;
+  private boolean lasting;
+  private boolean asking;
+  private boolean again = true;
+  private long generation;
+  private long askedNanos;
+
+  /**
+   * @param onNews called on the decision thread after an answer that differs from the last, or was
+   *     requested by {@link #refresh}
+   */
+  FactPoller(Scheduler scheduler, String source, Runnable onNews) {
+    this.scheduler = scheduler;
+    this.source = source;
+    this.onNews = onNews;
+    this.fact = new Fact.Unknown<>("not checked yet", source, scheduler.nanos());
+  }
+
+  /** Says that an answer takes as long as the data is large. */
+  FactPoller<T> lasting() {
+    lasting = true;
+    return this;
+  }
+
+  Fact<T> fact() {
+    return fact;
+  }
+
+  /**
+   * Asks if the interval has passed.
+   *
+   * @param interval the current interval since the last question; a shorter one takes effect at
+   *     once
+   */
+  void poll(Duration interval, Callable<T> question) {
+    long now = scheduler.nanos();
+    if (asking || (!again && now - askedNanos < interval.toNanos())) {
+      return;
+    }
+    boolean awaited = again;
+    long asked = generation;
+    Consumer<Scheduler.Result<T>> then = result -> answer(asked, now, result, awaited);
+    if (lasting) {
+      scheduler.call(source, question, then);
+    } else {
+      scheduler.callBrief(source, question, then);
+    }
+    asking = true;
+    again = false;
+    askedNanos = now;
+  }
+
+  /** A fact is dated by its question, so its age is never understated. */
+  private void answer(long asked, long since, Scheduler.Result<T> result, boolean awaited) {
+    asking = false;
+    Fact<T> before = fact;
+    if (asked == generation) {
+      fact =
+          result.ok()
+              ? new Fact.Known<>(result.value(), source, since)
+              : new Fact.Unknown<>(EngineErrors.line(result.failure()), source, since);
+    }
+    if (awaited || again || !fact.saysTheSame(before)) {
+      onNews.run();
+    }
+  }
+
+  /** Makes the next poll ask again. */
+  void refresh() {
+    again = true;
+  }
+
+  /** Forgets the fact and drops the pending answer, because something has changed. */
+  void reset(Fact<T> now) {
+    generation++;
+    fact = now;
+    again = true;
+  }
+}

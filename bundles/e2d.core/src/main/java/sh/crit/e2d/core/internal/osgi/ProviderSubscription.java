@@ -1,0 +1,85 @@
+package sh.crit.e2d.core.internal.osgi;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
+
+/**
+ * The watch of a discovery provider. Starting and ending it runs a plugin's code, which may hang,
+ * so neither blocks forever. Safe for use by several threads.
+ */
+final class ProviderSubscription implements Watching {
+  private static final Logger LOG = LoggerFactory.getLogger(ProviderSubscription.class);
+
+  /** The provider may be about to disappear, and should have ended its watch before. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  private final String type;
+  private Watching watching;
+  private boolean ended;
+
+  /** Watches nothing yet. */
+  ProviderSubscription(String type) {
+    this.type = type;
+  }
+
+  /** Starts to watch, however long that takes. Ends the watch again if it was closed meanwhile. */
+  void begin(Supplier<Watching> watch) {
+    if (isEnded()) {
+      return;
+    }
+    try {
+      Watching begun = watch.get();
+      if (begun != null && !keep(begun)) {
+        begun.close();
+      }
+    } catch (RuntimeException | Error e) {
+      LOG.warn(
+          "the discovery provider '{}' cannot watch for changes; it is asked every minute instead",
+          type,
+          e);
+    }
+  }
+
+  private synchronized boolean isEnded() {
+    return ended;
+  }
+
+  private synchronized boolean keep(Watching begun) {
+    watching = ended ? null : begun;
+    return !ended;
+  }
+
+  private synchronized Watching take() {
+    ended = true;
+    Watching taken = watching;
+    watching = null;
+    return taken;
+  }
+
+  @Override
+  public void close() {
+    Watching begun = take();
+    if (begun == null) {
+      return;
+    }
+    Thread thread = new Thread(() -> end(begun), "e2d-unwatch-" + type);
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      thread.join(CLOSE_TIMEOUT.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void end(Watching begun) {
+    try {
+      begun.close();
+    } catch (RuntimeException | Error e) {
+      LOG.warn("the discovery provider '{}' failed to end its watch", type, e);
+    }
+  }
+}

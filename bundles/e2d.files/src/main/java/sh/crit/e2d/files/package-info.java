@@ -1,6 +1,0 @@
-/**
- * Shared functions for files, processes and words. They need only Java, do not log, and are safe
- * for use by several threads. Each bundle that uses this package has a copy in its jar, so it is
- * never installed, and no bundle depends on another one because of it.
- */
-package sh.crit.e2d.files;

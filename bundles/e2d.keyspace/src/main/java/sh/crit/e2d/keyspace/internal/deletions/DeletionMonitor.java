@@ -1,0 +1,243 @@
+package sh.crit.e2d.keyspace.internal.deletions;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.api.service.MassDeletions;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.keyspace.internal.follow.RecordListener;
+import sh.crit.e2d.keyspace.internal.keys.KeySelection;
+import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+
+/**
+ * Gives the detector each record of the member once, including those that were written while e2d
+ * did not run, and offers what it finds.
+ */
+@Component(
+    service = {MassDeletions.class, RecordListener.class},
+    immediate = true)
+public final class DeletionMonitor implements MassDeletions, RecordListener {
+  private static final Logger LOG = LoggerFactory.getLogger(DeletionMonitor.class);
+
+  /** All of these have leases, and there may be millions. */
+  private static final String EVENTS = KubernetesKey.ROOT + "events/";
+
+  /** A restore raises the revision of its backup by at least twice this. */
+  private static final long JUMP = 500_000_000;
+
+  private static final long SECOND_JUMP = 100_000;
+
+  /** For how long a lower revision is taken for that of a member that gets its data anew. */
+  private static final Duration CATCHING_UP = Duration.ofMinutes(5);
+
+  /** A deletion may have happened this long before a look that did not find it in the file. */
+  private static final long LAG_MILLIS = 200;
+
+  private static final Duration SAVED_WHILE_BUSY = Duration.ofMinutes(1);
+  private static final Duration SAVED_WHILE_IDLE = Duration.ofMinutes(10);
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile Appliance appliance;
+
+  private final DatabaseRecords database;
+  private final DeletionsFile file;
+  private final DeletionsFile.Content state;
+  private volatile List<MassDeletionView> views;
+  private List<List<MassDeletion>> findings;
+
+  private LeasedKeys leased = new LeasedKeys();
+
+  /** False until the first key is deleted, because it takes a reading of the whole file. */
+  private boolean leasesKnown;
+
+  /** The last record of a round that has not ended, and may have to be read again. */
+  private Optional<Position> taken = Optional.empty();
+
+  private Optional<Instant> behindSince = Optional.empty();
+  private boolean inStep;
+  private long savedRevision;
+  private long savedTime;
+
+  @Activate
+  public DeletionMonitor(BundleContext context, @Reference DatabaseRecords database) {
+    this(database, new NodeFiles(Path.of(context.getProperty("e2d.dataDir"))).massDeletions());
+  }
+
+  DeletionMonitor(DatabaseRecords database, Path path) {
+    this.database = database;
+    file = new DeletionsFile(path);
+    state = file.read();
+    findings = state.findings();
+    views = state.views();
+  }
+
+  @Override
+  public List<MassDeletionView> recent() {
+    return recent(!views.isEmpty() && isStandby());
+  }
+
+  List<MassDeletionView> recent(boolean standby) {
+    return standby ? views.stream().map(MassDeletion::forPrimary).toList() : views;
+  }
+
+  private boolean isStandby() {
+    return Optional.ofNullable(appliance)
+        .flatMap(node -> node.status().standby())
+        .filter(part -> part.role() == StandbyView.Role.STANDBY)
+        .isPresent();
+  }
+
+  @Override
+  public void begin(Round round) {
+    if (state.revision < 0) {
+      state.revision = round.first() - 1;
+      state.time = round.from().toEpochMilli();
+    }
+    inStep = round.first() == state.revision + 1;
+    state.detector.between(state.time - LAG_MILLIS, round.to().toEpochMilli());
+  }
+
+  @Override
+  public void take(KeyRecord record, Value value) throws E2dException {
+    if (inStep) {
+      pass(record, value);
+    }
+  }
+
+  @Override
+  public void end(Round round) throws E2dException {
+    if (round.last() < state.revision) {
+      behindSince = behindSince.or(() -> Optional.of(round.to()));
+      if (Duration.between(behindSince.get(), round.to()).abs().compareTo(CATCHING_UP) < 0) {
+        return;
+      }
+    }
+    if (!inStep) {
+      catchUp(round);
+    }
+    behindSince = Optional.empty();
+    taken = Optional.empty();
+    state.detector.settle();
+    state.revision = round.last();
+    state.time = round.to().toEpochMilli();
+    publish();
+  }
+
+  private void catchUp(Round round) throws E2dException {
+    long compacted = database.extent().compacted();
+    if (round.last() < state.revision || isRestored(compacted)) {
+      state.replaceData(compacted);
+      state.detector.between(state.time - LAG_MILLIS, round.to().toEpochMilli());
+      leased = new LeasedKeys();
+      leasesKnown = false;
+      taken = Optional.empty();
+    }
+    database.oldestFirst(
+        state.revision + 1,
+        round.last(),
+        (record, value) -> {
+          pass(record, value);
+          return true;
+        });
+  }
+
+  /**
+   * A second restore of the same backup jumps less far than the first. Unlike a compaction, it
+   * leaves no record at all in the revisions that it skips.
+   */
+  private boolean isRestored(long compacted) throws E2dException {
+    long skipped = compacted - state.revision;
+    List<KeyRecord> first = new ArrayList<>();
+    if (skipped >= SECOND_JUMP && skipped < JUMP) {
+      database.oldestFirst(
+          state.revision + 1,
+          compacted - 1,
+          (record, value) -> {
+            first.add(record);
+            return false;
+          });
+    }
+    return skipped >= SECOND_JUMP && first.isEmpty();
+  }
+
+  private void pass(KeyRecord record, Value value) throws E2dException {
+    if (isIgnored(record) || taken.filter(last -> !isBefore(last, record.position())).isPresent()) {
+      return;
+    }
+    if (record.deletion() && !leasesKnown) {
+      readLeases(record.position());
+    }
+    if (leasesKnown ? !leased.take(record) : record.lease() == 0) {
+      state.detector.take(record, value);
+    }
+    taken = Optional.of(record.position());
+  }
+
+  /** After a failure, the next call continues where this one has stopped. */
+  private void readLeases(Position end) throws E2dException {
+    database.oldestFirst(
+        leased.revision(),
+        end.revision(),
+        (record, value) -> {
+          boolean before = isBefore(record.position(), end);
+          if (before && (record.lease() == 0 || !isIgnored(record))) {
+            leased.take(record);
+          }
+          return before;
+        });
+    leasesKnown = true;
+  }
+
+  private static boolean isBefore(Position one, Position other) {
+    return one.revision() == other.revision()
+        ? one.change() < other.change()
+        : one.revision() < other.revision();
+  }
+
+  private static boolean isIgnored(KeyRecord record) {
+    byte[] key = record.key().toArray();
+    return KeySelection.isOwn(key) || KeyPaths.of(key).startsWith(EVENTS);
+  }
+
+  private void publish() {
+    boolean changed = !findings.equals(state.findings());
+    if (changed) {
+      findings = state.findings();
+      List<MassDeletionView> former = views;
+      views = state.views();
+      for (MassDeletionView view : views) {
+        if (view.ended() && !view.command().isEmpty() && !former.contains(view)) {
+          LOG.info("{}; see e2d deletions", KeyNames.hide(view.summary()));
+        }
+      }
+    }
+    Duration interval = state.revision == savedRevision ? SAVED_WHILE_IDLE : SAVED_WHILE_BUSY;
+    if (changed || Math.abs(state.time - savedTime) >= interval.toMillis()) {
+      file.write(state);
+      savedRevision = state.revision;
+      savedTime = state.time;
+    }
+  }
+}

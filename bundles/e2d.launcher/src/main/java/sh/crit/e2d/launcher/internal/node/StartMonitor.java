@@ -1,0 +1,178 @@
+package sh.crit.e2d.launcher.internal.node;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * Watches a start: reports what it waits for, and decides when waiting longer is useless. For one
+ * start and one thread. Times are from a monotonic clock, in nanoseconds.
+ */
+final class StartMonitor {
+  /**
+   * How long the appliance may be silent, and how long the start may take after its first answer.
+   * Reading and restoring backups take as long as these are large, so the time begins after them.
+   */
+  static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  private static final Duration MIN_PAUSE = Duration.ofMillis(25);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+
+  /**
+   * A node may refuse to start for a moment while a peer restarts. After this time the refusal is
+   * reported.
+   */
+  private static final Duration REFUSED = Duration.ofSeconds(2);
+
+  /** Nodes that are started together need some seconds to find each other. */
+  private static final Duration WAITING = Duration.ofSeconds(15);
+
+  /** An etcd that has just been started needs a moment to find its quorum. */
+  private static final Duration DEGRADED = Duration.ofSeconds(15);
+
+  /** A node without etcd whose status has not changed for this time needs help. */
+  private static final Duration STUCK = Duration.ofSeconds(10);
+
+  /** The same for one that agrees with others, which may be slower. */
+  private static final Duration PROGRESS = Duration.ofSeconds(60);
+
+  /**
+   * An etcd that has run for this time did not fail at its start, and may need long for its next
+   * work.
+   */
+  private static final Duration ALIVE = Duration.ofSeconds(5);
+
+  /** If no etcd has stayed alive for this time, its starts fail again and again. */
+  private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(20);
+
+  /** A usual start is done before any message is needed. */
+  private static final Duration SILENCE = Duration.ofSeconds(3);
+
+  /** On a busy machine the framework needs as long for a usual start. */
+  private static final Duration SLOW = Duration.ofSeconds(15);
+
+  private final Consumer<String> say;
+  private final long begin;
+  private Optional<Readiness> before = Optional.empty();
+  private String state = "";
+  private String text = "";
+  private String said = "";
+  private long stateSince;
+  private long textSince;
+  private long saidAt;
+  private long etcd;
+  private long etcdSince;
+  private long livedAt;
+  private long answeredAt;
+  private long timedSince;
+  private OptionalLong progressedAt = OptionalLong.empty();
+
+  /**
+   * @param say receives messages for the operator while the start is in progress, one line each
+   */
+  StartMonitor(Consumer<String> say, long now) {
+    this.say = say;
+    this.begin = now;
+    this.saidAt = now;
+    this.livedAt = now;
+    this.etcdSince = now;
+    this.answeredAt = now;
+  }
+
+  /**
+   * The time until the next question: a fiftieth of the start so far, because answers take
+   * processor time from a start that is slow already.
+   */
+  Duration pause(long now) {
+    long nanos = Math.max(MIN_PAUSE.toNanos(), (now - begin) / 50);
+    return Duration.ofNanos(Math.min(nanos, MAX_PAUSE.toNanos()));
+  }
+
+  /** Called when the appliance does not answer. */
+  boolean isSilentTooLong(String what, long now) {
+    if (longer(SLOW, begin, now)) {
+      tell(what, now);
+    }
+    return longer(TIMEOUT, answeredAt, now);
+  }
+
+  /** Called when the node was seen working on its data. All times begin again. */
+  void progressed(long now) {
+    progressedAt = OptionalLong.of(now);
+    stateSince = now;
+    textSince = now;
+    timedSince = now;
+    livedAt = now;
+  }
+
+  /** Whether the start is over: the node serves, or cannot continue by itself. */
+  boolean isOver(Readiness latest, long now) {
+    Readiness status = before.filter(latest::repeats).orElse(latest);
+    before = Optional.of(status);
+    note(status, now);
+    if (status.serves()) {
+      return true;
+    }
+    // The node says this only as long as the work makes progress.
+    if (status.restores() || status.readsBackups()) {
+      livedAt = now;
+      timedSince = now;
+      tell(status.line(), now);
+      return false;
+    }
+    Duration timeout = status.progresses() ? PROGRESS : STUCK;
+    Duration failing = status.progresses() ? PROGRESS : FAILURE_TIMEOUT;
+    boolean over =
+        (status.refuses() && longer(REFUSED, stateSince, now))
+            || (status.waits() && longer(WAITING, textSince, now))
+            || (status.degraded() && longer(DEGRADED, stateSince, now))
+            || (status.etcdPid() == 0 && longer(timeout, textSince, now))
+            || longer(failing, livedAt, now)
+            || longer(TIMEOUT, timedSince, now);
+    if (!over) {
+      boolean loads =
+          status.degraded()
+              && progressedAt.isPresent()
+              && !longer(ALIVE, progressedAt.getAsLong(), now);
+      tell(loads ? "starting: etcd is loading its data" : status.line(), now);
+    }
+    return over;
+  }
+
+  private void note(Readiness status, long now) {
+    answeredAt = now;
+    if (state.isEmpty()) {
+      // On a busy machine the appliance may need long for its first answer.
+      livedAt = now;
+      timedSince = now;
+    }
+    if (!status.state().equals(state)) {
+      state = status.state();
+      stateSince = now;
+    }
+    if (!status.text().equals(text)) {
+      text = status.text();
+      textSince = now;
+    }
+    if (status.etcdPid() != etcd) {
+      etcd = status.etcdPid();
+      etcdSince = now;
+    }
+    if (etcdSince == begin || (etcd != 0 && longer(ALIVE, etcdSince, now))) {
+      livedAt = now;
+    }
+  }
+
+  private void tell(String line, long now) {
+    if (!line.equals(said) && longer(SILENCE, saidAt, now) && longer(SILENCE, begin, now)) {
+      said = line;
+      saidAt = now;
+      say.accept(line);
+    }
+  }
+
+  private static boolean longer(Duration time, long since, long now) {
+    return now - since > time.toNanos();
+  }
+}

@@ -1,0 +1,153 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.storage.Upload;
+
+/**
+ * The bundles of one cluster at {@code bundle.url}. Those of other clusters are never counted or
+ * deleted: after a loss they are all that is left of the former one.
+ */
+final class BundleFolder implements BundleTarget, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BundleFolder.class);
+  private static final String NAME = "e2d-recovery";
+  private static final String PREFIX = NAME + "-";
+  private static final String STAMP = "[0-9]{8}T[0-9]{6}Z";
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final Store store;
+  private final String suffix;
+  private final int keep;
+
+  /** Opens stores. */
+  interface Opener {
+    Store open(String url) throws E2dException;
+  }
+
+  private BundleFolder(Store store, String clusterId, int keep) {
+    this.store = store;
+    this.suffix = "-" + clusterId + ".tar.gpg";
+    this.keep = keep;
+  }
+
+  static BundleFolder open(Opener stores, BundleSettings settings, String clusterId)
+      throws E2dException {
+    String url =
+        settings
+            .url()
+            .orElseThrow(
+                () ->
+                    BundleErrors.of(
+                        ErrorCode.BAD_USAGE,
+                        "bundle.url",
+                        "name the FILE to write, or set bundle.url"));
+    try {
+      return new BundleFolder(
+          stores.open(url + (url.endsWith("/") ? "" : "/") + NAME), clusterId, settings.keep());
+    } catch (E2dException e) {
+      throw BundleErrors.of(e.code(), url, "bundle.url: " + e.getMessage(), e);
+    }
+  }
+
+  /** When the newest bundle was made. One from the future, by a wrong clock, does not count. */
+  Optional<Instant> newest(Instant now) throws E2dException {
+    return names().stream()
+        .map(BundleFolder::time)
+        .filter(time -> !time.isAfter(now.plusSeconds(60)))
+        .findFirst();
+  }
+
+  /** Newest first. */
+  private List<String> names() throws E2dException {
+    return store.list(PREFIX).stream()
+        .map(StoredObject::name)
+        .filter(Pattern.compile(PREFIX + STAMP + Pattern.quote(suffix)).asMatchPredicate())
+        .sorted(Comparator.reverseOrder())
+        .toList();
+  }
+
+  private static Instant time(String name) {
+    try {
+      return Instant.from(TIME.parse(name.substring(PREFIX.length(), name.indexOf('Z') + 1)));
+    } catch (DateTimeParseException e) {
+      return Instant.EPOCH;
+    }
+  }
+
+  @Override
+  public Written put(BundleWriter bundle, String passphrase, Consumer<String> progress)
+      throws E2dException {
+    String name = PREFIX + TIME.format(Instant.parse(bundle.description().time())) + suffix;
+    StoredObject stored;
+    try (Upload upload = store.write(name, FileTree.size(bundle.store()))) {
+      bundle.writeTo(upload.stream(), passphrase);
+      stored = upload.complete(Condition.ABSENT);
+    } catch (IOException e) {
+      throw BundleErrors.unwritable(store.url(name), e);
+    }
+    progress.accept("the bundle is stored; reading it back");
+    boolean verified = false;
+    try (InputStream in = store.read(name, 0)) {
+      BundleTarget.verify(in, store.url(name), bundle, passphrase);
+      verified = true;
+    } catch (IOException e) {
+      throw BundleErrors.unreadable(store.url(name), e);
+    } finally {
+      if (!verified) {
+        giveUp(name);
+      }
+    }
+    prune(name);
+    return new Written(store.url(name), stored.size());
+  }
+
+  /** Also after a cancellation, which would end the store's request at once. */
+  private void giveUp(String name) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      store.delete(name);
+    } catch (E2dException e) {
+      LOG.warn("a recovery bundle that was not read back cannot be deleted: {}", e.getMessage());
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** A store that forbids deletion is a good place for bundles, so a failure is only logged. */
+  private void prune(String made) {
+    try {
+      for (String old :
+          names().stream().filter(name -> !name.equals(made)).skip(keep - 1L).toList()) {
+        store.delete(old);
+      }
+    } catch (E2dException e) {
+      LOG.warn("old recovery bundles are not deleted: {}", e.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

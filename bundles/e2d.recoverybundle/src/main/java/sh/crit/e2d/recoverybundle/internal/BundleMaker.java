@@ -1,0 +1,183 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.RecoveryBundles;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.spi.recovery.RecoveryFiles;
+import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
+
+/** Makes bundles, one at a time, from a copy of the backup below the data directory. */
+final class BundleMaker implements RecoveryBundles {
+  private static final Logger LOG = LoggerFactory.getLogger(BundleMaker.class);
+
+  /** What etcd needs for two files of its log. */
+  private static final long RESERVE = 128L << 20;
+
+  private final BundleSources sources;
+  private final Supplier<BundleSettings> settings;
+  private final Path work;
+  private final FreeSpace free;
+  private final InstantSource clock;
+  private final ReentrantLock turn = new ReentrantLock();
+
+  /**
+   * Deletes what a killed node has left.
+   *
+   * @param work a directory that exists only while a bundle is made
+   */
+  BundleMaker(
+      BundleSources sources,
+      Supplier<BundleSettings> settings,
+      Path work,
+      FreeSpace free,
+      InstantSource clock) {
+    this.sources = sources;
+    this.settings = settings;
+    this.work = work;
+    this.free = free;
+    this.clock = clock;
+    clean();
+  }
+
+  @Override
+  public Made make(Optional<Path> file, Optional<Path> passphraseFile, Consumer<String> progress)
+      throws E2dException {
+    BundleSettings now = settings.get();
+    Path secret =
+        passphraseFile
+            .or(now::passphraseFile)
+            .orElseThrow(
+                () ->
+                    BundleErrors.of(
+                        ErrorCode.BAD_USAGE,
+                        "passphrase",
+                        "a bundle needs a passphrase; give --passphrase-file FILE, or set bundle.passphraseFile"));
+    String passphrase = Passphrases.readStrong(secret);
+    BundleSources.Maker node = sources.node();
+    if (file.isPresent()) {
+      return make(BundleFile.at(file.get()), node, secret, passphrase, progress);
+    }
+    if (node.clusterId().isEmpty()) {
+      throw BundleErrors.of(
+          ErrorCode.NO_QUORUM, node.name(), "this node has no cluster; name the FILE to write");
+    }
+    try (BundleFolder folder = BundleFolder.open(sources::open, now, node.clusterId())) {
+      return make(folder, node, secret, passphrase, progress);
+    }
+  }
+
+  private Made make(
+      BundleTarget target,
+      BundleSources.Maker node,
+      Path secret,
+      String passphrase,
+      Consumer<String> progress)
+      throws E2dException {
+    awaitTurn(progress);
+    try {
+      BundleWriter bundle = collect(node, progress);
+      BundleTarget.Written written = target.put(bundle, passphrase, progress);
+      Description of = bundle.description();
+      LOG.info("made the recovery bundle {} of backup {}", written.url(), of.backup());
+      return new Made(
+          written.url(),
+          written.size(),
+          of.time(),
+          of.backup(),
+          of.backupTime(),
+          of.revision(),
+          secret.toString());
+    } finally {
+      clean();
+      turn.unlock();
+    }
+  }
+
+  private void awaitTurn(Consumer<String> progress) throws E2dException {
+    try {
+      if (turn.isLocked()) {
+        progress.accept("waits for the bundle that is being made");
+      }
+      turn.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw BundleErrors.of(ErrorCode.CANCELLED, work, "the bundle was cancelled", e);
+    }
+  }
+
+  private BundleWriter collect(BundleSources.Maker node, Consumer<String> progress)
+      throws E2dException {
+    Snapshots.Target newest = sources.newest(progress);
+    prepare(newest);
+    Path store = work.resolve("store");
+    Path published = store.resolve(RecoveryFiles.STORE_NAME);
+    BackupView backup = sources.copy(published.toUri().toString(), progress);
+    try {
+      Files.deleteIfExists(published);
+    } catch (IOException e) {
+      throw BundleErrors.unwritable(published, e);
+    }
+    long revision = backup.id().equals(newest.base().id()) ? newest.revision() : backup.revision();
+    Description description =
+        new Description(
+            BundleWriter.FORMAT,
+            clock.instant().truncatedTo(ChronoUnit.SECONDS).toString(),
+            node.name(),
+            backup.clusterId(),
+            backup.id(),
+            backup.time(),
+            revision,
+            backup.size(),
+            node.versions(),
+            node.plugins());
+    return BundleWriter.of(description, sources.configuration(), store);
+  }
+
+  private void prepare(Snapshots.Target newest) throws E2dException {
+    try {
+      Files.createDirectories(work, Permissions.OWNER_DIRECTORY);
+    } catch (IOException e) {
+      throw BundleErrors.unwritable(work, e);
+    }
+    // A store holds its newest backup twice, and changes may reach half its size.
+    long storedSize = newest.base().storedSize();
+    long changes = newest.revision() > newest.base().revision() ? storedSize / 2 : 0;
+    long needed = 2 * storedSize + changes + RESERVE;
+    if (free.at(work) < needed) {
+      throw BundleErrors.of(
+          ErrorCode.STORAGE_UNUSABLE,
+          work,
+          "no room for a copy of the backup: "
+              + work.getParent()
+              + " needs "
+              + (needed >> 20)
+              + " MiB free, and has "
+              + (free.at(work) >> 20));
+    }
+  }
+
+  private void clean() {
+    try {
+      FileTree.delete(work);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be deleted: {}", work, FileErrors.reason(e));
+    }
+  }
+}

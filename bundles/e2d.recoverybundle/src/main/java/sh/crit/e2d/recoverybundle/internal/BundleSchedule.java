@@ -1,0 +1,107 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.RecoveryBundles;
+import sh.crit.e2d.spi.notice.WarningSource;
+
+/**
+ * Makes a bundle on the leader's node when the newest one in the store is an interval old, whoever
+ * made that. One thread calls {@link #tick}; any reads the warnings.
+ */
+final class BundleSchedule implements WarningSource {
+  private static final Logger LOG = LoggerFactory.getLogger(BundleSchedule.class);
+  private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
+  private static final Duration LAST_RETRY = Duration.ofHours(1);
+  private static final Duration GRACE = Duration.ofHours(1);
+
+  private final BundleSettings settings;
+  private final BundleSources sources;
+  private final RecoveryBundles maker;
+  private final InstantSource clock;
+  private Instant next = Instant.MIN;
+  private Duration retry = FIRST_RETRY;
+  private volatile String failure = "";
+
+  /** When the bundle that is due last made progress; null if this node makes none. */
+  private volatile Instant working;
+
+  BundleSchedule(
+      BundleSettings settings, BundleSources sources, RecoveryBundles maker, InstantSource clock) {
+    this.settings = settings;
+    this.sources = sources;
+    this.maker = maker;
+    this.clock = clock;
+  }
+
+  /** Never fails. */
+  void tick() {
+    Instant now = clock.instant();
+    try {
+      BundleSources.Maker node = sources.node();
+      if (!node.due()) {
+        failure = "";
+        next = Instant.MIN;
+      } else if (!now.isBefore(next)
+          || next.isAfter(now.plus(settings.interval()).plus(LAST_RETRY))) {
+        working = now;
+        next = newest(node, now).plus(settings.interval());
+        failure = "";
+        retry = FIRST_RETRY;
+      }
+    } catch (E2dException e) {
+      failed(e.getMessage(), e);
+    } catch (RuntimeException | LinkageError | VirtualMachineError e) {
+      // Storage plugins are called here; what they throw must not end the schedule.
+      failed(e.toString(), e);
+    } finally {
+      working = null;
+    }
+  }
+
+  /** The time of the newest bundle, after one that is due was made. */
+  private Instant newest(BundleSources.Maker node, Instant now) throws E2dException {
+    try (BundleFolder folder = BundleFolder.open(sources::open, settings, node.clusterId())) {
+      Optional<Instant> newest =
+          folder.newest(now).filter(time -> now.isBefore(time.plus(settings.interval())));
+      if (newest.isPresent()) {
+        return newest.get();
+      }
+    }
+    return Instant.parse(maker.make(Optional.empty(), Optional.empty(), this::progress).time());
+  }
+
+  private void progress(String line) {
+    working = clock.instant();
+    LOG.debug("{}", line);
+  }
+
+  private void failed(String why, Throwable cause) {
+    failure = "the recovery bundle that is due cannot be made: " + why;
+    LOG.warn("{}", failure);
+    LOG.debug("the cause", cause);
+    next = clock.instant().plus(Collections.min(List.of(retry, settings.interval())));
+    retry = Collections.min(List.of(retry.multipliedBy(2), LAST_RETRY));
+  }
+
+  @Override
+  public List<String> warnings() {
+    Instant since = working;
+    if (since != null && clock.instant().isAfter(since.plus(GRACE))) {
+      return List.of(
+          "the recovery bundle is overdue: it has made no progress since "
+              + since.truncatedTo(ChronoUnit.SECONDS)
+              + "; check the store at bundle.url");
+    }
+    String failed = failure;
+    return failed.isEmpty() ? List.of() : List.of(failed);
+  }
+}

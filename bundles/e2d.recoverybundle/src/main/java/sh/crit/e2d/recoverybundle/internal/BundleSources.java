@@ -1,0 +1,39 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import java.util.Map;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.spi.storage.Store;
+
+/** What a bundle is made of. Any thread; the services behind it come and go. */
+interface BundleSources {
+  /**
+   * The node that makes a bundle.
+   *
+   * @param clusterId empty while it has no cluster
+   * @param due whether it leads its cluster, and knows of a backup
+   * @param versions of e2d, etcd and Java
+   * @param plugins the versions of the files in {@code plugins/}
+   */
+  record Maker(
+      String name,
+      String clusterId,
+      boolean due,
+      Map<String, String> versions,
+      Map<String, String> plugins) {}
+
+  Maker node() throws E2dException;
+
+  EffectiveConfiguration.Export configuration() throws E2dException;
+
+  /** Makes the store of backups hold all acknowledged writes, and returns its newest state. */
+  Snapshots.Target newest(Consumer<String> progress) throws E2dException;
+
+  /** Copies the newest backup and its changes. */
+  BackupView copy(String url, Consumer<String> progress) throws E2dException;
+
+  Store open(String url) throws E2dException;
+}

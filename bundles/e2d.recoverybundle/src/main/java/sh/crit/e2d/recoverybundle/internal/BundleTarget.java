@@ -1,0 +1,30 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+/** Where a bundle goes. */
+interface BundleTarget {
+  /**
+   * A bundle that was read back.
+   *
+   * @param size in bytes
+   */
+  record Written(String url, long size) {}
+
+  /** Writes the bundle and reads it back; leaves nothing after a failure. */
+  Written put(BundleWriter bundle, String passphrase, Consumer<String> progress)
+      throws E2dException;
+
+  /** Reads a bundle back. The envelope proves that it is complete and unchanged. */
+  static void verify(InputStream in, String source, BundleWriter written, String passphrase)
+      throws IOException, E2dException {
+    if (!BundleReader.verify(in, source, passphrase).description().equals(written.description())) {
+      throw BundleErrors.of(
+          ErrorCode.SNAPSHOT_DAMAGED, source, source + " is not the bundle that was written");
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.GsonBuilder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
+
+/**
+ * The content of a bundle that is to be written.
+ *
+ * @param small all entries but the description and the backup, by name
+ * @param store a directory with the backup and its changes
+ */
+record BundleWriter(Description description, Map<String, byte[]> small, Path store) {
+  static final int FORMAT = 1;
+  static final String DESCRIPTION = "bundle.json";
+  static final String CONFIGURATION = "e2d.yaml";
+  static final String KEYS = EffectiveConfiguration.FOLDER + "/";
+  static final String BACKUP = "backup/";
+
+  /** Reads the certificates and keys. */
+  static BundleWriter of(
+      Description description, EffectiveConfiguration.Export configuration, Path store)
+      throws E2dException {
+    Map<String, byte[]> small = new TreeMap<>();
+    small.put("README.txt", instructions(description).getBytes(UTF_8));
+    small.put(CONFIGURATION, configuration.document().getBytes(UTF_8));
+    for (Map.Entry<String, Path> file : configuration.files().entrySet()) {
+      try {
+        small.put(KEYS + file.getKey(), Files.readAllBytes(file.getValue()));
+      } catch (IOException e) {
+        throw BundleErrors.unreadable(file.getValue(), e);
+      }
+    }
+    return new BundleWriter(description, small, store);
+  }
+
+  private static String instructions(Description of) {
+    try (InputStream in = BundleWriter.class.getResourceAsStream("README.txt")) {
+      return new String(in.readAllBytes(), UTF_8)
+          .formatted(
+              of.clusterId(),
+              of.time(),
+              of.node(),
+              of.backup(),
+              of.revision(),
+              listed(of.versions()),
+              listed(of.plugins()));
+    } catch (IOException e) {
+      throw new UncheckedIOException("the jar of e2d.recoverybundle is damaged", e);
+    }
+  }
+
+  private static String listed(Map<String, String> versions) {
+    return versions.isEmpty()
+        ? "none"
+        : versions.entrySet().stream()
+            .map(each -> each.getKey() + " " + each.getValue())
+            .collect(Collectors.joining(", "));
+  }
+
+  /** Writes the encrypted archive; does not close the stream. */
+  void writeTo(OutputStream out, String passphrase) throws IOException {
+    PgpEnvelope.seal(out, passphrase, this::archive);
+  }
+
+  private void archive(OutputStream plaintext) throws IOException {
+    TarArchiveOutputStream out = BundleTar.writer(plaintext);
+    Instant time = Instant.parse(description.time());
+    String json = new GsonBuilder().setPrettyPrinting().create().toJson(description) + "\n";
+    entry(out, DESCRIPTION, json.getBytes(UTF_8), time);
+    for (Map.Entry<String, byte[]> each : small.entrySet()) {
+      entry(out, each.getKey(), each.getValue(), time);
+    }
+    for (Path file : objects()) {
+      out.putArchiveEntry(BundleTar.file(BACKUP + store.relativize(file), Files.size(file), time));
+      Files.copy(file, out);
+      out.closeArchiveEntry();
+    }
+    out.finish();
+  }
+
+  private static void entry(TarArchiveOutputStream out, String name, byte[] content, Instant time)
+      throws IOException {
+    out.putArchiveEntry(BundleTar.file(name, content.length, time));
+    out.write(content);
+    out.closeArchiveEntry();
+  }
+
+  /**
+   * Without the published object, which is a second copy of the backup, and the store's own files.
+   */
+  private List<Path> objects() throws IOException {
+    try (Stream<Path> all = Files.walk(store)) {
+      return all.filter(Files::isRegularFile)
+          .filter(file -> !store.equals(file.getParent()) && !file.endsWith("newest.json"))
+          .filter(file -> !file.getFileName().toString().startsWith("."))
+          .sorted()
+          .toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+}

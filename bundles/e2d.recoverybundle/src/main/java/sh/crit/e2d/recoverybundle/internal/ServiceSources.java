@@ -1,0 +1,124 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.Plugins;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.spi.storage.StorageProvider;
+import sh.crit.e2d.spi.storage.Store;
+
+/** Looks services up when they are needed, so that a node without bundles holds none. */
+record ServiceSources(BundleContext context) implements BundleSources {
+  private <T> Optional<T> find(Class<T> type) {
+    return Optional.ofNullable(context.getServiceReference(type)).map(context::getService);
+  }
+
+  private static E2dException notReady() {
+    return BundleErrors.of(
+        ErrorCode.REFUSED_FOR_NOW, "node", "the appliance is starting or stopping; try again soon");
+  }
+
+  private Snapshots snapshots() throws E2dException {
+    return find(Snapshots.class).orElseThrow(ServiceSources::notReady);
+  }
+
+  private Optional<StandbyView> part() {
+    return find(Appliance.class).map(Appliance::status).flatMap(StatusView::standby);
+  }
+
+  @Override
+  public Maker node() {
+    Optional<StatusView> status = find(Appliance.class).map(Appliance::status);
+    boolean leads =
+        status
+            .filter(now -> now.state() == NodeStatus.RUNNING || now.state() == NodeStatus.DEGRADED)
+            .filter(now -> now.standby().filter(p -> p.role() == StandbyView.Role.FENCED).isEmpty())
+            .filter(now -> !now.clusterId().isEmpty() && now.leader().equals(now.node()))
+            .isPresent();
+    Map<String, String> plugins = new TreeMap<>();
+    find(Plugins.class).map(Plugins::plugins).orElse(List.of()).stream()
+        .filter(plugin -> !plugin.file().isEmpty())
+        .forEach(plugin -> plugins.put(plugin.file(), plugin.version()));
+    return new Maker(
+        status.map(StatusView::node).orElse(""),
+        status.map(StatusView::clusterId).orElse(""),
+        leads && find(Snapshots.class).map(backups -> backups.state().newest()).isPresent(),
+        Map.of(
+            "e2d",
+            String.valueOf(context.getProperty("e2d.version")),
+            "etcd",
+            status.map(StatusView::etcdVersion).orElse(""),
+            "java",
+            System.getProperty("java.version")),
+        plugins);
+  }
+
+  @Override
+  public EffectiveConfiguration.Export configuration() throws E2dException {
+    return find(EffectiveConfiguration.class)
+        .flatMap(EffectiveConfiguration::export)
+        .orElseThrow(ServiceSources::notReady);
+  }
+
+  @Override
+  public Snapshots.Target newest(Consumer<String> progress) throws E2dException {
+    Optional<StandbyView> fenced = part().filter(part -> part.role() == StandbyView.Role.FENCED);
+    if (fenced.isPresent()) {
+      throw BundleErrors.of(
+          ErrorCode.PRECONDITION_FAILED,
+          "node",
+          "this cluster is " + fenced.get().summary() + "; make the bundle there");
+    }
+    snapshots().catchUp(progress);
+    return snapshots().find("", null);
+  }
+
+  @Override
+  public BackupView copy(String url, Consumer<String> progress) throws E2dException {
+    part()
+        .filter(part -> part.role() == StandbyView.Role.STANDBY)
+        .ifPresent(
+            part ->
+                progress.accept(
+                    "this cluster is a "
+                        + part.summary()
+                        + "; its bundle restores a cluster that takes writes"));
+    return snapshots().copy("", url, progress);
+  }
+
+  @Override
+  public Store open(String url) throws E2dException {
+    String scheme = url.split(":", 2)[0].toLowerCase(Locale.ROOT);
+    try {
+      for (ServiceReference<StorageProvider> each :
+          context.getServiceReferences(
+              StorageProvider.class, "(" + StorageProvider.SCHEMES_PROPERTY + "=" + scheme + ")")) {
+        StorageProvider provider = context.getService(each);
+        if (provider != null && provider.accepts(url)) {
+          return provider.open(url);
+        }
+      }
+    } catch (InvalidSyntaxException e) {
+      throw BundleErrors.of(ErrorCode.BAD_CONFIGURATION, url, "'" + url + "' is not a URL", e);
+    }
+    throw BundleErrors.of(
+        ErrorCode.STORAGE_UNUSABLE,
+        url,
+        "no storage serves '" + url + "'; waiting for a plugin in plugins/");
+  }
+}

@@ -1,0 +1,129 @@
+package sh.crit.e2d.report.internal;
+
+import static sh.crit.e2d.api.service.KeyNames.HIDDEN;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
+
+/**
+ * Takes out of a sentence of e2d or etcd what its author has not worded. Most rules go by form,
+ * because a sentence may come from another node, an earlier version or a former configuration,
+ * whose secrets this node does not know.
+ */
+final class Redactor {
+  private static final int MAX = 4000;
+
+  /** The beginnings of panics that hold no data. */
+  private static final String KNOWN_PANIC =
+      "runtime error: [a-z ]+|assertion failed|invalid page type|page \\d+ already freed"
+          + "|freepages: failed to get all reachable pages|tocommit\\(\\d+\\) is out of range";
+
+  /** Nothing shows where the words of another program end, so the rest of the sentence goes. */
+  private static final List<Rule> FOREIGN_WORDS =
+      List.of(
+          new Rule(
+              "(?:(?<![\\w»)])'(?!s )|(?<![^\\s(:\\[])\"(?![\\s]|$)|\\{|\\(hex\\)|-----BEGIN).*",
+              HIDDEN),
+          new Rule("(panic: (?:" + KNOWN_PANIC + ")?+).+", "$1" + HIDDEN),
+          new Rule("((?:[a-z]Key|\\bkey|\\bvalue)[:=]).+", "$1" + HIDDEN),
+          // This is the output of the command for alerts.
+          new Rule("(ended with \\d+: ).*", "$1" + HIDDEN),
+          // A complaint about a line of a file repeats what is written there.
+          new Rule("((?<![\\w:/.-])(?:[/«]\\S+|standard input):\\d+: ).*", "$1" + HIDDEN));
+
+  private static final Pattern REJECTED =
+      Pattern.compile("(?s)(.*?: ).*(; rejected, (?:the previous|and no) configuration[a-z ]*).*");
+
+  private static final List<Rule> URLS =
+      List.of(
+          // Go's errors quote their URL before the reason.
+          new Rule(" \"(https?://[^\\s\"]*)\":", " $1:"),
+          new Rule("://\\S*@\\S*", "://" + HIDDEN),
+          new Rule("(://[\\w.:\\[\\]-]*+)[/?#]\\S+?(?=[:;,\"]?(?:\\s|$))", "$1/" + HIDDEN));
+
+  /** No word, number or ID of e2d and etcd mixes so many letters and digits. */
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "(?<!\\p{Alnum})(?=\\p{Alpha}*+\\d)(?=\\d*+\\p{Alpha})(?!\\d{8}T)\\p{Alnum}{20,}");
+
+  /** The name of a founding begins with the token that its cluster had then. */
+  private static final Pattern FOUNDING =
+      Pattern.compile("(?<![^\\s\"])[^\\s\"]+(?=-\\p{XDigit}{8}-[\\p{XDigit}-]{27}-\\d)");
+
+  /** What looks like a path may be a key, or a part of a store's URL. */
+  private static final Pattern PATH =
+      Pattern.compile("(?<![\\w/»\\]])/(?!/)\\S+?(?=(?::\\d+)?[:;,\")]*+(?:\\s|$))");
+
+  private final KnownSecrets secrets;
+  private final Set<String> openPaths = new HashSet<>(Set.of("/proc", "/sys/fs/cgroup", "/health"));
+
+  private record Rule(Pattern pattern, String replacement) {
+    Rule(String pattern, String replacement) {
+      this(Pattern.compile(pattern, Pattern.DOTALL), replacement);
+    }
+  }
+
+  Redactor(Disclosure configuration, Map<String, String> environment) {
+    secrets = new KnownSecrets(configuration, environment);
+    for (Disclosure.Shown setting : configuration.settings()) {
+      Stream.of(setting.value(), setting.origin().replaceFirst(":\\d+$", ""))
+          .filter(text -> text.startsWith("/"))
+          .forEach(openPaths::add);
+    }
+  }
+
+  String sentence(String text) {
+    String rest =
+        KeyNames.hide(
+            text.length() > MAX
+                ? text.substring(0, text.lastIndexOf(' ', MAX) + 1) + HIDDEN
+                : text);
+    Matcher rejected = REJECTED.matcher(rest);
+    if (rest.contains("; rejected, ") && rejected.matches()) {
+      return sentence(rejected.group(1) + HIDDEN) + rejected.group(2);
+    }
+    rest = apply(FOREIGN_WORDS, secrets.hide(apply(URLS, rest)));
+    rest = TOKEN.matcher(rest).replaceAll(HIDDEN);
+    rest = FOUNDING.matcher(rest).replaceAll(HIDDEN);
+    return PATH.matcher(rest).replaceAll(path -> isOpen(path.group()) ? "$0" : HIDDEN);
+  }
+
+  /** A copy with each string treated as a sentence. */
+  JsonElement tree(JsonElement value) {
+    if (value instanceof JsonObject object) {
+      JsonObject copy = new JsonObject();
+      object.asMap().forEach((name, each) -> copy.add(name, tree(each)));
+      return copy;
+    } else if (value instanceof JsonArray array) {
+      JsonArray copy = new JsonArray();
+      array.forEach(each -> copy.add(tree(each)));
+      return copy;
+    }
+    return value instanceof JsonPrimitive text && text.isString()
+        ? new JsonPrimitive(sentence(text.getAsString()))
+        : value;
+  }
+
+  private boolean isOpen(String path) {
+    return openPaths.stream().anyMatch(open -> path.equals(open) || path.startsWith(open + "/"));
+  }
+
+  private static String apply(List<Rule> rules, String text) {
+    String rest = text;
+    for (Rule rule : rules) {
+      rest = rule.pattern().matcher(rest).replaceAll(rule.replacement());
+    }
+    return rest;
+  }
+}

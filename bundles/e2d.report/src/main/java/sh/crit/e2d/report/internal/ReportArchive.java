@@ -1,0 +1,153 @@
+package sh.crit.e2d.report.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.Reports;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+
+/** Fetches the files of several nodes at the same time, and writes them as one zip archive. */
+final class ReportArchive {
+  private static final int NODES_AT_ONCE = 7;
+  private static final Duration TIME_OF_NODE = Duration.ofMinutes(2);
+
+  /** How much all nodes together may send. It stays in memory, packed, until it is written. */
+  private static final int ROOM = 10 << 20;
+
+  /** A log may grow as fast as it is read. */
+  private static final int MAX_PIECES = 40;
+
+  private static final int MAX_FILES = 100;
+
+  /** Another node must not be able to name a place outside of its folder. */
+  private static final Pattern FILE_NAME = Pattern.compile("(\\w{1,40}/)?\\w[\\w.-]{0,80}");
+
+  /** Reads as {@link OwnShare#read} does. After UNREACHABLE, the node is asked for nothing more. */
+  interface PieceReader {
+    ReportPiece read(String file, long position) throws E2dException;
+  }
+
+  record Source(String node, PieceReader reader) {}
+
+  private ReportArchive() {}
+
+  static List<Reports.Share> write(List<Source> sources, OutputStream out) throws IOException {
+    ExecutorService threads =
+        Executors.newFixedThreadPool(NODES_AT_ONCE, DaemonThreads.named("e2d-report"));
+    try (ZipOutputStream zip = new ZipOutputStream(out)) {
+      List<Download> downloads =
+          sources.stream().map(each -> new Download(each, ROOM / sources.size())).toList();
+      List<Reports.Share> shares = new ArrayList<>();
+      Set<String> folders = new HashSet<>();
+      for (Future<Download> download : threads.invokeAll(downloads)) {
+        shares.add(download.get().writeTo(zip, folders));
+      }
+      zip.putNextEntry(new ZipEntry("e2d-report/nodes.json"));
+      zip.write((ReportJson.GSON.toJson(shares) + "\n").getBytes(UTF_8));
+      return shares;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("it was interrupted", e);
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause().toString(), e);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  /** What has arrived from one node. */
+  private static final class Download implements Callable<Download> {
+    private final Source source;
+    private final Map<String, List<ReportPiece>> files = new LinkedHashMap<>();
+    private final List<String> problems = new ArrayList<>();
+    private int room;
+    private long endNanos;
+
+    Download(Source source, int room) {
+      this.source = source;
+      this.room = room;
+    }
+
+    @Override
+    public Download call() {
+      endNanos = System.nanoTime() + TIME_OF_NODE.toNanos();
+      try {
+        String index = new String(source.reader().read(OwnShare.INDEX, 0).unpack(), UTF_8);
+        for (String file :
+            index.lines().filter(FILE_NAME.asMatchPredicate()).limit(MAX_FILES).toList()) {
+          if (!fetch(file)) {
+            break;
+          }
+        }
+      } catch (E2dException e) {
+        problems.add(e.getMessage());
+      } catch (IOException | RuntimeException e) {
+        problems.add("gave an unreadable answer (" + e.getClass().getSimpleName() + ")");
+      }
+      return this;
+    }
+
+    /** Returns whether to go on with the next file. */
+    private boolean fetch(String file) throws IOException {
+      try {
+        long position = 0;
+        for (int i = 0; i < MAX_PIECES && position != ReportPiece.END; i++) {
+          if (room <= 0
+              || System.nanoTime() - endNanos > 0
+              || Thread.currentThread().isInterrupted()) {
+            problems.add(
+                file
+                    + " and the files after it: the report has no more "
+                    + (room <= 0 ? "room" : "time"));
+            return false;
+          }
+          ReportPiece piece = source.reader().read(file, position);
+          // A piece that cannot be unpacked has to fail now, when it costs only this node's files.
+          if (!piece.packed().isEmpty() && piece.unpack().length > 0) {
+            files.computeIfAbsent(file, name -> new ArrayList<>()).add(piece);
+          }
+          room -= piece.packed().length();
+          position = piece.next();
+        }
+        return true;
+      } catch (E2dException e) {
+        boolean silent = e.code() == ErrorCode.UNREACHABLE;
+        problems.add(file + (silent ? " and the files after it: " : ": ") + e.getMessage());
+        return !silent;
+      }
+    }
+
+    Reports.Share writeTo(ZipOutputStream zip, Set<String> folders) throws IOException {
+      String name = source.node().replaceAll("[^\\w-]|^$", "_");
+      String folder = name;
+      for (int i = 2; !folders.add(folder); i++) {
+        folder = name + "." + i;
+      }
+      for (Map.Entry<String, List<ReportPiece>> file : files.entrySet()) {
+        zip.putNextEntry(new ZipEntry("e2d-report/" + folder + "/" + file.getKey()));
+        for (ReportPiece piece : file.getValue()) {
+          zip.write(piece.unpack());
+        }
+      }
+      return new Reports.Share(source.node(), files.isEmpty() ? "" : folder, problems);
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package sh.crit.e2d.report.internal;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Reports;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+
+/** Makes reports, and gives this node's files to those of others. It needs no other service. */
+@Component(service = Reports.class, immediate = true)
+public final class ReportComponent implements Reports {
+  private final BundleContext context;
+  private final Map<Questions, Gossip.Subscription> answering = new ConcurrentHashMap<>();
+  private OwnShare own;
+
+  /** Loads nothing before the first report. */
+  @Activate
+  public ReportComponent(BundleContext context) {
+    this.context = context;
+  }
+
+  @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+  void bindQuestions(Questions questions) {
+    answering.put(
+        questions,
+        questions.answer(
+            ReportQuestions.TOPIC,
+            Questions.Asker.ANYBODY,
+            text -> ReportQuestions.answer(own(), text)));
+  }
+
+  void unbindQuestions(Questions questions) {
+    answering.remove(questions).close();
+  }
+
+  @Deactivate
+  synchronized void close() {
+    if (own != null) {
+      own.close();
+    }
+  }
+
+  private synchronized OwnShare own() {
+    if (own == null) {
+      NodeFiles files = new NodeFiles(Path.of(context.getProperty("e2d.dataDir")));
+      own = new OwnShare(this::find, files, context.getProperty("e2d.version"));
+    }
+    return own;
+  }
+
+  private <T> Optional<T> find(Class<T> type) {
+    return Optional.ofNullable(context.getServiceReference(type)).map(context::getService);
+  }
+
+  @Override
+  public List<Share> write(OutputStream archive) throws IOException {
+    Optional<StatusView> status = find(Appliance.class).map(Appliance::status);
+    Optional<Gossip> gossip = find(Gossip.class);
+    Map<String, String> members = new HashMap<>();
+    status.ifPresent(
+        now -> now.members().forEach(each -> members.put(each.peerUrl(), each.name())));
+    if (members.isEmpty()) {
+      // Without a quorum, the data still tells who is missing.
+      gossip.flatMap(Gossip::published).stream()
+          .flatMap(self -> self.data().members().stream())
+          .forEach(
+              each ->
+                  each.peerUrls().stream().limit(1).forEach(url -> members.put(url, each.name())));
+    }
+    List<ReportArchive.Source> sources = new ArrayList<>();
+    sources.add(
+        new ReportArchive.Source(status.map(StatusView::node).orElse("this node"), own()::read));
+    List<PeerSighting> heard = gossip.map(Gossip::sightings).orElse(List.of());
+    String ownUrl = status.map(StatusView::peerUrl).orElse("");
+    find(Questions.class)
+        .ifPresent(
+            questions -> sources.addAll(ReportQuestions.others(questions, heard, members, ownUrl)));
+    return ReportArchive.write(sources, archive);
+  }
+}

@@ -1,0 +1,28 @@
+package sh.crit.e2d.report.internal;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Writes views with the fields and constants that {@code --output json} has. */
+final class ReportJson {
+  private static final JsonSerializer<Optional<?>> CONTENT =
+      (value, type, context) -> context.serialize(value.orElse(null));
+  private static final JsonSerializer<Enum<?>> CONSTANT =
+      (value, type, context) -> new JsonPrimitive(value.name().toLowerCase(Locale.ROOT));
+
+  static final Gson GSON =
+      new GsonBuilder()
+          .setPrettyPrinting()
+          .serializeNulls()
+          .disableHtmlEscaping()
+          .serializeSpecialFloatingPointValues()
+          .registerTypeHierarchyAdapter(Optional.class, CONTENT)
+          .registerTypeHierarchyAdapter(Enum.class, CONSTANT)
+          .create();
+
+  private ReportJson() {}
+}

@@ -1,0 +1,200 @@
+package sh.crit.e2d.standby.internal.follow;
+
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Heartbeat;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+
+/**
+ * Lets a standby that is far behind restore its primary's newest state, where that is clearly
+ * quicker than applying the changes. A restore interrupts the standby's readers, so in any doubt
+ * the changes are applied. One thread at a time, except for {@link #rest}.
+ */
+public final class CatchUp {
+  private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
+
+  /** The pace is the better one of two such periods, so that one slow step decides nothing. */
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+
+  /** A standby that is always slower than its primary must still serve most of the time. */
+  private static final Duration REST = Duration.ofHours(1);
+
+  /** What a restore must save to be prepared, and to be carried out once it is prepared. */
+  private static final Duration WORTH_PREPARING = Duration.ofMinutes(2);
+
+  private static final Duration WORTH_STOPPING = Duration.ofMinutes(1);
+
+  /** A cautious guess at the speed of a restore. Preparing it then shows the real one. */
+  private static final double BYTES_PER_SECOND = 25e6;
+
+  private static final double REVISIONS_PER_SECOND = 25e3;
+
+  /** The old data stays on the disk, and a restore that is really needed must still fit there. */
+  private static final int FREE_COPIES = 6;
+
+  private static final Duration NEXT_HEARTBEAT = Duration.ofSeconds(6);
+  private static final long LOOK_MILLIS = 250;
+
+  private final StandbyParts parts;
+  private final StandbyNode node;
+  private final StandbyLag lag;
+  private volatile long restNanos;
+
+  /** The revision at which the current period began; 0 if none has begun. */
+  private long periodRevision;
+
+  private long periodNanos;
+  private Heartbeat periodHeartbeat = Heartbeat.NONE;
+
+  /** Seconds for each revision in the period before; 0 if there was none. */
+  private double lastPace;
+
+  private String lastRefusal = "";
+
+  CatchUp(StandbyParts parts, StandbyLag lag) {
+    this.parts = parts;
+    this.node = parts.node();
+    this.lag = lag;
+    this.restNanos = parts.longAgo();
+  }
+
+  /** Makes no attempt for a while. */
+  public void rest() {
+    restNanos = node.nanos();
+  }
+
+  /** Forgets the pace, because this node has not applied changes all the time. */
+  void interrupted() {
+    periodRevision = 0;
+    lastPace = 0;
+  }
+
+  /**
+   * Notes that the leader's node has applied changes up to a revision, and restores if that pays.
+   */
+  void applied(State state, ClusterRole role, long revision) throws E2dException {
+    double pace = measure(revision);
+    if (pace == 0 || !parts.isOver(restNanos, REST) || revision < role.drainsTo()) {
+      return;
+    }
+    MemberStatus own = node.status();
+    long behind = lag.watch().last().revision() - revision;
+    double guess = own.dbSize() / BYTES_PER_SECOND + behind / REVISIONS_PER_SECOND;
+    if (!saves(WORTH_PREPARING, behind * pace, guess)) {
+      return;
+    }
+    lag.preparing(true);
+    try {
+      requireRoom(own);
+      restore(state, role, pace);
+      lastRefusal = "";
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      if (!lastRefusal.equals(e.getMessage())) {
+        lastRefusal = e.getMessage();
+        LOG.warn("this standby catches up without a restore: {}", lastRefusal);
+      }
+    } finally {
+      lag.preparing(false);
+      interrupted();
+    }
+  }
+
+  /**
+   * Returns the seconds that a revision takes at the end of a period in which the primary was
+   * heard, and otherwise 0.
+   */
+  private double measure(long revision) {
+    double before = lastPace;
+    if (periodRevision != 0) {
+      if (revision <= periodRevision || !parts.isOver(periodNanos, PERIOD)) {
+        return 0;
+      }
+      boolean heard = !periodHeartbeat.equals(lag.watch().last());
+      lastPace = heard ? secondsSince(periodNanos) / (revision - periodRevision) : 0;
+    }
+    periodRevision = revision;
+    periodHeartbeat = lag.watch().last();
+    periodNanos = node.nanos();
+    return Math.min(before, lastPace);
+  }
+
+  private double secondsSince(long nanos) {
+    return (node.nanos() - nanos) / 1e9;
+  }
+
+  /** A restore counts twice, as a margin for the nodes that repeat this one's work. */
+  private static boolean saves(Duration least, double applySeconds, double restoreSeconds) {
+    return applySeconds - 2 * restoreSeconds > least.toSeconds();
+  }
+
+  private void requireRoom(MemberStatus own) throws E2dException {
+    if (node.freeBytes() < own.dbQuota() + FREE_COPIES * own.dbSize()) {
+      throw StandbyParts.refused(
+          "the disk has too little room to keep its data aside; old copies are in "
+              + node.home().resolve("aside"));
+    }
+  }
+
+  private void restore(State state, ClusterRole role, double pace) throws E2dException {
+    long begun = node.nanos();
+    Backups.Offer offer = FollowedBackups.newest(parts, role.source());
+    if (!FollowedBackups.continues(parts, role, offer)) {
+      throw StandbyParts.refused("the newest backup is not of the cluster that it follows");
+    }
+    requireQuicker(offer, pace, begun);
+    PreparedOrder restore =
+        node.restore(
+            offer.id(),
+            () -> {
+              requireQuicker(offer, pace, begun);
+              requirePrimary(role);
+              return parts.reserveForRestore(state);
+            });
+    long behind = offer.revision() - state.position().revision();
+    LOG.warn(
+        "this standby would need {} s to apply {} revisions, so it catches up by a restore from {}",
+        Math.round(behind * pace),
+        behind,
+        role.source());
+    try {
+      List<String> unused = restore.action().run();
+    } finally {
+      rest();
+    }
+  }
+
+  /** The store may have less than the primary, and other nodes apply changes meanwhile. */
+  private void requireQuicker(Backups.Offer offer, double pace, long begun) throws E2dException {
+    long skipped = offer.revision() - parts.state().position().revision();
+    if (!saves(WORTH_STOPPING, skipped * pace, secondsSince(begun))) {
+      throw StandbyParts.refused("restoring what the store has would save too little time");
+    }
+  }
+
+  /** Without its primary, a standby must stay ready to take over, and may soon lose the store. */
+  private void requirePrimary(ClusterRole role) throws E2dException {
+    long cluster = role.history().clusterId();
+    Heartbeat before = parts.store().heartbeat(role.source(), cluster);
+    for (long begun = node.nanos(); !parts.isOver(begun, NEXT_HEARTBEAT); ) {
+      node.pause(LOOK_MILLIS);
+      Heartbeat next = parts.store().heartbeat(role.source(), cluster);
+      if (next.exists() && !next.equals(before)) {
+        return;
+      }
+    }
+    throw StandbyParts.refused("its primary is not heard any more");
+  }
+}

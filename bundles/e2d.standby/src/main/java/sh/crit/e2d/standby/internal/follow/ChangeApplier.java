@@ -1,0 +1,164 @@
+package sh.crit.e2d.standby.internal.follow;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbySpace;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
+
+/** Brings the changes of one primary from its store into this cluster. One thread at a time. */
+public final class ChangeApplier {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeApplier.class);
+
+  private static final Duration FIRST_LIMIT = Duration.ofMinutes(2);
+
+  /** A chunk can take minutes to apply. Between two steps the node hears its primary again. */
+  private static final int STEP_REVISIONS = 2000;
+
+  private final StandbyParts parts;
+  private final StandbySpace space;
+  private final Replication.Tail tail;
+  private final EtcdStandby.Mirror mirror;
+  private final AtomicBoolean reading = new AtomicBoolean();
+
+  /**
+   * For reading changes. It doubles when it was too short, so that any chunk is read in the end.
+   */
+  private Duration limit = FIRST_LIMIT;
+
+  /** Changes that were read, and wait for the next step. */
+  private Optional<Replication.Changes> rest = Optional.empty();
+
+  public ChangeApplier(StandbyParts parts, ClusterRole role) throws E2dException {
+    this.parts = parts;
+    this.space = new StandbySpace(parts);
+    this.tail = parts.store().replication().tail(role.source(), role.history());
+    this.mirror = parts.etcd().mirror(parts.node().clientUrl());
+  }
+
+  /** Why the standby is not what its primary was; empty if it is. Changes nothing. */
+  public Optional<ClusterRole.Divergence> divergence(State state, ClusterRole role)
+      throws E2dException {
+    return role.divergence() != null
+        ? Optional.of(role.divergence())
+        : mirror.localChange(state).map(ChangeApplier::describe);
+  }
+
+  private static ClusterRole.Divergence describe(EtcdStandby.LocalChange change) {
+    String key = OnlyHereList.quoted(change.key());
+    return change.expired()
+        ? new ClusterRole.Divergence("the lease of key " + key + " ran out on this standby", false)
+        : new ClusterRole.Divergence("this standby was written to, at key " + key, true);
+  }
+
+  /** The next changes, as {@link Replication.Tail#after}. */
+  public Optional<Replication.Changes> next(State state, ClusterRole role, boolean search)
+      throws E2dException {
+    StandbyStore.Call<Optional<Replication.Changes>> call =
+        () -> {
+          // A call that has taken too long may still be under way.
+          if (!reading.compareAndSet(false, true)) {
+            throw new E2dException(
+                ErrorCode.UNREACHABLE, "standby.follow", "", role.source() + " does not answer");
+          }
+          try {
+            return tail.after(state.position().revision(), search);
+          } finally {
+            reading.set(false);
+          }
+        };
+    long begun = parts.node().nanos();
+    try {
+      return parts.store().within(limit).call(role.source(), call);
+    } finally {
+      limit = parts.isOver(begun, limit) ? limit.multipliedBy(2) : limit;
+    }
+  }
+
+  /** See {@link Replication.Tail#requireComplete}. */
+  public void requireComplete() throws E2dException {
+    tail.requireComplete();
+  }
+
+  /**
+   * Applies the next changes, or records in the role why that ends.
+   *
+   * @return the revision that they lead to; empty if there were none
+   */
+  public OptionalLong step(State state, ClusterRole role, boolean search) throws E2dException {
+    try {
+      return take(state, role, search);
+    } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+      // The same changes may cause it again, and then only a newer backup leads past them.
+      String what =
+          "the changes after revision " + state.position().revision() + " cannot be applied: " + e;
+      throw new E2dException(ErrorCode.FAILED, "standby.follow", role.source(), what, e);
+    }
+  }
+
+  private OptionalLong take(State state, ClusterRole role, boolean search) throws E2dException {
+    Optional<EtcdStandby.LocalChange> local =
+        role.divergence() == null ? mirror.localChange(state) : Optional.empty();
+    // A local change stays in the history until the role tells of it.
+    space.keep(local.map(change -> change.revision() - 1).orElse(state.revision()));
+    if (role.divergence() != null || local.isPresent()) {
+      stop(state, role, local.map(ChangeApplier::describe).orElse(role.divergence()));
+      return OptionalLong.empty();
+    }
+    long wanted = state.position().revision() + 1;
+    Optional<Replication.Changes> changes = rest.filter(read -> indexOf(wanted, read) >= 0);
+    rest = Optional.empty();
+    changes = changes.isPresent() ? changes : next(state, role, search);
+    return changes.isPresent() ? apply(state, role, changes.get()) : OptionalLong.empty();
+  }
+
+  /** Negative if the revision is not among them. */
+  private static int indexOf(long revision, Replication.Changes changes) {
+    long index = revision - changes.revisions().get(0).number();
+    return index >= 0 && index < changes.revisions().size() ? (int) index : -1;
+  }
+
+  private OptionalLong apply(State state, ClusterRole role, Replication.Changes changes)
+      throws E2dException {
+    List<EtcdChanges.Revision> all = changes.revisions();
+    int first = Math.max(0, indexOf(state.position().revision() + 1, changes));
+    int end = Math.min(all.size(), first + STEP_REVISIONS);
+    List<EtcdChanges.Revision> revisions = space.admit(all.subList(first, end));
+    try {
+      mirror.apply(state, revisions, changes.ttls());
+      rest = first + revisions.size() < all.size() ? Optional.of(changes) : Optional.empty();
+      return OptionalLong.of(revisions.get(revisions.size() - 1).number());
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+      ClusterRole.Divergence misfit = new ClusterRole.Divergence(e.getMessage(), false);
+      stop(state, role, divergence(parts.state(), role).orElse(misfit));
+      return OptionalLong.empty();
+    }
+  }
+
+  private void stop(State state, ClusterRole role, ClusterRole.Divergence why) throws E2dException {
+    if (role.divergence() == null && parts.set(state, role.with(why))) {
+      LOG.warn("no more changes of {} are applied: {}", role.source(), KeyNames.hide(why.what()));
+    }
+  }
+
+  void dropUnusedLeases(State state) throws E2dException {
+    mirror.dropUnusedLeases(state);
+  }
+}

@@ -1,0 +1,254 @@
+package sh.crit.e2d.standby.internal.follow;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.spi.standby.Standbys;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Heartbeat;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.Succession;
+import sh.crit.e2d.standby.internal.state.Succession.Stage;
+
+/**
+ * The backups that nodes without data restore: those of the followed store for a standby, and the
+ * cluster's own otherwise. The ID of a followed one has a prefix, so that all founders agree on
+ * what they found.
+ */
+public final class FollowedBackups implements Backups {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FollowedBackups.class);
+
+  private static final String MAKE = "e2d snapshot on the primary makes one";
+
+  /** Within this time a primary that has, or has just been, a standby writes a heartbeat. */
+  private static final Duration BEATS = Duration.ofSeconds(10);
+
+  private static final long LOOK_MILLIS = 500;
+
+  /**
+   * The first call of a store loads its library, and the store's own client knows best when to give
+   * up. A failure here makes the node advise an empty cluster.
+   */
+  private static final Duration PATIENCE = Duration.ofMinutes(30);
+
+  private final StandbyParts parts;
+  private final Backups own;
+
+  public FollowedBackups(StandbyParts parts, Backups own) {
+    this.parts = parts.within(PATIENCE);
+    this.own = own;
+  }
+
+  public static String plain(String backup) {
+    return Standbys.isFollowed(backup) ? backup.substring(Standbys.FOLLOWED.length()) : backup;
+  }
+
+  /**
+   * The store that a cluster follows which begins now; empty if it is no standby. Its own record
+   * outranks the configuration, which a takeover and the way back leave as it is.
+   */
+  public static Optional<String> source(StandbyParts parts) throws E2dException {
+    Succession own = ownRecord(parts);
+    boolean ordered = own.stage() == Stage.FOLLOWING && own.id() != 0;
+    String url = ordered ? own.successor() : parts.node().follow();
+    if (url.isEmpty() || (own.stage() == Stage.PRIMARY && !own.owner().isEmpty())) {
+      return Optional.empty();
+    }
+    Succession theirs = parts.store().read(url).record();
+    boolean tookOver =
+        theirs.stage() == Stage.SUCCEEDED
+            && theirs.successor().equals(parts.node().ownStore())
+            && own.stage() != Stage.SUCCEEDED;
+    return tookOver ? Optional.empty() : Optional.of(url);
+  }
+
+  /** A cluster that never had to do with a standby is restored also where it may not read that. */
+  private static Succession ownRecord(StandbyParts parts) throws E2dException {
+    try {
+      boolean unused = parts.memory().see(parts.store().read(parts.node().ownStore()).record());
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.UNREACHABLE || !parts.node().follow().isEmpty()) {
+        throw e;
+      }
+      LOG.debug("the store does not tell whether the cluster has a successor", e);
+    }
+    return parts.memory().get().seen();
+  }
+
+  /** The newest state in the store of a primary. */
+  public static Offer newest(StandbyParts parts, String url) throws E2dException {
+    return newest(parts, url, RestoreMeter.untimed(LOG::debug));
+  }
+
+  private static Offer newest(StandbyParts parts, String url, RestoreMeter progress)
+      throws E2dException {
+    Succession record = parts.store().read(url).record();
+    if (record.stage() == Stage.FOLLOWING) {
+      throw missing(url, "is the store of a standby; follow its primary, " + record.successor());
+    }
+    Offer offer =
+        parts
+            .store()
+            .replication()
+            .backups(url)
+            .newest(progress)
+            .orElseThrow(() -> missing(url, "has no backup to follow yet; " + MAKE));
+    // A cluster that was just restored has not replaced the backups of its predecessor yet.
+    if (isReplaced(parts, url, record, offer.clusterId())) {
+      throw missing(url, "has no backup of its present cluster yet; " + MAKE);
+    }
+    return new Offer(
+        Standbys.FOLLOWED + offer.id(),
+        offer.revision(),
+        offer.time(),
+        offer.verified(),
+        offer.clusterId(),
+        offer.term(),
+        offer.index(),
+        offer.follows());
+  }
+
+  /** Whether a restore of this offer would go on with what a standby follows now. */
+  static boolean continues(StandbyParts parts, ClusterRole role, Offer offer) throws E2dException {
+    return parts
+            .store()
+            .replication()
+            .history(role.source(), plain(offer.id()))
+            .equals(role.history())
+        && source(parts).filter(role.source()::equals).isPresent();
+  }
+
+  /** Whether another cluster than this one is heard in the store. Waits only if one may be. */
+  private static boolean isReplaced(
+      StandbyParts parts, String url, Succession record, long clusterId) throws E2dException {
+    Heartbeat before = parts.store().heartbeat(url);
+    boolean possible =
+        (before.exists() && !before.isOf(clusterId))
+            || !(record.owner().isEmpty() || record.owner().equals(HexId.format(clusterId)));
+    for (long begun = parts.node().nanos(); possible && !parts.isOver(begun, BEATS); ) {
+      parts.node().pause(LOOK_MILLIS);
+      Heartbeat next = parts.store().heartbeat(url);
+      if (next.exists() && !next.equals(before)) {
+        return !next.isOf(clusterId);
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public Optional<Offer> newest() throws E2dException {
+    return newest(RestoreMeter.untimed(LOG::debug));
+  }
+
+  @Override
+  public Optional<Offer> newest(RestoreMeter progress) throws E2dException {
+    Optional<String> source = source(parts);
+    if (source.isPresent()) {
+      return Optional.of(newest(parts, source.get(), progress));
+    }
+    Optional<Offer> offer = own.newest(progress);
+    if (offer.isEmpty() && !parts.node().follow().isEmpty()) {
+      throw missing(parts.node().ownStore(), "has no backup of the cluster that has taken over");
+    }
+    return offer;
+  }
+
+  private static E2dException missing(String url, String what) {
+    return new E2dException(ErrorCode.NOT_FOUND, "standby.follow", url, url + ": " + what);
+  }
+
+  private Backups of(String id) throws E2dException {
+    if (!Standbys.isFollowed(id)) {
+      return own;
+    }
+    String url =
+        source(parts).orElseThrow(() -> missing(parts.node().ownStore(), "follows no other store"));
+    return parts.store().replication().backups(url);
+  }
+
+  @Override
+  public long progress() {
+    return own.progress();
+  }
+
+  @Override
+  public Optional<String> withheld() {
+    return own.withheld();
+  }
+
+  @Override
+  public Optional<BackupState.Choice> choice() {
+    return own.choice();
+  }
+
+  @Override
+  public void release(String id) {
+    own.release(id);
+  }
+
+  @Override
+  public Fetched fetch(String id, Path to) throws E2dException {
+    return of(id).fetch(plain(id), to);
+  }
+
+  @Override
+  public Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
+    return of(id).fetch(plain(id), to, progress);
+  }
+
+  @Override
+  public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
+    return of(id).fetchEverything(plain(id), to, progress);
+  }
+
+  @Override
+  public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException {
+    return of(id).fetchWithFirstTtls(plain(id), to, progress);
+  }
+
+  @Override
+  public Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
+    return of(id).basis(plain(id), now, rewinds);
+  }
+
+  @Override
+  public long highestRevision() throws E2dException {
+    return own.highestRevision();
+  }
+
+  @Override
+  public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
+    return own.restoreTrace(clusterId, revision);
+  }
+
+  @Override
+  public void noteRevision(long revision) throws E2dException {
+    own.noteRevision(revision);
+  }
+
+  @Override
+  public void probe(String id, Path to) throws E2dException {
+    of(id).probe(plain(id), to);
+  }
+
+  @Override
+  public long bytes(String id) throws E2dException {
+    return of(id).bytes(plain(id));
+  }
+
+  @Override
+  public void reject(String id, String reason) throws E2dException {
+    of(id).reject(plain(id), reason);
+  }
+}

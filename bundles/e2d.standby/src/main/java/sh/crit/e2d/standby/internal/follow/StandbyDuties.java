@@ -1,0 +1,373 @@
+package sh.crit.e2d.standby.internal.follow;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Heartbeat;
+import sh.crit.e2d.standby.internal.state.Promotion;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbySpace;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
+import sh.crit.e2d.standby.internal.state.Succession;
+import sh.crit.e2d.standby.internal.state.Succession.Stage;
+
+/**
+ * What the nodes of a standby do with the store of its primary. Each reads the record and the
+ * heartbeat. The leader's node applies the changes; the others join in when nothing moves.
+ *
+ * <p>Turns are taken by one thread at a time; any thread may ask for the view.
+ */
+public final class StandbyDuties {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StandbyDuties.class);
+  private static final Duration HURRY = Duration.ofMillis(100);
+  private static final Duration POLL = Duration.ofMillis(400);
+  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration OVERDUE = Duration.ofMillis(500);
+  private static final Duration SEARCH = Duration.ofSeconds(30);
+  private static final Duration USERS = Duration.ofMinutes(1);
+  private static final Duration STALLED = Duration.ofSeconds(5);
+
+  /** A new backup may be stored a moment before the changes that lead to it. */
+  private static final Duration GAP = Duration.ofSeconds(10);
+
+  /** Any other failure at one revision is tried for so long, and so often, before a backup. */
+  private static final Duration HOPELESS = Duration.ofMinutes(1);
+
+  private static final int ATTEMPTS = 3;
+
+  /** The primary takes no writes meanwhile. It waits longer only while its last changes arrive. */
+  private static final Duration HANDOVER = Duration.ofSeconds(20);
+
+  private static final Duration MAX_HANDOVER = Duration.ofMinutes(1);
+  private static final Duration BETWEEN_RESTORES = Duration.ofMinutes(10);
+
+  private final StandbyParts parts;
+  private final StandbyNode node;
+  private final StandbyLag lag;
+  private final CatchUp catchUp;
+  private Optional<ChangeApplier> applier = Optional.empty();
+  private String cluster = "";
+  private Optional<StandbyStore.Read> read = Optional.empty();
+  private Heartbeat heartbeat = Heartbeat.NONE;
+  private long announcedNanos;
+  private long position;
+  private long applied;
+  private long movedNanos;
+  private long levelNanos;
+  private long lookedNanos;
+  private long searchedNanos;
+  private long comparedNanos;
+  private long restoredNanos;
+  private long request;
+  private long requestNanos;
+  private long offeredNanos;
+
+  /** The backup of the last attempt to start over, until the standby has got beyond its state. */
+  private String triedBackup = "";
+
+  private long triedRevision;
+
+  /** Why the changes after the position are not applied, since when, and after how many tries. */
+  private Optional<E2dException> failure = Optional.empty();
+
+  private long failureNanos;
+  private int failures;
+
+  public StandbyDuties(StandbyParts parts) {
+    this.parts = parts;
+    this.node = parts.node();
+    this.lag = new StandbyLag(node);
+    this.catchUp = new CatchUp(parts, lag);
+    this.restoredNanos = parts.longAgo();
+    this.offeredNanos = restoredNanos;
+  }
+
+  public CatchUp catchUp() {
+    return catchUp;
+  }
+
+  public StandbyLag lag() {
+    return lag;
+  }
+
+  /**
+   * Takes a turn, and returns the pause before the next.
+   *
+   * @param woken whether another node has changed something
+   */
+  public Duration turn(State state, ClusterRole role, boolean woken) throws E2dException {
+    observe(state, role);
+    try {
+      if (woken || request != 0 || parts.isOver(lookedNanos, LOOK)) {
+        readPrimaryStore(state, role);
+      }
+      if (read.isPresent() && read.get().record().isBy(state.clusterId())) {
+        handOver(state, role, read.get());
+      }
+      boolean applies = state.leads() || (isBehind() && isStalled());
+      boolean more = applies && apply(state, role);
+      lag.blocked(applies ? failure.map(E2dException::getMessage) : Optional.empty());
+      if (state.leads() && read.filter(r -> r.record().stage() == Stage.PRIMARY).isPresent()) {
+        register(read.get());
+        if (more) {
+          catchUp.applied(state, role, applied);
+        } else {
+          maintain(state, role);
+        }
+      }
+      if (!more || !state.leads()) {
+        catchUp.interrupted();
+      }
+      compareUsers(role);
+      boolean slowly = !applies || failures >= ATTEMPTS;
+      return more ? Duration.ZERO : slowly ? LOOK : request != 0 ? HURRY : POLL;
+    } catch (E2dException e) {
+      catchUp.interrupted();
+      lag.failing(e.getMessage());
+      throw e;
+    }
+  }
+
+  /** Changes hold only keys, so a standby keeps the users of the backup that it began with. */
+  private void compareUsers(ClusterRole role) {
+    if (request == 0 && parts.isOver(comparedNanos, USERS)) {
+      comparedNanos = node.nanos();
+      try {
+        lag.formerUsers(parts.store().hasNewerUsers(role.source()));
+      } catch (E2dException e) {
+        LOG.debug("the users of the primary are not known", e);
+      }
+    }
+  }
+
+  private void observe(State state, ClusterRole role) {
+    if (!role.cluster().equals(cluster)) {
+      cluster = role.cluster();
+      applier = Optional.empty();
+      read = Optional.empty();
+      heartbeat = Heartbeat.NONE;
+      announcedNanos = parts.longAgo();
+      request = 0;
+      position = -1;
+      applied = -1;
+      lookedNanos = parts.longAgo();
+      searchedNanos = lookedNanos;
+      comparedNanos = lookedNanos;
+    }
+    if (state.position().revision() != position) {
+      position = state.position().revision();
+      movedNanos = node.nanos();
+      levelNanos = movedNanos;
+      triedBackup = position > triedRevision ? "" : triedBackup;
+      failure = Optional.empty();
+      failures = 0;
+    } else if (!isBehind()) {
+      levelNanos = node.nanos();
+    }
+    lag.observe(state, role, read.map(StandbyStore.Read::record));
+    // The time of a restore counts from this node's first sight of it.
+    boolean unused = parts.isRestoring(role);
+  }
+
+  private boolean isBehind() {
+    return heartbeat.revision() != position;
+  }
+
+  /** Nothing moves between two chunks of the primary, unless a takeover has asked for the last. */
+  private boolean isStalled() {
+    Duration between = LOOK.multipliedBy(2).plusMillis(heartbeat.deltaMillis());
+    return parts.isOver(levelNanos, STALLED) && (request != 0 || parts.isOver(levelNanos, between));
+  }
+
+  private void readPrimaryStore(State state, ClusterRole role) throws E2dException {
+    read = Optional.empty();
+    try {
+      read = Optional.of(parts.store().read(role.source()));
+      heartbeat = parts.store().heartbeat(role.source(), role.history().clusterId());
+    } catch (E2dException e) {
+      lag.watch().storeFailed();
+      // Nothing speaks against the changes while the whole store fails.
+      failures = 0;
+      throw e;
+    }
+    lag.hear(heartbeat);
+    lookedNanos = node.nanos();
+    Succession record = read.get().record();
+    long open =
+        record.stage() == Stage.REQUESTED && record.isBy(state.clusterId()) ? record.id() : 0;
+    if (open != request) {
+      request = open;
+      requestNanos = node.nanos();
+    }
+    lag.observe(state, role, Optional.of(record));
+  }
+
+  /** Goes on with a takeover that a node of this cluster has begun. */
+  private void handOver(State state, ClusterRole role, StandbyStore.Read from) throws E2dException {
+    Succession record = from.record();
+    Promotion promotion = new Promotion(parts);
+    if (record.stage() != Stage.REQUESTED) {
+      Duration age = Promotion.leaseAge(lag.age(lag.complete(state, heartbeat)));
+      promotion.begin(state, role, record.id(), record.planned() ? Duration.ZERO : age);
+      return;
+    }
+    boolean stopped = heartbeat.fence() == record.id();
+    Optional<String> unfit =
+        Optional.ofNullable(role.divergence()).map(ClusterRole.Divergence::what);
+    unfit = unfit.isPresent() ? unfit : StandbySpace.obstacle(node.status());
+    if (unfit.isEmpty()
+        && stopped
+        && !isBehind()
+        && applier(role).divergence(state, role).isEmpty()) {
+      Succession next = record.at(Stage.SUCCEEDED, record.id(), record.successor(), cluster);
+      Succession unused = parts.store().replace(from, next.upTo(position, true));
+      promotion.begin(state, role, record.id(), Duration.ZERO);
+    } else if (unfit.isPresent() || isOverdue(stopped)) {
+      Succession unused = parts.store().replace(from, record.asPrimary(record.owner(), Set.of()));
+      String late =
+          stopped
+              ? "the last changes of " + role.source() + " were not applied in time"
+              : "the primary of " + role.source() + " did not hand over";
+      LOG.warn("the takeover is withdrawn: {}", KeyNames.hide(unfit.or(lag::blocked).orElse(late)));
+    }
+  }
+
+  private boolean isOverdue(boolean stopped) {
+    Duration patience = heartbeat.patience(HANDOVER);
+    return parts.isOver(requestNanos, heartbeat.patience(MAX_HANDOVER))
+        || (parts.isOver(requestNanos, patience)
+            && (!stopped || parts.isOver(movedNanos, patience)));
+  }
+
+  private ChangeApplier applier(ClusterRole role) throws E2dException {
+    if (applier.isEmpty()) {
+      applier = Optional.of(new ChangeApplier(parts, role));
+    }
+    return applier.get();
+  }
+
+  /** Returns whether there were changes. */
+  private boolean apply(State state, ClusterRole role) {
+    Duration expected = OVERDUE.plusMillis(heartbeat.deltaMillis());
+    boolean search =
+        applied != position
+            || parts.isOver(searchedNanos, SEARCH)
+            || (isBehind()
+                && parts.isOver(movedNanos, expected)
+                && parts.isOver(searchedNanos, failure.isEmpty() ? LOOK : STALLED));
+    searchedNanos = search ? node.nanos() : searchedNanos;
+    applied = position;
+    try {
+      OptionalLong reached = applier(role).step(state, role, search);
+      applied = reached.orElse(position);
+      failure = search ? Optional.empty() : failure;
+      failures = failure.isEmpty() ? 0 : failures;
+      return reached.isPresent();
+    } catch (E2dException e) {
+      boolean gap = e.code() == ErrorCode.COMPACTED || e.code() == ErrorCode.SNAPSHOT_DAMAGED;
+      applied = gap ? applied : -1;
+      failureNanos = failures == 0 ? node.nanos() : failureNanos;
+      // A copy of the primary may back up to its store for a while.
+      boolean harmless = gap && !isBehind() && lag.watch().silence().compareTo(GAP) < 0;
+      failure = harmless ? Optional.empty() : Optional.of(e);
+      failures = harmless ? 0 : failures + 1;
+      return false;
+    }
+  }
+
+  /** Also a standby that is far behind, or stuck, makes its primary write heartbeats. */
+  private void register(StandbyStore.Read from) throws E2dException {
+    if (from.record().needsFollower(node.now())) {
+      lookedNanos = parts.longAgo();
+      Succession next = from.record().followedBy(node.ownStore(), node.now());
+      Succession unused = parts.store().replace(from, next);
+    }
+  }
+
+  /** What is left to the leader's node when no more changes can be applied. */
+  private void maintain(State state, ClusterRole role) throws E2dException {
+    if (role.restoring() != 0 && !parts.isRestoring(role)) {
+      // A node that starts later would wait for that restore again.
+      boolean unused = parts.set(state, role.restoringAt(Instant.EPOCH));
+    } else if (needsBackup(role)) {
+      startOver(state, role);
+    } else if (role.divergence() == null && failure.isEmpty()) {
+      applier(role).dropUnusedLeases(state);
+    }
+    announce(role);
+  }
+
+  /** A full database is no fault of the changes, and a backup would not fit it either. */
+  private boolean needsBackup(ClusterRole role) throws E2dException {
+    if (role.divergence() != null) {
+      return !role.divergence().written();
+    }
+    if (failure.isEmpty() || failures == 0) {
+      return false;
+    }
+    if (failure.get().code() == ErrorCode.COMPACTED) {
+      return parts.isOver(failureNanos, heartbeat.patience(GAP));
+    }
+    if (StandbySpace.obstacle(node.status()).isPresent()) {
+      failures = 0;
+    }
+    return failures >= ATTEMPTS && parts.isOver(failureNanos, heartbeat.patience(HOPELESS));
+  }
+
+  /**
+   * A standby that nobody has written to has nothing of its own. It gives up its data only for a
+   * backup that has all of it: a primary that came back empty must not take the last copy with it.
+   * If a backup does not help, the next one is tried as soon as it is there.
+   */
+  private void startOver(State state, ClusterRole role) throws E2dException {
+    boolean rested = parts.isOver(restoredNanos, BETWEEN_RESTORES);
+    if (!parts.isOver(offeredNanos, STALLED) || (!rested && triedBackup.isEmpty())) {
+      return;
+    }
+    offeredNanos = node.nanos();
+    String source = role.source();
+    Backups.Offer offer = FollowedBackups.newest(parts, source);
+    String backup = FollowedBackups.plain(offer.id());
+    String withoutChanges = backup.replaceFirst("@\\d+$", "");
+    if ((rested || !withoutChanges.equals(triedBackup))
+        && offer.revision() >= position + (role.divergence() == null ? 1 : 0)
+        && FollowedBackups.continues(parts, role, offer)) {
+      PreparedOrder restore = node.restore(offer.id(), () -> parts.reserveForRestore(state));
+      restoredNanos = node.nanos();
+      triedBackup = withoutChanges;
+      triedRevision = offer.revision();
+      LOG.warn("this standby starts over with the newest backup of {}", source);
+      List<String> unused = restore.action().run();
+    }
+  }
+
+  /** Says in the cluster's own store that it is a standby, so that nobody follows that one. */
+  private void announce(ClusterRole role) throws E2dException {
+    if (parts.isOver(announcedNanos, Succession.REWRITE)) {
+      StandbyStore.Read own = parts.store().read(node.ownStore());
+      Succession record = own.record();
+      if (record.stage() != Stage.FOLLOWING || record.isOld(node.now())) {
+        Succession next =
+            record.stage() == Stage.FOLLOWING
+                ? record
+                : record.at(Stage.FOLLOWING, record.id(), role.source(), record.cluster());
+        boolean unused = parts.memory().see(parts.store().replace(own, next));
+      }
+      announcedNanos = node.nanos();
+    }
+  }
+}

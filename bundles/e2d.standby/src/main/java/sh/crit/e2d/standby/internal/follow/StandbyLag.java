@@ -1,0 +1,270 @@
+package sh.crit.e2d.standby.internal.follow;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Queue;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Heartbeat;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
+import sh.crit.e2d.standby.internal.state.Succession;
+import sh.crit.e2d.standby.internal.state.Succession.Stage;
+
+/** How far a standby is behind, and why, from what its node has last read. Any thread. */
+public final class StandbyLag {
+
+  private static final Duration TOO_FAR = Duration.ofMinutes(1);
+
+  /** A store or an etcd may fail for a moment. */
+  private static final Duration PASSING = Duration.ofSeconds(5);
+
+  /** For so long a standby may be behind without applying anything. */
+  private static final Duration STUCK = Duration.ofSeconds(20);
+
+  /** The changes of so much time, and of the primary's pause between two chunks, are few. */
+  private static final Duration NEAR = Duration.ofSeconds(8);
+
+  /** By then a primary has noticed a new standby, and writes heartbeats. */
+  private static final Duration NOTICED = Duration.ofSeconds(20);
+
+  private static final int MAX_AHEAD = 256;
+
+  private final StandbyNode node;
+  private Optional<ClusterRole> role = Optional.empty();
+  private EtcdStandby.Position position = EtcdStandby.Position.NONE;
+  private PrimaryMonitor watch;
+  private Succession record = Succession.NONE;
+
+  /** Heartbeats with revisions that are not applied yet, oldest first. */
+  private final Queue<Heartbeat> ahead = new ArrayDeque<>();
+
+  private long proven;
+  private long ownRevision;
+  private long clusterId;
+  private Optional<String> blocked = Optional.empty();
+  private String failure = "";
+  private boolean preparing;
+  private boolean formerUsers;
+  private long failingNanos;
+  private long begunNanos;
+  private long movedNanos;
+  private long levelNanos;
+
+  StandbyLag(StandbyNode node) {
+    this.node = node;
+    this.watch = new PrimaryMonitor(node);
+  }
+
+  public synchronized void observe(State state, ClusterRole now, Optional<Succession> read) {
+    if (clusterId != state.clusterId()) {
+      clusterId = state.clusterId();
+      formerUsers = false;
+      proven = 0;
+      ownRevision = 0;
+      ahead.clear();
+      begunNanos = node.nanos();
+      record = Succession.NONE;
+      position = EtcdStandby.Position.NONE;
+      watch = new PrimaryMonitor(node);
+    }
+    role = Optional.of(now);
+    if (state.position().revision() > position.revision()) {
+      position = state.position();
+      movedNanos = node.nanos();
+      levelNanos = movedNanos;
+    }
+    // A large revision is applied in several steps, and only the last one moves the position.
+    levelNanos = state.revision() > ownRevision ? node.nanos() : levelNanos;
+    ownRevision = Math.max(ownRevision, state.revision());
+    record = read.orElse(record);
+    prove();
+  }
+
+  /** Notes that the cluster was just restored: the position of the former one is not its own. */
+  public synchronized void starting() {
+    role = Optional.empty();
+  }
+
+  /** Takes a heartbeat that was just read. */
+  public synchronized void hear(Heartbeat last) {
+    levelNanos = isBehind() ? levelNanos : node.nanos();
+    if (!last.equals(watch.last()) && last.exists() && ahead.size() < MAX_AHEAD) {
+      ahead.add(last);
+    }
+    watch.see(last);
+    prove();
+  }
+
+  private void prove() {
+    while (!ahead.isEmpty() && ahead.peek().revision() <= position.revision()) {
+      proven = ahead.remove().millis();
+    }
+  }
+
+  public synchronized PrimaryMonitor watch() {
+    return watch;
+  }
+
+  private boolean isBehind() {
+    return watch.last().revision() > position.revision();
+  }
+
+  /** Whether the primary lives, and the changes that this standby lacks are applied in a moment. */
+  public synchronized boolean isNear() {
+    Heartbeat last = watch.last();
+    boolean few = Math.abs(last.millis() - proven) <= NEAR.toMillis() + last.deltaMillis();
+    return watch.silence().compareTo(NEAR) < 0 && (!isBehind() || (few && blocked.isEmpty()));
+  }
+
+  /** Whether this standby is behind, and has applied nothing for too long. */
+  public synchronized boolean isStuck() {
+    Duration patience = watch.last().patience(blocked.isPresent() ? PASSING : STUCK);
+    return isBehind() && node.nanos() - levelNanos >= patience.toNanos();
+  }
+
+  /**
+   * A time up to which a standby has all that its primary has acknowledged, by the primary's clock.
+   *
+   * @param proven whether a heartbeat says so; otherwise it is when the last change was recorded,
+   *     which is too late after a failure of the store
+   */
+  public record Complete(Instant time, boolean proven) {}
+
+  public synchronized Complete complete(State state, Heartbeat last) {
+    long known = state.clusterId() == clusterId ? proven : 0;
+    known = Math.max(known, last.revision() <= state.position().revision() ? last.millis() : 0);
+    return new Complete(
+        Instant.ofEpochMilli(known != 0 ? known : state.position().millis()), known != 0);
+  }
+
+  /** How long ago that was. */
+  public synchronized Duration age(Complete complete) {
+    return Duration.ofMillis(watch.primaryMillis() - complete.time().toEpochMilli());
+  }
+
+  /** Notes why the last turn failed; empty if it did not. */
+  public synchronized void failing(String why) {
+    failingNanos = failure.isEmpty() ? node.nanos() : failingNanos;
+    failure = why;
+  }
+
+  /** Notes whether the node prepares a {@link CatchUp}, during which it hears no heartbeats. */
+  synchronized void preparing(boolean now) {
+    preparing = now;
+  }
+
+  /** Notes whether the primary has changed its users or roles since this standby began. */
+  synchronized void formerUsers(boolean now) {
+    formerUsers = now;
+  }
+
+  public synchronized boolean hasFormerUsers() {
+    return formerUsers;
+  }
+
+  private boolean isFailing() {
+    return !failure.isEmpty()
+        && node.nanos() - failingNanos >= watch.last().patience(PASSING).toNanos();
+  }
+
+  /** Notes why this node cannot apply the next changes; empty if it can, or does not try. */
+  public synchronized void blocked(Optional<String> why) {
+    blocked = why;
+    failing(why.orElse(""));
+  }
+
+  public synchronized Optional<String> blocked() {
+    return blocked;
+  }
+
+  private long revisions() {
+    return Math.max(0, watch.last().revision() - position.revision());
+  }
+
+  /** For so long nothing has come from the primary, neither a heartbeat nor a change. */
+  private Duration silence() {
+    return Duration.ofNanos(Math.min(watch.silence().toNanos(), node.nanos() - movedNanos));
+  }
+
+  private long millis() {
+    long age = watch.primaryMillis() - Math.max(proven, position.millis());
+    return Math.max(age, silence().toMillis());
+  }
+
+  /** How far the standby is behind, for people. */
+  public synchronized String behind() {
+    String unit = revisions() == 1 ? "revision" : "revisions";
+    String count =
+        watch.last().exists() ? revisions() + " " + unit : "an unknown number of revisions";
+    return String.format(Locale.ROOT, "%s and %.1f s", count, millis() / 1e3);
+  }
+
+  public synchronized StandbyView view() {
+    if (role.isEmpty()) {
+      String problem = isFailing() ? "this standby applies no changes: " + failure : "";
+      return new StandbyView(
+          StandbyView.Role.STANDBY, node.follow(), 0, 0, 0, "standby, starting", problem);
+    }
+    long millis = millis();
+    String source = role.get().source();
+    return new StandbyView(
+        StandbyView.Role.STANDBY,
+        source,
+        position.revision(),
+        revisions(),
+        millis / 1e3,
+        "standby of %s at its revision %d, %s behind"
+            .formatted(source, position.revision(), behind()),
+        problem(role.get(), Duration.ofMillis(millis)));
+  }
+
+  private String problem(ClusterRole of, Duration behind) {
+    if (of.divergence() != null) {
+      return "this standby applies no changes: "
+          + of.divergence().what()
+          + "; e2d follow starts it over";
+    }
+    if (record.stops(0) && record.stage() != Stage.REQUESTED && !record.isBy(clusterId)) {
+      return "%s has taken over from this standby's primary; e2d follow follows it"
+          .formatted(record.other());
+    }
+    if (preparing) {
+      return "this standby is far behind, and prepares to catch up by a restore";
+    }
+    Heartbeat heartbeat = watch.last();
+    boolean far = behind.compareTo(heartbeat.patience(TOO_FAR)) > 0;
+    if (isFailing() || (far && !failure.isEmpty())) {
+      return "this standby may miss changes: " + failure;
+    }
+    if (heartbeat.exists() && heartbeat.deltaMillis() == 0) {
+      return "the primary stores no changes between its backups: set snapshot.deltaInterval there";
+    }
+    if (silence().compareTo(heartbeat.patience(TOO_FAR)) > 0) {
+      return "the primary has not been heard for more than a minute: it is down or cut from "
+          + of.source()
+          + "; e2d takeover shows what would be lost";
+    }
+    if (far && node.nanos() - begunNanos > NOTICED.toNanos()) {
+      return watch.silence().compareTo(NOTICED) < 0
+          ? "this standby is more than a minute behind, although its primary lives"
+          : "this standby is more than a minute behind, and its primary is not heard";
+    }
+    return lesserProblem(of);
+  }
+
+  private String lesserProblem(ClusterRole of) {
+    if (formerUsers) {
+      return "this standby has former users and roles, because the primary has changed its own;"
+          + " e2d follow starts it over with those of the newest backup";
+    }
+    boolean configured = node.follow().isEmpty() || node.follow().equals(of.source());
+    return configured || of.supersedes() != 0
+        ? ""
+        : "follow names another store than this standby follows; e2d follow changes over to it";
+  }
+}

@@ -1,0 +1,150 @@
+package sh.crit.e2d.standby.internal.primary;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
+import sh.crit.e2d.standby.internal.state.Succession;
+import sh.crit.e2d.standby.internal.state.Succession.Stage;
+
+/**
+ * Tells the cluster that this one has taken over from, through its store, and finds out there if
+ * this one is not the successor that counts. One thread at a time; any may ask for the problem.
+ */
+final class FormerPrimary {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FormerPrimary.class);
+  private static final Duration OFTEN = Duration.ofSeconds(2);
+  private static final Duration SELDOM = Duration.ofMinutes(1);
+
+  /** Its store may be gone with it, and must not hold up the cluster's own. */
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+
+  /**
+   * For so long a rival counts although the former primary has confirmed this cluster, as in a
+   * store that ignores conditions. Later the store may be that of an unrelated cluster.
+   */
+  private static final Duration RECENT = Duration.ofMinutes(10);
+
+  private final StandbyParts parts;
+  private long lookedNanos;
+
+  /** The serial with which this node has written the record again, after that takeover. */
+  private long rewritten;
+
+  private long rewrittenFor;
+  private volatile String problem = "";
+
+  FormerPrimary(StandbyParts parts) {
+    this.parts = parts;
+    this.lookedNanos = parts.longAgo();
+  }
+
+  String problem() {
+    return problem;
+  }
+
+  static String summary(ClusterRole role) {
+    return "primary since %s, in place of the cluster of %s, which %s"
+        .formatted(
+            Instant.ofEpochMilli(role.takeover().millis()).truncatedTo(ChronoUnit.SECONDS),
+            role.source(),
+            role.takeover().confirmed() ? "has stopped" : "has not confirmed that it has stopped");
+  }
+
+  /** Looks at the store if that is due. */
+  void tell(State state, ClusterRole role, boolean woken) {
+    long age = parts.node().now().toEpochMilli() - role.takeover().millis();
+    boolean recent = Math.abs(age) < RECENT.toMillis();
+    Duration pause = recent || !problem.isEmpty() ? OFTEN : SELDOM;
+    if (role.source().isEmpty()
+        || parts.memory().get().seen().stops(role.supersedes())
+        || !(woken || parts.isOver(lookedNanos, pause))) {
+      return;
+    }
+    try {
+      Duration limit = problem.isEmpty() ? LIMIT : parts.store().limit();
+      tell(state, role, parts.store().within(limit), recent);
+      problem = "";
+    } catch (E2dException e) {
+      LOG.debug("the store of the former primary cannot be used", e);
+      problem =
+          role.takeover().confirmed()
+              ? ""
+              : "the former primary may not know of the takeover, so keep it off: "
+                  + e.getMessage();
+    }
+    lookedNanos = parts.node().nanos();
+  }
+
+  private void tell(State state, ClusterRole role, StandbyStore store, boolean recent)
+      throws E2dException {
+    ClusterRole.Takeover takeover = role.takeover();
+    StandbyStore.Read read = store.read(role.source());
+    Succession record = read.record();
+    boolean mine = record.isBy(state.clusterId());
+    boolean open = record.stage() == Stage.PRIMARY || record.stage() == Stage.REQUESTED;
+    if (record.withdrawn().contains(takeover.id()) && !mine) {
+      yieldTo(role, role.source(), record.owner());
+    } else if (!open && !mine && !record.cluster().isEmpty()) {
+      if (record.serial() >= role.sourceSerial() && (recent || !takeover.confirmed())) {
+        yieldTo(role, record.successor(), record.cluster());
+      }
+    } else if (takeover.confirmed()) {
+      LOG.trace("the former primary has stopped");
+    } else if (open
+        || (record.stage() == Stage.SUCCEEDED && record.revision() < takeover.revision())) {
+      Succession next =
+          record.at(Stage.SUCCEEDED, takeover.id(), parts.node().ownStore(), role.cluster());
+      Succession unused =
+          store.replace(read, next.upTo(takeover.revision(), takeover.leaseSeconds() == 0));
+    } else if (hasStopped(read, takeover, store)) {
+      boolean unused = parts.set(state, role.with(takeover.asConfirmed()));
+    }
+  }
+
+  /** A store may give an old answer, so only what belongs to this takeover or came later counts. */
+  private boolean hasStopped(
+      StandbyStore.Read read, ClusterRole.Takeover takeover, StandbyStore store)
+      throws E2dException {
+    Succession record = read.record();
+    boolean following = record.stage() == Stage.FOLLOWING;
+    if (record.id() != takeover.id()) {
+      if (rewrittenFor != takeover.id()) {
+        rewritten = store.replace(read, record).serial();
+        rewrittenFor = takeover.id();
+      }
+      if (following ? record.serial() <= rewritten : record.serial() < rewritten) {
+        return false;
+      }
+    }
+    return following || store.heartbeat(read.url()).fence() == record.id();
+  }
+
+  /** Stops the cluster through its own record, or without it if that store does not answer. */
+  private void yieldTo(ClusterRole role, String store, String cluster) throws E2dException {
+    long id = role.takeover().id();
+    try {
+      StandbyStore.Read own = parts.store().within(LIMIT).read(parts.node().ownStore());
+      Succession record = own.record();
+      if (!record.stops(role.supersedes())) {
+        record =
+            parts
+                .store()
+                .replace(own, record.at(Stage.SUCCEEDED, id, store, cluster).upTo(0, false));
+        LOG.error("this cluster takes no more writes: the cluster of {} counts instead", store);
+      }
+      boolean unused = parts.memory().see(record);
+      parts.node().wake();
+    } catch (E2dException e) {
+      parts.etcd().fence(parts.node().clientUrl(), id);
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,301 @@
+package sh.crit.e2d.standby.internal.primary;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Heartbeat;
+import sh.crit.e2d.standby.internal.state.StandbyMemory;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
+import sh.crit.e2d.standby.internal.state.Succession;
+import sh.crit.e2d.standby.internal.state.Succession.Stage;
+
+/**
+ * What the nodes of a cluster that is no standby do with its own store: each fences the cluster
+ * when the record there says so, and the leader's node writes heartbeats for standbys. Each node
+ * answers a standby's question, because etcd takes writes without the leader's node too.
+ *
+ * <p>Turns are taken by one thread at a time; any thread may ask for the view.
+ */
+public final class PrimaryDuties {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PrimaryDuties.class);
+  private static final Duration POLL = Duration.ofMillis(400);
+  private static final Duration BEAT = Duration.ofSeconds(2);
+
+  /** Without standbys. The leader's node tells the others when the first one appears. */
+  private static final Duration LEADER_AT_REST = Duration.ofSeconds(10);
+
+  private static final Duration AT_REST = Duration.ofMinutes(1);
+
+  /**
+   * A restored cluster writes its marker first. Its founders are all read-only if it is to stop.
+   */
+  private static final Duration MARKING = Duration.ofSeconds(10);
+
+  private final StandbyParts parts;
+  private final StandbyNode node;
+  private final FormerPrimary former;
+  private long beatNanos;
+  private long lookedNanos;
+  private final AtomicBoolean restored = new AtomicBoolean();
+  private long restoredNanos;
+  private long reported;
+  private long answered;
+  private volatile Optional<ClusterRole> role = Optional.empty();
+  private volatile boolean fenced;
+  private volatile String failure = "";
+
+  public PrimaryDuties(StandbyParts parts) {
+    this.parts = parts;
+    this.node = parts.node();
+    this.former = new FormerPrimary(parts);
+    this.beatNanos = parts.longAgo();
+    this.lookedNanos = beatNanos;
+    this.restoredNanos = beatNanos;
+  }
+
+  /** Notes that the node starts with a backup of its own store. */
+  public void restoring() {
+    restored.set(true);
+  }
+
+  /**
+   * Takes a turn, and returns the pause before the next.
+   *
+   * @param woken whether another node has changed something
+   */
+  public Duration turn(boolean woken) throws E2dException {
+    if (!isInvolved() && !woken && !node.leads() && !parts.isOver(lookedNanos, AT_REST)) {
+      return LEADER_AT_REST;
+    }
+    Optional<StandbyStore.Read> read = readRecord();
+    if (!isInvolved() || !node.runs()) {
+      return isInvolved() ? POLL : LEADER_AT_REST;
+    }
+    State state = parts.state();
+    role = ClusterRole.of(state);
+    if (role.filter(r -> !r.isPrimary()).isPresent()) {
+      return POLL;
+    }
+    fenced = !state.fences().isEmpty();
+    if (restored.getAndSet(false)) {
+      restoredNanos = node.nanos();
+    }
+    if (node.isReadOnly() && !parts.isOver(restoredNanos, MARKING)) {
+      return POLL;
+    }
+    if (read.isPresent() && fence(state, read.get().record())) {
+      return Duration.ZERO;
+    }
+    if (role.isPresent() && state.leads()) {
+      former.tell(state, role.get(), woken);
+    }
+    if (read.isPresent() && state.leads()) {
+      write(state, read.get());
+    } else if (read.isPresent() && !fenced && isAsked(read.get().record())) {
+      beat(state, read.get().record());
+    }
+    boolean watched = parts.memory().get().seen().hasStandby(node.now());
+    return !watched && !fenced ? LEADER_AT_REST : state.leads() ? POLL : BEAT;
+  }
+
+  private boolean isAsked(Succession record) {
+    return record.stage() == Stage.PRIMARY
+        && record.followed() != 0
+        && record.followed() != answered;
+  }
+
+  private boolean isInvolved() {
+    StandbyMemory.Content known = parts.memory().get();
+    return known.tookOver() || fenced || known.seen().exists();
+  }
+
+  /** Empty if the store does not answer. */
+  private Optional<StandbyStore.Read> readRecord() {
+    Succession before = parts.memory().get().seen();
+    try {
+      StandbyStore.Read read = readOrRenew(before);
+      lookedNanos = node.nanos();
+      failure = "";
+      boolean counts = parts.memory().see(read.record());
+      // The time of an order to follow counts from this node's first sight of it.
+      boolean unused = parts.isRestoring(parts.memory().get().seen());
+      if (counts && !read.record().equals(before)) {
+        node.wake();
+      }
+      return counts || !read.record().exists() ? Optional.of(read) : Optional.empty();
+    } catch (E2dException e) {
+      LOG.debug("the record in the cluster's store cannot be read", e);
+      failure = parts.isOver(lookedNanos, LEADER_AT_REST) ? e.getMessage() : "";
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * If an order to take over again was interrupted, only the record tells the former successor to
+   * stop. So it is written again when the store has lost it.
+   */
+  private StandbyStore.Read readOrRenew(Succession before) throws E2dException {
+    StandbyStore.Read read = parts.store().read(node.ownStore());
+    boolean tookBack =
+        before.stage() == Stage.PRIMARY
+            && !before.owner().isEmpty()
+            && !before.withdrawn().isEmpty();
+    if (read.record().exists() || !tookBack || !node.runs()) {
+      return read;
+    }
+    Succession unused = parts.store().replace(read, before);
+    return parts.store().read(node.ownStore());
+  }
+
+  private long supersedes() {
+    return role.map(ClusterRole::supersedes).orElse(0L);
+  }
+
+  /** Raises a fence before it lifts another. Returns whether it has changed any. */
+  private boolean fence(State state, Succession record) throws E2dException {
+    if (record.stops(supersedes()) && !state.fences().contains(record.id())) {
+      parts.etcd().fence(node.clientUrl(), record.id());
+      LOG.warn("this cluster takes no more writes, because of {}", record.other());
+      node.wake();
+      return true;
+    }
+    for (long fence : state.fences()) {
+      if (record.withdrawn().contains(fence) || fence == supersedes()) {
+        parts.etcd().lift(node.clientUrl(), fence);
+        LOG.info("a fence is lifted, because its takeover counts no more");
+        node.wake();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void write(State state, StandbyStore.Read read) throws E2dException {
+    Succession record = read.record();
+    Succession seen = parts.memory().get().seen();
+    String cluster = HexId.format(state.clusterId());
+    if (!record.exists() && state.fences().contains(seen.id())) {
+      // The store has lost what keeps a restored cluster, or another standby, from writing.
+      Succession unused = parts.store().replace(read, seen);
+      return;
+    }
+    boolean outdated =
+        record.stage() == Stage.PRIMARY
+            ? role.isPresent() && !record.owner().equals(cluster)
+            : !record.stops(supersedes());
+    if (outdated && !fenced) {
+      Succession next = record.asPrimary(role.isPresent() ? cluster : "", Set.of(supersedes()));
+      // The former primary may follow this cluster, or be ordered to take over again.
+      next = role.isPresent() ? next.followedAt(node.now()) : next;
+      boolean unused = parts.memory().see(parts.store().replace(read, next));
+      node.wake();
+    } else if (record.isOld(node.now())) {
+      boolean unused = parts.memory().see(parts.store().replace(read, record));
+    } else if (record.hasStandby(node.now()) || fenced || isAsked(record)) {
+      beat(state, record);
+    }
+  }
+
+  /** With another fence than the record's, the cluster has another successor already. */
+  private void beat(State state, Succession record) throws E2dException {
+    long fence = state.fences().equals(Set.of(record.id())) ? record.id() : 0;
+    if (fence != reported || isAsked(record) || parts.isOver(beatNanos, BEAT)) {
+      long millis = node.now().toEpochMilli();
+      State now = parts.state();
+      // A standby that asks may be about to take over, and should not wait for the next chunk.
+      if (fence != 0 || isAsked(record)) {
+        parts.store().replication().flush(now.revision());
+      }
+      Heartbeat heartbeat =
+          new Heartbeat(
+              HexId.format(now.clusterId()),
+              now.revision(),
+              millis,
+              parts.store().replication().deltaInterval().toMillis(),
+              fence);
+      parts.store().beat(node.ownStore(), heartbeat);
+      beatNanos = node.nanos();
+      reported = fence;
+      answered = record.followed();
+    }
+  }
+
+  public Optional<StandbyView> view() {
+    StandbyMemory.Content known = parts.memory().get();
+    if (known.isStopped() || fenced) {
+      return Optional.of(fencedView(known));
+    }
+    Optional<ClusterRole> own = role.filter(r -> r.isPrimary() && !r.source().isEmpty());
+    if (own.isEmpty() && !known.seen().hasStandby(node.now())) {
+      boolean ignored =
+          !node.follow().isEmpty()
+              && node.runs()
+              && !known.tookOver()
+              && known.seen().owner().isEmpty();
+      return ignored
+          ? Optional.of(
+              primary(
+                  "",
+                  0,
+                  "primary",
+                  "follow is set, but this cluster has data of its own and takes writes; e2d follow makes it a standby"))
+          : Optional.empty();
+    }
+    String problem =
+        failure.isEmpty() ? problem() : "this cluster would not learn of a takeover: " + failure;
+    String follower = known.seen().follower();
+    String standby = follower.isEmpty() ? "a standby" : "a standby that backs up to " + follower;
+    if (own.isEmpty()) {
+      return Optional.of(primary(follower, 0, "primary, with " + standby, problem));
+    }
+    String summary =
+        FormerPrimary.summary(own.get()) + (follower.isEmpty() ? "" : "; it has " + standby);
+    return Optional.of(
+        primary(own.get().source(), own.get().takeover().revision(), summary, problem));
+  }
+
+  private String problem() {
+    boolean recorded =
+        parts.store().service().get().filter(s -> s.deltaInterval().isZero()).isEmpty();
+    return recorded || role.isPresent()
+        ? former.problem()
+        : "a standby gets no changes from this cluster: set snapshot.deltaInterval";
+  }
+
+  private static StandbyView primary(String store, long revision, String summary, String problem) {
+    return new StandbyView(StandbyView.Role.PRIMARY, store, revision, 0, 0, summary, problem);
+  }
+
+  private static StandbyView fencedView(StandbyMemory.Content known) {
+    Succession record = known.seen();
+    String why =
+        !known.isStopped()
+            ? "another cluster has taken over"
+            : switch (record.stage()) {
+              case REQUESTED -> record.other() + " is taking over";
+              case SUCCEEDED -> record.other() + " has taken over";
+              default -> "it was ordered to follow " + record.successor();
+            };
+    return new StandbyView(
+        StandbyView.Role.FENCED,
+        record.successor(),
+        record.revision(),
+        0,
+        0,
+        "fenced: " + why,
+        "this cluster takes no writes, because "
+            + why
+            + "; e2d follow makes it a standby, e2d takeover the primary again");
+  }
+}

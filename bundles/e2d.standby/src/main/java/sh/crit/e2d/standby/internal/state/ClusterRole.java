@@ -1,0 +1,149 @@
+package sh.crit.e2d.standby.internal.state;
+
+import com.google.gson.JsonParseException;
+import java.time.Instant;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.snapshot.Replication;
+
+/**
+ * What a cluster is, or was, a standby of; kept in its own etcd.
+ *
+ * @param cluster its ID; a restore brings along the role of another cluster, which does not count
+ * @param source the store that is, or was, followed
+ * @param history what is followed there
+ * @param sourceSerial that of the source's record at the beginning; a lower one is stale
+ * @param supersedes the ID in the cluster's own record that does not stop it any more
+ * @param divergence why no more changes are applied; null while they are
+ * @param restoring when a restore in place of this standby began, in milliseconds since 1970; 0 for
+ *     none
+ * @param drainsTo the revision up to which a takeover applies the changes, so that no {@link
+ *     CatchUp} may begin before it; 0 for none
+ * @param takeover null for a standby
+ */
+public record ClusterRole(
+    String cluster,
+    String source,
+    Replication.History history,
+    long sourceSerial,
+    long supersedes,
+    Divergence divergence,
+    long restoring,
+    long drainsTo,
+    Takeover takeover) {
+
+  /**
+   * How a standby differs from its primary.
+   *
+   * @param written whether somebody has written to it, so that only an operator may replace it
+   */
+  public record Divergence(String what, boolean written) {}
+
+  /**
+   * A takeover by this cluster.
+   *
+   * @param leaseSeconds leases of at most this time have run out; 0 after a planned takeover
+   * @param millis when it began, since 1970
+   * @param revision the last one of the source that this cluster has; 0 if it is not known
+   * @param ownRevision this cluster's revision after which the source lacks its changes; 0 until
+   *     clients are let in
+   * @param confirmed whether the former primary has said that it takes no writes
+   */
+  public record Takeover(
+      long id, long leaseSeconds, long millis, long revision, long ownRevision, boolean confirmed) {
+
+    Takeover completed(long last, long own) {
+      return new Takeover(id, leaseSeconds, millis, last, own, confirmed);
+    }
+
+    public Takeover asConfirmed() {
+      return new Takeover(id, leaseSeconds, millis, revision, ownRevision, true);
+    }
+  }
+
+  /** The role with which a cluster begins to follow a store, or to take back from it. */
+  public static ClusterRole first(
+      State state, String source, Replication.History history, long sourceSerial, long supersedes) {
+    return new ClusterRole(
+        HexId.format(state.clusterId()),
+        source,
+        history,
+        sourceSerial,
+        supersedes,
+        null,
+        0,
+        0,
+        null);
+  }
+
+  /** The role of a cluster; empty if it was never a standby. */
+  public static Optional<ClusterRole> of(State state) throws E2dException {
+    if (state.role().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.ofNullable(StandbyStore.JSON.fromJson(state.role(), ClusterRole.class))
+          .filter(role -> HexId.format(state.clusterId()).equals(role.cluster()));
+    } catch (JsonParseException e) {
+      String key = EtcdStandby.PREFIX + "role";
+      throw new E2dException(
+          ErrorCode.FAILED, "standby.role", key, "the key " + key + " was not written by e2d", e);
+    }
+  }
+
+  public String text() {
+    return StandbyStore.JSON.toJson(this);
+  }
+
+  public boolean isStandby() {
+    return takeover == null;
+  }
+
+  public boolean isPrimary() {
+    return takeover != null && takeover.ownRevision() != 0;
+  }
+
+  public ClusterRole with(Takeover next) {
+    return new ClusterRole(cluster, source, history, sourceSerial, supersedes, null, 0, 0, next);
+  }
+
+  public ClusterRole with(Divergence found) {
+    return new ClusterRole(
+        cluster, source, history, sourceSerial, supersedes, found, restoring, drainsTo, takeover);
+  }
+
+  ClusterRole superseding(long id) {
+    return new ClusterRole(
+        cluster, source, history, sourceSerial, id, divergence, restoring, drainsTo, takeover);
+  }
+
+  public ClusterRole restoringAt(Instant now) {
+    return new ClusterRole(
+        cluster,
+        source,
+        history,
+        sourceSerial,
+        supersedes,
+        divergence,
+        now.toEpochMilli(),
+        drainsTo,
+        takeover);
+  }
+
+  public ClusterRole drainingTo(long revision) {
+    return new ClusterRole(
+        cluster,
+        source,
+        history,
+        sourceSerial,
+        supersedes,
+        divergence,
+        restoring,
+        revision,
+        takeover);
+  }
+}

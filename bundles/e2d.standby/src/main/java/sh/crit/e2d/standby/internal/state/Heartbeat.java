@@ -1,0 +1,31 @@
+package sh.crit.e2d.standby.internal.state;
+
+import java.time.Duration;
+import sh.crit.e2d.api.model.HexId;
+
+/**
+ * What a primary with standbys writes to its store every few seconds. Without it a standby could
+ * not tell a primary without writes from a dead one.
+ *
+ * @param cluster its ID
+ * @param millis when it had that revision, since 1970, by its own clock
+ * @param deltaMillis how soon it stores changes; 0 for never
+ * @param fence the takeover for which it has stopped at that revision; 0 while it takes writes
+ */
+public record Heartbeat(String cluster, long revision, long millis, long deltaMillis, long fence) {
+
+  public static final Heartbeat NONE = new Heartbeat("", 0, 0, 0, 0);
+
+  public boolean isOf(long clusterId) {
+    return HexId.format(clusterId).equals(cluster);
+  }
+
+  public boolean exists() {
+    return millis != 0;
+  }
+
+  /** A time within which changes must arrive, plus what the primary takes to store them. */
+  public Duration patience(Duration least) {
+    return least.plusMillis(2 * deltaMillis);
+  }
+}

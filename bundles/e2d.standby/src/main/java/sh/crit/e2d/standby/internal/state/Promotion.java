@@ -1,0 +1,72 @@
+package sh.crit.e2d.standby.internal.state;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+
+/** Turns a standby into a primary, in two steps that any of its nodes may take. */
+public record Promotion(StandbyParts parts) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
+
+  /** As for a backup: the last changes may be missing. */
+  private static final Duration MIN_AGE = Duration.ofMinutes(1);
+
+  private static final Duration OWN_STORE = Duration.ofMillis(500);
+
+  /** Leases of at most this time may have run out in a standby whose data has this age. */
+  public static Duration leaseAge(Duration age) {
+    return age.compareTo(MIN_AGE) < 0 ? MIN_AGE : age;
+  }
+
+  /**
+   * Ends the applying of changes for good, unless another node has done so.
+   *
+   * @param age zero after a planned takeover
+   */
+  public void begin(State state, ClusterRole role, long id, Duration age) throws E2dException {
+    parts.requireNoRestore(role);
+    long now = parts.node().now().toEpochMilli();
+    if (parts.set(
+        state,
+        role.superseding(ownId(role))
+            .with(new ClusterRole.Takeover(id, age.toSeconds(), now, 0, 0, false)))) {
+      State begun = parts.state();
+      Optional<ClusterRole> next = ClusterRole.of(begun).filter(r -> !r.isPrimary());
+      if (next.isPresent()) {
+        complete(begun, next.get());
+      }
+    }
+  }
+
+  /** The ID with which the cluster's own record says that it is a standby. */
+  private long ownId(ClusterRole role) {
+    try {
+      boolean unused =
+          parts
+              .memory()
+              .see(parts.store().within(OWN_STORE).read(parts.node().ownStore()).record());
+    } catch (E2dException e) {
+      LOG.debug("the cluster's own record cannot be read", e);
+    }
+    long seen = parts.memory().get().seen().id();
+    return seen == 0 ? role.supersedes() : seen;
+  }
+
+  /** Ends the leases that have run out, before any client is let in. */
+  public void complete(State state, ClusterRole role) throws E2dException {
+    ClusterRole.Takeover takeover = role.takeover();
+    if (takeover.leaseSeconds() > 0) {
+      Duration age = Duration.ofSeconds(takeover.leaseSeconds());
+      parts.etcd().expireLeases(parts.node().clientUrl(), state, age);
+    }
+    long last = state.position().revision();
+    if (parts.set(state, role.with(takeover.completed(last, parts.state().revision())))) {
+      LOG.info("this cluster has taken over from {} at its revision {}", role.source(), last);
+      parts.node().wake();
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package sh.crit.e2d.standby.internal.state;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+
+/**
+ * What a node must know before its etcd starts: whether that may take writes. Safe for several
+ * threads.
+ */
+public final class StandbyMemory {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StandbyMemory.class);
+
+  private final Disk disk;
+  private Content content;
+
+  /** A text that survives a power failure. */
+  public interface Disk {
+    /** Empty if there is none. */
+    String read() throws IOException;
+
+    void write(String text) throws IOException;
+  }
+
+  public record FileDisk(Path file) implements Disk {
+
+    @Override
+    public String read() throws IOException {
+      return Files.exists(file) ? Files.readString(file) : "";
+    }
+
+    @Override
+    public void write(String text) throws IOException {
+      DurableFile.replace(file, text + "\n");
+    }
+  }
+
+  /**
+   * The content of the file.
+   *
+   * @param standby whether the data is that of a standby
+   * @param tookOver whether it is that of a cluster that has taken over
+   * @param supersedes as in {@link ClusterRole}
+   * @param origin null unless the data was restored for a standby that has no role yet
+   * @param seen the last record in the cluster's own store
+   */
+  public record Content(
+      boolean standby, boolean tookOver, long supersedes, Origin origin, Succession seen) {
+
+    public static final Content NONE = new Content(false, false, 0, null, Succession.NONE);
+
+    public Content {
+      Objects.requireNonNull(seen, "seen");
+    }
+
+    public boolean isStopped() {
+      return !standby && seen.stops(supersedes);
+    }
+  }
+
+  /** The backup that a standby begins with, and how far that goes. */
+  public record Origin(String backup, EtcdStandby.Position position) {}
+
+  public StandbyMemory(Disk disk) {
+    this.disk = disk;
+  }
+
+  public synchronized Content get() {
+    if (content == null) {
+      content = load();
+    }
+    return content;
+  }
+
+  private Content load() {
+    try {
+      String text = disk.read();
+      return text.isEmpty() ? Content.NONE : StandbyStore.parse(text, Content.class);
+    } catch (IOException e) {
+      LOG.warn("etcd is read-only until its cluster has told its role: {}", e.getMessage());
+      return new Content(true, false, 0, null, Succession.NONE);
+    }
+  }
+
+  /** The node gets new data: for a standby if there is an origin. */
+  public synchronized void begin(Optional<Origin> origin) throws E2dException {
+    set(new Content(origin.isPresent(), false, 0, origin.orElse(null), get().seen()));
+  }
+
+  public synchronized void adopt(Optional<ClusterRole> role) throws E2dException {
+    boolean primary = role.filter(ClusterRole::isPrimary).isPresent();
+    long supersedes = role.map(ClusterRole::supersedes).orElse(0L);
+    set(new Content(role.isPresent() && !primary, primary, supersedes, null, get().seen()));
+  }
+
+  /** The node does not know what its cluster is, and lets nobody write until it does. */
+  public synchronized void doubt() throws E2dException {
+    set(new Content(true, false, 0, null, get().seen()));
+  }
+
+  /**
+   * Remembers a record, unless it is stale. One that stops the cluster outlasts a loss of the
+   * store.
+   *
+   * @return whether it counts
+   */
+  public synchronized boolean see(Succession record) {
+    Content now = get();
+    boolean stale =
+        record.stops(0)
+            ? now.seen().withdrawn().contains(record.id())
+            : now.seen().stops(0)
+                && record.serial() < now.seen().serial()
+                && !record.withdrawn().contains(now.seen().id());
+    if (stale) {
+      return false;
+    }
+    Content next =
+        new Content(now.standby(), now.tookOver(), now.supersedes(), now.origin(), record);
+    try {
+      set(next);
+    } catch (E2dException e) {
+      // A full disk must not keep the node from fencing its cluster.
+      LOG.warn("{}", e.getMessage());
+      content = next;
+    }
+    return true;
+  }
+
+  private void set(Content next) throws E2dException {
+    if (!next.equals(get())) {
+      try {
+        disk.write(StandbyStore.JSON.toJson(next));
+      } catch (IOException e) {
+        throw new E2dException(
+            ErrorCode.STORAGE_UNUSABLE, "standby.remember", "", FileErrors.fileAndReason(e), e);
+      }
+      content = next;
+    }
+  }
+}

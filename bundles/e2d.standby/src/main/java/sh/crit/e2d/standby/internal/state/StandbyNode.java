@@ -1,0 +1,62 @@
+package sh.crit.e2d.standby.internal.state;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.order.PreparedOrder;
+
+/** The node, for all that has to do with standbys. Any thread. */
+public interface StandbyNode {
+
+  /** The client URL of its own etcd. */
+  String clientUrl();
+
+  /** The value of {@code snapshot.file}; empty for none. */
+  String ownStore();
+
+  /** The value of {@code follow}; empty for none. */
+  String follow();
+
+  boolean runs();
+
+  /** Whether its member was the leader when the node last looked. */
+  boolean leads();
+
+  boolean isReadOnly();
+
+  /** What its own etcd says of itself. */
+  MemberStatus status() throws E2dException;
+
+  /** Restarts etcd at once, for another role; false while the node is not to act. */
+  boolean restart() throws E2dException;
+
+  /** Makes all nodes of the cluster look at their role and their stores now. */
+  void wake();
+
+  /**
+   * Plans to replace the cluster's data by a backup.
+   *
+   * @param last runs when the backup is verified, right before the other nodes are asked to stop
+   */
+  PreparedOrder restore(String backup, PreparedOrder.Action last) throws E2dException;
+
+  /** The names of the nodes that are paused or leave, and so restart no etcd. */
+  List<String> inactive();
+
+  /** The directory for lists that an operator must see. */
+  Path home();
+
+  /** The bytes that are free on the disk of the data directory. */
+  long freeBytes();
+
+  /** A random ID for a takeover. */
+  long newId();
+
+  long nanos();
+
+  Instant now();
+
+  void pause(long millis) throws E2dException;
+}

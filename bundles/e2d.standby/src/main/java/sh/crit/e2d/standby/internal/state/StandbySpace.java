@@ -1,0 +1,124 @@
+package sh.crit.e2d.standby.internal.state;
+
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+
+/**
+ * Keeps room in the database of a standby. The compactions of its primary are not among the
+ * changes, so it makes its own: whenever the changes have taken an eighth of the room, it drops the
+ * history before the previous time. Near the quota it drops all history. One thread at a time.
+ */
+public final class StandbySpace {
+
+  public static final String RAISE = "raise quota-backend-bytes in etcd.flags";
+
+  private static final Logger LOG = LoggerFactory.getLogger(StandbySpace.class);
+
+  private static final String FULL =
+      "this standby's database is full: it drops old revisions and is defragmented by itself; if"
+          + " that does not make room, run e2d defrag, or else "
+          + RAISE;
+
+  /** What etcd stores beside a key and its value. */
+  private static final int OVERHEAD = 128;
+
+  /** With less room, changes could fill it before a compaction has ended. */
+  private static final long LITTLE_ROOM = 64L << 20;
+
+  private final StandbyParts parts;
+  private long quota;
+  private long added;
+  private long mark;
+  private long compacted;
+
+  public StandbySpace(StandbyParts parts) {
+    this.parts = parts;
+  }
+
+  /** What would keep a standby from taking writes as a primary. */
+  public static Optional<String> obstacle(MemberStatus own) {
+    if (hasAlarm(own, "CORRUPT")) {
+      return Optional.of("this standby has etcd's alarm CORRUPT; e2d status tells how to end it");
+    }
+    return hasAlarm(own, "NOSPACE") || isAtQuota(own) ? Optional.of(FULL) : Optional.empty();
+  }
+
+  /**
+   * Drops all history of a standby that was just restored and has no room even for its role. Only
+   * newer tools of etcd do that in the restore.
+   *
+   * @throws E2dException STORAGE_UNUSABLE while the database is full
+   */
+  public static void requireRoomToBegin(StandbyParts parts, long revision) throws E2dException {
+    if (hasAlarm(parts.node().status(), "NOSPACE")) {
+      parts.etcd().compact(parts.node().clientUrl(), revision, true);
+      throw full();
+    }
+  }
+
+  private static E2dException full() {
+    return new E2dException(ErrorCode.STORAGE_UNUSABLE, "standby.space", "", FULL);
+  }
+
+  public static boolean isAtQuota(MemberStatus own) {
+    return own.dbQuota() > 0 && own.dbSize() >= own.dbQuota();
+  }
+
+  private static boolean hasAlarm(MemberStatus own, String alarm) {
+    return own.problems().stream().anyMatch(problem -> problem.contains(alarm));
+  }
+
+  /**
+   * Compacts if that is due.
+   *
+   * @param checked up to this revision nobody needs the history to look for local changes
+   * @throws E2dException STORAGE_UNUSABLE while the database is full
+   */
+  public void keep(long checked) throws E2dException {
+    MemberStatus own = parts.node().status();
+    boolean full = hasAlarm(own, "NOSPACE");
+    quota = own.dbQuota();
+    long room = Math.max(0, quota - own.dbInUse());
+    boolean urgent = full || (quota > 0 && own.dbSize() >= quota / 4 * 3);
+    boolean grown = quota > 0 && added >= Math.max(room / 8, quota / 64);
+    if (full || grown || (urgent && compacted == 0)) {
+      long revision = urgent ? checked : mark;
+      if (revision > compacted) {
+        parts.etcd().compact(parts.node().clientUrl(), revision, room < LITTLE_ROOM);
+        LOG.debug("the history before revision {} is dropped", revision);
+        compacted = revision;
+      }
+      mark = checked;
+      added = 0;
+    }
+    if (full) {
+      throw full();
+    }
+  }
+
+  /** The first of these revisions, which may be applied before the next {@link #keep}. */
+  public List<Revision> admit(List<Revision> revisions) {
+    long bytes = 0;
+    int count = 0;
+    while (count < revisions.size() && (count == 0 || quota <= 0 || bytes < quota / 32)) {
+      bytes +=
+          OVERHEAD + revisions.get(count++).changes().stream().mapToLong(StandbySpace::size).sum();
+    }
+    added += bytes;
+    return revisions.subList(0, count);
+  }
+
+  private static long size(Change change) {
+    return OVERHEAD
+        + change.key().size()
+        + (change instanceof Put put ? (long) put.value().size() : 0);
+  }
+}

@@ -1,0 +1,143 @@
+package sh.crit.e2d.standby.internal.state;
+
+import com.google.gson.Gson;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.storage.Condition;
+
+/**
+ * The records and heartbeats in stores. Each call ends in time, however slow the store is. Safe for
+ * several threads.
+ *
+ * @param limit of each call
+ */
+public record StandbyStore(
+    Supplier<Optional<Replication>> service, Timer timer, Supplier<Instant> clock, Duration limit) {
+
+  public static final Gson JSON = new Gson();
+
+  private static final String RECORD = "succession.json";
+  private static final String HEARTBEAT = "heartbeat.json";
+
+  /** A call of a store. */
+  public interface Call<T> {
+    T run() throws E2dException;
+  }
+
+  /** Limits the time of calls. */
+  public interface Timer {
+    /** Throws UNREACHABLE when the time is over; the call may take effect nevertheless. */
+    public <T> T within(Duration limit, String url, Call<T> call) throws E2dException;
+  }
+
+  /**
+   * A record as it was read.
+   *
+   * @param unchanged holds as long as nobody has written it since
+   */
+  public record Read(String url, Succession record, Condition unchanged) {}
+
+  public StandbyStore within(Duration other) {
+    return new StandbyStore(service, timer, clock, other);
+  }
+
+  /** See {@link Replication#hasNewerUsers}. */
+  public boolean hasNewerUsers(String url) throws E2dException {
+    return call(url, () -> replication().hasNewerUsers(url));
+  }
+
+  public Replication replication() throws E2dException {
+    return service
+        .get()
+        .orElseThrow(
+            () ->
+                new E2dException(
+                    ErrorCode.FAILED,
+                    "standby.store",
+                    "snapshot.file",
+                    "snapshot.file is not set, or the bundle e2d.snapshot has not started yet"));
+  }
+
+  public <T> T call(String url, Call<T> call) throws E2dException {
+    return timer.within(limit, url, call);
+  }
+
+  public Read read(String url) throws E2dException {
+    Optional<Replication.Note> note = call(url, () -> replication().read(url, RECORD));
+    return new Read(
+        url,
+        content(url, RECORD, note, Succession.class).orElse(Succession.NONE),
+        note.map(n -> new Condition(false, Optional.of(n.version()))).orElse(Condition.ABSENT));
+  }
+
+  /**
+   * Replaces a record.
+   *
+   * @return what was written
+   * @throws E2dException PRECONDITION_FAILED if somebody else has written it meanwhile
+   */
+  public Succession replace(Read read, Succession next) throws E2dException {
+    Succession numbered = next.numbered(clock.get());
+    write(read.url(), RECORD, numbered, read.unchanged());
+    return numbered;
+  }
+
+  /** The last heartbeat, if it is of this cluster. */
+  public Heartbeat heartbeat(String url, long clusterId) throws E2dException {
+    Heartbeat last = heartbeat(url);
+    return last.isOf(clusterId) ? last : Heartbeat.NONE;
+  }
+
+  public Heartbeat heartbeat(String url) throws E2dException {
+    return content(
+            url, HEARTBEAT, call(url, () -> replication().read(url, HEARTBEAT)), Heartbeat.class)
+        .orElse(Heartbeat.NONE);
+  }
+
+  public void beat(String url, Heartbeat heartbeat) throws E2dException {
+    write(url, HEARTBEAT, heartbeat, Condition.NONE);
+  }
+
+  private void write(String url, String name, Object content, Condition condition)
+      throws E2dException {
+    String text = JSON.toJson(content) + "\n";
+    String unused =
+        call(
+            url,
+            () -> {
+              replication().write(url, name, text, condition);
+              return name;
+            });
+  }
+
+  private static <T> Optional<T> content(
+      String url, String name, Optional<Replication.Note> note, Class<T> type) throws E2dException {
+    try {
+      String text = note.map(Replication.Note::text).orElse("");
+      return text.isEmpty() ? Optional.empty() : Optional.of(parse(text, type));
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "standby.store",
+          url,
+          url + ".standby/" + name + " is damaged, or of a newer e2d",
+          e);
+    }
+  }
+
+  static <T> T parse(String text, Class<T> type) throws IOException {
+    try {
+      return Objects.requireNonNull(JSON.fromJson(text, type));
+    } catch (RuntimeException e) {
+      // Gson wraps what a record's constructor throws in no type of its own.
+      throw new IOException("it is not the JSON that e2d writes", e);
+    }
+  }
+}

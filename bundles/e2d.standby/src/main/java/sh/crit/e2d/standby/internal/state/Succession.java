@@ -1,0 +1,153 @@
+package sh.crit.e2d.standby.internal.state;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.HexId;
+
+/**
+ * The record in a cluster's store that says whether it may take writes.
+ *
+ * @param serial grows with each write
+ * @param id of the takeover, and of the fence that it causes; 0 for none
+ * @param successor the store of the cluster that takes over, or is followed
+ * @param cluster the ID of that cluster; empty if it is not known
+ * @param revision the last one of this cluster that the successor has; 0 if it is not known
+ * @param planned whether this cluster had stopped before, so that nothing was lost
+ * @param followed when a standby last said that it exists, in milliseconds since 1970; each new
+ *     value is answered with a heartbeat
+ * @param follower the store of that standby; empty if it is not known
+ * @param owner the ID of this store's cluster if that has taken over; otherwise empty
+ * @param withdrawn the IDs of the last takeovers that count no more
+ */
+public record Succession(
+    long serial,
+    Stage stage,
+    long id,
+    String successor,
+    String cluster,
+    long revision,
+    boolean planned,
+    long followed,
+    String follower,
+    String owner,
+    List<Long> withdrawn) {
+
+  /** A store without a record. */
+  public static final Succession NONE =
+      new Succession(0, Stage.PRIMARY, 0, "", "", 0, false, 0, "", "", List.of());
+
+  /** So often it is written again, with the current key, and young enough for lifecycle rules. */
+  public static final Duration REWRITE = Duration.ofHours(1);
+
+  private static final int KEPT = 32;
+
+  /** So often a standby says that it exists. */
+  private static final Duration REGISTRATION = Duration.ofDays(1);
+
+  private static final Duration FORGOTTEN = Duration.ofDays(7);
+
+  public enum Stage {
+    /** The cluster takes writes. */
+    PRIMARY,
+    /** A standby asks it to stop, and waits for its last changes. */
+    REQUESTED,
+    /** A standby has taken over. */
+    SUCCEEDED,
+    /** The cluster is a standby, or is about to become one. */
+    FOLLOWING
+  }
+
+  public Succession {
+    Objects.requireNonNull(stage, "stage");
+    successor = Objects.requireNonNullElse(successor, "");
+    cluster = Objects.requireNonNullElse(cluster, "");
+    follower = Objects.requireNonNullElse(follower, "");
+    owner = Objects.requireNonNullElse(owner, "");
+    withdrawn = withdrawn == null ? List.of() : List.copyOf(withdrawn);
+  }
+
+  public boolean exists() {
+    return serial != 0;
+  }
+
+  /** Whether the cluster must take no writes, unless it has taken over since. */
+  public boolean stops(long superseded) {
+    return stage != Stage.PRIMARY && id != 0 && id != superseded;
+  }
+
+  public boolean isOld(Instant now) {
+    return exists() && serial < now.minus(REWRITE).toEpochMilli();
+  }
+
+  public boolean hasStandby(Instant now) {
+    return followed > now.minus(FORGOTTEN).toEpochMilli();
+  }
+
+  public boolean isBy(long clusterId) {
+    return stage != Stage.PRIMARY && cluster.equals(HexId.format(clusterId));
+  }
+
+  /** The next stage. A former takeover with another ID is withdrawn by it. */
+  public Succession at(Stage next, long nextId, String store, String byCluster) {
+    List<Long> gone = withdrawing(Set.of(id)).stream().filter(each -> each != nextId).toList();
+    String standby = next == Stage.FOLLOWING ? "" : follower;
+    return new Succession(
+        serial, next, nextId, store, byCluster, revision, planned, followed, standby, owner, gone);
+  }
+
+  public Succession upTo(long last, boolean inOrder) {
+    return new Succession(
+        serial, stage, id, successor, cluster, last, inOrder, followed, follower, owner, withdrawn);
+  }
+
+  /** The cluster takes writes again, and these fences go as well. */
+  public Succession asPrimary(String byOwner, Set<Long> fences) {
+    Set<Long> ids = new TreeSet<>(fences);
+    ids.add(id);
+    return new Succession(
+        serial, Stage.PRIMARY, 0, "", "", 0, false, followed, follower, byOwner, withdrawing(ids));
+  }
+
+  public Succession followedAt(Instant now) {
+    return followedBy(follower, now);
+  }
+
+  /** The serial holds the time of the fastest clock, so no clock finds this standby forgotten. */
+  public Succession followedBy(String store, Instant now) {
+    long time = Math.max(Math.max(now.toEpochMilli(), serial), followed + 1);
+    return new Succession(
+        serial, stage, id, successor, cluster, revision, planned, time, store, owner, withdrawn);
+  }
+
+  /** Whether it is time for a standby to say again that it exists. */
+  public boolean needsFollower(Instant now) {
+    return follower.isEmpty()
+        || followed < Math.max(now.toEpochMilli(), serial) - REGISTRATION.toMillis();
+  }
+
+  /** The serial begins with the time, so that it also grows across a loss of the store. */
+  public Succession numbered(Instant now) {
+    long next = Math.max(serial + 1, now.toEpochMilli());
+    return new Succession(
+        next, stage, id, successor, cluster, revision, planned, followed, follower, owner,
+        withdrawn);
+  }
+
+  private List<Long> withdrawing(Set<Long> ids) {
+    return Stream.concat(ids.stream(), withdrawn.stream())
+        .filter(each -> each != 0)
+        .distinct()
+        .limit(KEPT)
+        .toList();
+  }
+
+  /** The successor, for people. */
+  public String other() {
+    return (cluster.isEmpty() ? "the cluster" : "cluster " + cluster) + " of " + successor;
+  }
+}

@@ -1,0 +1,118 @@
+package sh.crit.e2d.standby.internal.takeover;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.standby.internal.follow.ChangeApplier;
+import sh.crit.e2d.standby.internal.follow.StandbyLag;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbySpace;
+
+/**
+ * What the order for a planned takeover waits for: first for the standby to catch up while the
+ * primary takes writes, then for the last changes. The loops of the nodes do the work.
+ */
+record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
+
+  /**
+   * The standby goes on catching up afterwards. Only the order ends, so that the primary does not
+   * stop hours later, when nobody is there to move its clients.
+   */
+  static final Duration CATCH_UP = Duration.ofMinutes(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+  private static final String NOT_APPLIED = "this standby applies no changes: ";
+  private static final Duration SILENT = Duration.ofSeconds(10);
+  private static final Duration DECIDED = Duration.ofMinutes(2);
+  private static final long LOOK_MILLIS = 50;
+  private static final int LOOKS_PER_READ = 10;
+
+  /** Returns when so few changes are left that the primary may stop for them. */
+  void catchUp() throws E2dException {
+    long begun = parts.node().nanos();
+    while (!lag.isNear()) {
+      if (lag.isStuck() || parts.isOver(begun, CATCH_UP)) {
+        throw StandbyParts.refused(
+            "this standby is %s behind, because %s; order the takeover again when e2d status shows a few seconds"
+                .formatted(lag.behind(), hindrance()));
+      }
+      parts.node().pause(LOOK_MILLIS * LOOKS_PER_READ);
+      lag.observe(parts.state(), role, Optional.empty());
+      lag.hear(parts.store().heartbeat(role.source(), role.history().clusterId()));
+      if (lag.watch().silence().compareTo(SILENT) > 0) {
+        throw StandbyParts.refused(
+            "the primary is not heard any more, and " + hindrance() + "; ask for a new plan");
+      }
+    }
+  }
+
+  /** Returns when the nodes have decided on a request, unless they have withdrawn it. */
+  void await(long id) throws E2dException {
+    long begun = parts.node().nanos();
+    Duration patience = lag.watch().last().patience(DECIDED);
+    boolean stopped = false;
+    for (int look = 1; !parts.isOver(begun, patience) && parts.memory().get().standby(); look++) {
+      parts.node().pause(LOOK_MILLIS);
+      stopped |= lag.watch().last().fence() == id;
+      if (look % LOOKS_PER_READ == 0 && isWithdrawn(id)) {
+        String silent = "the primary did not hand over; if it is down, ask for a new plan";
+        throw new E2dException(
+            ErrorCode.FAILED,
+            "standby.takeover",
+            role.source(),
+            "the takeover is withdrawn, and this cluster is still a standby, because "
+                + (stopped ? hindrance() : ownFault().or(this::blocked).orElse(silent)));
+      }
+    }
+  }
+
+  private boolean isWithdrawn(long id) {
+    try {
+      return parts.store().read(role.source()).record().withdrawn().contains(id);
+    } catch (E2dException e) {
+      LOG.debug("the record cannot be read now", e);
+      return false;
+    }
+  }
+
+  /** Which side keeps the changes of a living primary from arriving. */
+  String hindrance() {
+    return ownFault().orElseGet(this::whereTheChangesAre);
+  }
+
+  private Optional<String> ownFault() {
+    try {
+      Optional<String> diverged =
+          ClusterRole.of(parts.state())
+              .map(ClusterRole::divergence)
+              .map(ClusterRole.Divergence::what);
+      return StandbySpace.obstacle(parts.node().status())
+          .or(() -> diverged.map(why -> NOT_APPLIED + why));
+    } catch (E2dException e) {
+      return Optional.of("this standby's etcd fails: " + e.getMessage());
+    }
+  }
+
+  private Optional<String> blocked() {
+    return lag.blocked().map(why -> NOT_APPLIED + why);
+  }
+
+  private String whereTheChangesAre() {
+    try {
+      State state = parts.state();
+      long position = state.position().revision();
+      boolean stored = new ChangeApplier(parts, role).next(state, role, true).isPresent();
+      return stored || position >= lag.watch().last().revision()
+          ? blocked().orElse("this standby has not applied the primary's changes in time")
+          : "the primary has not stored its changes after revision %d; see e2d status there"
+              .formatted(position);
+    } catch (E2dException e) {
+      return "the changes cannot be read from the primary's store: " + e.getMessage();
+    }
+  }
+}

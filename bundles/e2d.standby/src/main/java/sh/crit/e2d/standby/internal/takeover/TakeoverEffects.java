@@ -1,0 +1,121 @@
+package sh.crit.e2d.standby.internal.takeover;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.standby.internal.follow.StandbyLag;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Promotion;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbySpace;
+
+/** Tells the operator what a takeover does, and what it may lose. */
+final class TakeoverEffects {
+  /** Half of what a restore adds to the revision. */
+  private static final long RAISED = 500_000_000;
+
+  private final StandbyParts parts;
+  private final StandbyLag lag;
+  private final TakeoverPlan plan;
+  private final State state;
+  private final ClusterRole role;
+
+  TakeoverEffects(StandbyParts parts, StandbyLag lag, TakeoverPlan plan) {
+    this.parts = parts;
+    this.lag = lag;
+    this.plan = plan;
+    this.state = plan.state();
+    this.role = plan.role();
+  }
+
+  /** One line for each effect, the most serious first. */
+  List<String> lines(MemberStatus own) throws E2dException {
+    List<String> effects =
+        new ArrayList<>(plan.isPlanned() ? plannedEffects() : unplannedEffects());
+    if (lag.hasFormerUsers()) {
+      effects.add(
+          "warning: this cluster has former users and roles: the primary has changed its own");
+    }
+    if (own.dbQuota() > 0 && own.dbInUse() >= own.dbQuota() / 5 * 4) {
+      effects.add(
+          "this cluster uses %d %% of its quota, and takes no writes once it is full: %s"
+              .formatted(100 * own.dbInUse() / own.dbQuota(), StandbySpace.RAISE));
+    }
+    effects.add(
+        "leases without keys are not carried over, nor changes of users and roles since the backup that this standby began with");
+    effects.add("all etcds of this cluster restart at once, and take writes");
+    effects.add(
+        state.revision() - state.position().revision() >= RAISED
+            ? "its revisions are higher than all of the primary, so clients that watch list again"
+            : "its revisions are not raised, which this etcd cannot do: restart all clients");
+    effects.add("it backs up to " + parts.node().ownStore());
+    return effects;
+  }
+
+  private List<String> plannedEffects() {
+    return List.of(
+        "no write is lost: the primary of %s stops taking writes, and its last changes are applied here"
+            .formatted(role.source()),
+        "this standby is %s behind; the primary stops only when few changes are left, and not at all if that takes more than %d minutes"
+            .formatted(lag.behind(), Handover.CATCH_UP.toMinutes()),
+        "if the last changes do not arrive, the primary takes writes again, and this cluster stays its standby");
+  }
+
+  private List<String> unplannedEffects() throws E2dException {
+    List<String> effects = new ArrayList<>();
+    long last = state.position().revision();
+    StandbyLag.Complete complete = lag.complete(state, plan.heartbeat());
+    effects.add(
+        "at most this is lost: what the primary has acknowledged after its revision %d, %s %s"
+            .formatted(
+                last,
+                complete.proven() ? "that is since" : "which was stored at",
+                complete.time()));
+    effects.addAll(whatIsKnown(last));
+    if (parts.etcd().mirror(parts.node().clientUrl()).hasBegunNext()) {
+      effects.add(
+          "revision %d of the primary is applied only in part: some of its keys are deleted, and it stays so unless the rest can be read from the store"
+              .formatted(last + 1));
+    }
+    effects.add(
+        plan.storeAnswers()
+            ? "the primary takes writes until it reads %s; e2d follow there lists them"
+                .formatted(role.source())
+            : "the primary is not told, and no other standby is kept from taking over, until %s answers: keep them off"
+                .formatted(role.source()));
+    plan.doubts().forEach(doubt -> effects.add("despite this: " + doubt));
+    effects.add(
+        "leases of up to %d s have run out, and their keys are deleted"
+            .formatted(Promotion.leaseAge(lag.age(complete)).toSeconds()));
+    return effects;
+  }
+
+  private List<String> whatIsKnown(long last) {
+    List<String> effects = new ArrayList<>();
+    effects.add(
+        plan.force()
+            ? "the primary is not asked whether it lives"
+            : "the primary was asked, and did not answer within %d s; it may still live if it is cut from its store, or if its e2d does not run"
+                .formatted(PrimaryQuestion.timeToAnswer(plan.heartbeat()).toSeconds()));
+    effects.add(
+        "this standby is %s behind%s"
+            .formatted(
+                lag.behind(),
+                plan.applier().isEmpty()
+                    ? ""
+                    : "; it first applies what the store has, however long that takes"));
+    if (plan.heartbeat().exists()) {
+      effects.add(
+          "the primary %s at %s, with revision %d, %d more than this cluster has"
+              .formatted(
+                  plan.lives() ? "may still live: it was heard" : "was last heard",
+                  Instant.ofEpochMilli(plan.heartbeat().millis()),
+                  plan.heartbeat().revision(),
+                  Math.max(0, plan.heartbeat().revision() - last)));
+    }
+    return effects;
+  }
+}

@@ -1,0 +1,223 @@
+package sh.crit.e2d.standby.internal.takeover;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.standby.internal.follow.ChangeApplier;
+import sh.crit.e2d.standby.internal.follow.StandbyLag;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.Promotion;
+import sh.crit.e2d.standby.internal.state.StandbyNode;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbyStore;
+import sh.crit.e2d.standby.internal.state.Succession;
+import sh.crit.e2d.standby.internal.state.Succession.Stage;
+
+/** Carries out a takeover that the operator has confirmed. */
+final class TakeoverRun implements PreparedOrder.Action {
+  private static final Logger LOG = LoggerFactory.getLogger(TakeoverRun.class);
+
+  /** After this time the order returns; the nodes go on. */
+  private static final Duration OUTCOME = Duration.ofMinutes(2);
+
+  /** For so long a step that fails is tried again. */
+  private static final Duration RETRIES = Duration.ofSeconds(30);
+
+  /** Not if the changes are missing, damaged, or do not fit the keys. */
+  private static final Set<ErrorCode> HOPELESS =
+      Set.of(ErrorCode.COMPACTED, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.PRECONDITION_FAILED);
+
+  private static final long LOOK_MILLIS = 50;
+  private static final long RETRY_MILLIS = 500;
+
+  private final StandbyParts parts;
+  private final StandbyLag lag;
+  private final TakeoverPlan plan;
+  private final StandbyNode node;
+  private final ClusterRole role;
+
+  TakeoverRun(StandbyParts parts, StandbyLag lag, TakeoverPlan plan) {
+    this.parts = parts;
+    this.lag = lag;
+    this.plan = plan;
+    this.node = parts.node();
+    this.role = plan.role();
+  }
+
+  @Override
+  public List<String> run() throws E2dException {
+    return plan.isPlanned() ? planned() : unplanned();
+  }
+
+  /** Writes the role again, because only a write shows what the other members refuse. */
+  private void proveWritable() throws E2dException {
+    MemberStatus unusedStatus = TakeoverOrder.requireWritable(node);
+    State now = parts.state();
+    Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
+    try {
+      boolean unused = standby.isPresent() && parts.set(now, standby.get());
+    } catch (E2dException e) {
+      throw StandbyParts.refused("this standby's etcd takes no writes: " + e.getMessage());
+    }
+  }
+
+  /** Writes this cluster into the record, if that is still free. */
+  private Succession claim(Stage stage, long revision) throws E2dException {
+    proveWritable();
+    StandbyStore.Read read = parts.store().read(role.source());
+    requireFree(read.record());
+    parts.requireNoRestore(ClusterRole.of(parts.state()).orElse(role));
+    Succession next = read.record().at(stage, node.newId(), node.ownStore(), role.cluster());
+    try {
+      return parts.store().replace(read, next.upTo(revision, false).followedAt(node.now()));
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.PRECONDITION_FAILED) {
+        requireFree(parts.store().read(role.source()).record());
+        throw StandbyParts.refused("another cluster has just written to the store; try again");
+      }
+      throw new E2dException(
+          e.code(),
+          "standby.takeover",
+          role.source(),
+          e.getMessage() + "; if the store has taken the order nevertheless, e2d status shows it",
+          e);
+    }
+  }
+
+  private void requireFree(Succession found) throws E2dException {
+    TakeoverOrder.requireFree(found, plan.state(), plan.force());
+  }
+
+  /** The nodes do the rest by themselves, also if this one fails. */
+  private List<String> planned() throws E2dException {
+    Handover handover = new Handover(parts, lag, role);
+    handover.catchUp();
+    long id = claim(Stage.REQUESTED, 0).id();
+    node.wake();
+    handover.await(id);
+    return outcome(parts);
+  }
+
+  private List<String> unplanned() throws E2dException {
+    drain();
+    if (!plan.force()
+        && !plan.heartbeat()
+            .equals(parts.store().heartbeat(role.source(), role.history().clusterId()))) {
+      throw StandbyParts.refused("the primary has just answered; ask for a new plan");
+    }
+    State now = parts.state();
+    long id =
+        plan.storeAnswers() ? claim(Stage.SUCCEEDED, now.position().revision()).id() : node.newId();
+    for (long begun = node.nanos(); !promote(id, parts.isOver(begun, RETRIES)); ) {
+      node.pause(LOOK_MILLIS);
+    }
+    return outcome(parts);
+  }
+
+  /** Returns whether the cluster is no standby any more. From then on its etcds may restart. */
+  private boolean promote(long id, boolean last) throws E2dException {
+    try {
+      State now = parts.state();
+      Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
+      if (standby.isPresent()) {
+        Duration age = Promotion.leaseAge(lag.age(lag.complete(now, plan.heartbeat())));
+        new Promotion(parts).begin(now, standby.get(), id, age);
+      }
+      return standby.isEmpty();
+    } catch (E2dException e) {
+      if (last || e.code() == ErrorCode.PRECONDITION_FAILED || e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      return !parts.memory().get().standby();
+    }
+  }
+
+  /** Applies what the store has, for as long as that goes on. Only force leaves some of it. */
+  private void drain() throws E2dException {
+    long moved = node.nanos();
+    for (boolean more = plan.applier().isPresent(); more; ) {
+      try {
+        more = drainSome(plan.applier().get());
+        moved = node.nanos();
+      } catch (E2dException e) {
+        if (e.code() == ErrorCode.CANCELLED) {
+          throw e;
+        }
+        more = !HOPELESS.contains(e.code()) && !parts.isOver(moved, RETRIES);
+        if (more) {
+          node.pause(RETRY_MILLIS);
+        } else {
+          leave(e.getMessage());
+        }
+      }
+    }
+  }
+
+  /** Returns whether to go on. A primary that lives would never let the changes end. */
+  private boolean drainSome(ChangeApplier changes) throws E2dException {
+    State now = parts.state();
+    Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
+    if (standby.isEmpty()) {
+      return false;
+    }
+    long last = plan.heartbeat().revision();
+    if (Math.max(now.position().revision(), standby.get().drainsTo()) < last) {
+      parts.requireNoRestore(standby.get());
+      boolean unused = parts.set(now, standby.get().drainingTo(last));
+      return true;
+    }
+    if (changes.step(now, standby.get(), true).isEmpty()) {
+      Optional<ClusterRole.Divergence> found =
+          ClusterRole.of(parts.state()).map(ClusterRole::divergence);
+      if (found.isPresent()) {
+        throw new E2dException(
+            ErrorCode.PRECONDITION_FAILED, "standby.takeover", "", found.get().what());
+      }
+      changes.requireComplete();
+      return false;
+    }
+    return now.position().revision() < last || plan.heartbeat().equals(lag.watch().last());
+  }
+
+  private void leave(String why) throws E2dException {
+    String what = "not all changes in " + role.source() + " can be applied: " + why;
+    if (!plan.force()) {
+      throw StandbyParts.refused(what + "; " + TakeoverOrder.FORCE + " goes on without them");
+    }
+    LOG.warn("{}", KeyNames.hide(what));
+  }
+
+  /** Waits until this node's etcd takes writes. */
+  static List<String> outcome(StandbyParts parts) throws E2dException {
+    StandbyNode node = parts.node();
+    for (long begun = node.nanos(); !parts.isOver(begun, OUTCOME); node.pause(LOOK_MILLIS)) {
+      try {
+        if (node.runs() && !node.isReadOnly()) {
+          State state = parts.state();
+          Optional<ClusterRole> role = ClusterRole.of(state).filter(ClusterRole::isPrimary);
+          if (role.isPresent() && state.fences().isEmpty()) {
+            long last = role.get().takeover().revision();
+            return List.of(
+                "this cluster is the primary, and takes writes"
+                    + (last == 0
+                        ? ""
+                        : "; it has all of the former one up to its revision " + last),
+                "move the clients here; e2d follow on the former primary makes that a standby");
+          }
+        }
+      } catch (E2dException e) {
+        LOG.debug("etcd does not serve yet", e);
+      }
+    }
+    return List.of("this is not done yet; e2d status shows what it waits for");
+  }
+}

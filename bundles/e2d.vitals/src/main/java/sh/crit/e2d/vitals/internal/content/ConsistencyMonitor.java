@@ -1,0 +1,333 @@
+package sh.crit.e2d.vitals.internal.content;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdRecords;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.vitals.DataComparison;
+
+/**
+ * Compares the members' data in the background, and holds the last finding. A difference is
+ * confirmed again at each turn, so that it ends with the data or the member that it was about.
+ */
+public final class ConsistencyMonitor implements DataComparison, WarningSource, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ConsistencyMonitor.class);
+  private static final Duration TURN = Duration.ofSeconds(3);
+  private static final Duration PRESENT = Duration.ofSeconds(5);
+  private static final Duration LISTENER_PATIENCE = Duration.ofSeconds(10);
+
+  /** A difference that could not be confirmed for this long is no longer reported. */
+  private static final Duration VALID = Duration.ofSeconds(20);
+
+  private final Parts parts;
+  private final ScanSchedule schedule;
+  private final SliceQuestions questions;
+  private final Gossip.Subscription changes;
+  private final Loop loop =
+      new Loop("the comparison of the members' data", Loop.LASTING, LOG::error);
+  private final AtomicReference<CompletableFuture<Set<Long>>> wanted = new AtomicReference<>();
+  private final Map<Listener, List<Contradiction>> told = new ConcurrentHashMap<>();
+  private final AtomicReference<Set<Vitals.Comparison>> reports = new AtomicReference<>(Set.of());
+  private final Dispute dispute = new Dispute();
+  private volatile Held held = new Held(Finding.NONE, 0, 0);
+  private volatile Optional<Thread> thread = Optional.empty();
+
+  /** The voters of the last scan, if that had no result. */
+  private volatile Optional<Witnesses> undecided = Optional.empty();
+
+  /** The etcd that ran at the last turn; 0 if none did, or if no peer was present. */
+  private long lastPid;
+
+  private boolean alarmed;
+
+  private long recheckedNanos;
+
+  /**
+   * What the comparison uses.
+   *
+   * @param pid that of the own etcd; 0 while none runs
+   * @param alarmed whether etcd's own check has found a difference
+   * @param clock the monotonic clock of the gossip's sightings
+   */
+  public record Parts(
+      EtcdCluster cluster,
+      EtcdRecords records,
+      Gossip gossip,
+      Questions questions,
+      String clientUrl,
+      LongSupplier pid,
+      BooleanSupplier alarmed,
+      LongSupplier clock) {}
+
+  private record Held(Finding finding, long pid, long nanos) {}
+
+  /** Answers other nodes from now on. */
+  public ConsistencyMonitor(Parts parts) {
+    this.parts = parts;
+    this.recheckedNanos = now() - TURN.toNanos();
+    this.schedule = new ScanSchedule(parts.clock());
+    this.questions = new SliceQuestions(parts.questions(), parts.records(), schedule::answered);
+    this.changes = parts.gossip().onChange(this::readReports);
+  }
+
+  public void start() {
+    thread = Optional.of(loop.start("e2d-content", TURN, TURN, this::turn));
+  }
+
+  public Vitals.Comparison comparison() {
+    return current().comparison();
+  }
+
+  private Finding current() {
+    Held last = held;
+    boolean stale = last.finding().differs() && now() - last.nanos() > VALID.toNanos();
+    return stale || last.pid() != parts.pid().getAsLong() ? Finding.NONE : last.finding();
+  }
+
+  @Override
+  public List<String> warnings() {
+    Finding found = current();
+    return found.differs() && !found.hasMajority()
+        ? List.of(
+            found.describe()
+                + ". No version has a majority, so e2d changes nothing: read these keys"
+                + " from each member with etcdctl get --consistency=s --rev, and replace the members that are wrong."
+                + " Until then, new backups may hold wrong data")
+        : List.of();
+  }
+
+  /**
+   * A node cannot always name a key that its member lacks. The word of the others then stops its
+   * backups, but never makes it leave.
+   */
+  @Override
+  public boolean isContradicted() {
+    return current().contradictsOwnMember()
+        || undecided
+            .filter(own -> reportedDifferences().stream().anyMatch(own::isOutvotedIn))
+            .isPresent();
+  }
+
+  @Override
+  public boolean differs() {
+    return current().differs() || dispute.hasRivals();
+  }
+
+  @Override
+  public CompletableFuture<Set<Long>> compare() {
+    if (peers().isEmpty()) {
+      return CompletableFuture.completedFuture(Set.of());
+    }
+    CompletableFuture<Set<Long>> result =
+        wanted.updateAndGet(open -> open == null ? new CompletableFuture<>() : open);
+    loop.wake();
+    return result.copy();
+  }
+
+  @Override
+  public void addListener(Listener listener) {
+    told.put(listener, List.of());
+  }
+
+  @Override
+  public void removeListener(Listener listener) {
+    told.remove(listener);
+  }
+
+  private long now() {
+    return parts.clock().getAsLong();
+  }
+
+  private List<NodeInfo> peers() {
+    return parts.gossip().sightings().stream()
+        .filter(seen -> now() - seen.heardNanos() < PRESENT.toNanos())
+        .map(PeerSighting::info)
+        .filter(NodeInfo::etcdRunning)
+        .toList();
+  }
+
+  private Set<Vitals.Comparison> reportedDifferences() {
+    return peers().stream()
+        .flatMap(node -> node.vitals().stream())
+        .map(Vitals::comparison)
+        .filter(report -> report.versions().size() > 1)
+        .collect(Collectors.toSet());
+  }
+
+  /** A new report of a difference starts a scan, unless the own member is on its larger side. */
+  private void readReports() {
+    Set<Vitals.Comparison> all = reportedDifferences();
+    if (reports.getAndSet(all).containsAll(all)) {
+      return;
+    }
+    told.keySet().forEach(Listener::reported);
+    if (!current().differs() && !all.stream().allMatch(this::clearsOwnMember)) {
+      schedule.soon();
+      loop.wake();
+    }
+  }
+
+  private boolean clearsOwnMember(Vitals.Comparison report) {
+    Finding last = held.finding();
+    return report.versions().stream()
+        .anyMatch(version -> version.contains(last.memberId()) && version.size() >= last.quorum());
+  }
+
+  void turn() {
+    long pid = peers().isEmpty() ? 0 : parts.pid().getAsLong();
+    boolean wasAlarmed = alarmed;
+    alarmed = parts.alarmed().getAsBoolean();
+    if (pid != lastPid || (alarmed && !wasAlarmed)) {
+      lastPid = pid;
+      schedule.soon();
+    }
+    CompletableFuture<Set<Long>> asked = wanted.getAndSet(null);
+    Set<Long> agreeing = Set.of();
+    try {
+      settle();
+      recheck();
+      if (pid != 0 && (asked != null || schedule.isDue())) {
+        agreeing = scan(pid);
+      }
+    } finally {
+      if (asked != null) {
+        asked.complete(agreeing);
+      }
+    }
+  }
+
+  private Set<Long> scan(long pid) {
+    DatabaseScan.Result result = DatabaseScan.Result.NONE;
+    schedule.begin();
+    try {
+      Witnesses witnesses = witnesses();
+      result = scanWith(witnesses).run();
+      undecided =
+          result.equals(DatabaseScan.Result.NONE) ? Optional.of(witnesses) : Optional.empty();
+    } catch (E2dException e) {
+      LOG.debug("the members' data is not compared", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      schedule.end(!result.equals(DatabaseScan.Result.NONE));
+    }
+    // A scan may have missed the member that differs, so only a recheck ends a difference.
+    if (result.finding().differs() || (result.finding().hasMajority() && !current().differs())) {
+      hold(result.finding(), pid);
+    }
+    return result.agreeing();
+  }
+
+  private Witnesses witnesses() throws E2dException {
+    return Witnesses.of(parts.cluster(), parts.records(), parts.clientUrl());
+  }
+
+  private DatabaseScan scanWith(Witnesses witnesses) {
+    return new DatabaseScan(witnesses, peers(), questions, this::recheck);
+  }
+
+  /** Tells the listeners of the members whose version has left the cluster with them. */
+  private void settle() {
+    if (dispute.isEmpty() || parts.pid().getAsLong() == 0) {
+      return;
+    }
+    try {
+      for (Contradiction member : dispute.takeGivenUp(witnesses())) {
+        told.keySet().forEach(listener -> tell(listener, member));
+      }
+    } catch (E2dException e) {
+      LOG.debug("the voters are not known now", e);
+    }
+  }
+
+  /** Confirms a difference again, also between the slices of a long scan. */
+  private void recheck() {
+    Finding last = held.finding();
+    long pid = parts.pid().getAsLong();
+    if (!last.differs() || pid == 0 || now() - recheckedNanos < TURN.toNanos()) {
+      return;
+    }
+    try {
+      Witnesses witnesses = witnesses();
+      Finding found =
+          last.keys().isEmpty()
+              ? scanWith(witnesses).damageAt(last.revision())
+              : witnesses.ask(witnesses.voters(), last.keys());
+      hold(found.differs() ? found : Finding.NONE, pid);
+      if (!found.differs()) {
+        schedule.soon();
+      }
+    } catch (E2dException e) {
+      LOG.debug("the difference cannot be confirmed now", e);
+    } finally {
+      recheckedNanos = now();
+    }
+  }
+
+  /** The listeners come first, because the report leads to the removal of the member. */
+  private void hold(Finding found, long pid) {
+    Held next = new Held(found, pid, now());
+    if (found.differs() && !found.versions().equals(held.finding().versions())) {
+      LOG.warn("{}", KeyNames.hide(found.describe()));
+    } else if (!found.differs() && held.finding().differs()) {
+      LOG.info("the members that answer no longer differ");
+      told.keySet().forEach(Listener::reported);
+    }
+    dispute.note(found);
+    told.forEach(
+        (listener, known) -> {
+          told.replace(listener, found.contradictions());
+          found.contradictions().stream()
+              .filter(each -> !known.contains(each))
+              .forEach(each -> tell(listener, each));
+        });
+    held = next;
+  }
+
+  private static void tell(Listener listener, Contradiction contradiction) {
+    try {
+      listener.confirmed(contradiction).get(LISTENER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn(
+          "the backups of member {} are not marked yet: {}", contradiction.name(), e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    changes.close();
+    questions.close();
+    loop.close();
+    thread.ifPresent(Thread::interrupt);
+    CompletableFuture<Set<Long>> open =
+        wanted.getAndSet(CompletableFuture.completedFuture(Set.of()));
+    if (open != null) {
+      open.complete(Set.of());
+    }
+  }
+}

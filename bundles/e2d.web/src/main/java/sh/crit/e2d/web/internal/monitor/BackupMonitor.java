@@ -1,0 +1,252 @@
+package sh.crit.e2d.web.internal.monitor;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.service.BackupProblems;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.Snapshots;
+
+/**
+ * Compares the backups in the store with what the interval promises. A cluster without writes gets
+ * no new backups, so what counts is not the age of the newest one, but for how long it has lacked
+ * something. Polled by one thread; the store is read on another.
+ */
+final class BackupMonitor {
+  /** The promise, in intervals: one backup may fail, and the next one takes time. */
+  private static final int INTERVALS = 3;
+
+  private static final Duration MIN_PROMISE = Duration.ofMinutes(1);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration MAX_INTERVAL = Duration.ofMinutes(5);
+  private static final int MAX_SHOWN = 5000;
+
+  private final Duration interval;
+  private final boolean auto;
+  private final Executor calls;
+  private final InstantSource clock;
+  private volatile Contents contents = new Contents(List.of(), "");
+  private volatile Optional<Instant> answered = Optional.empty();
+  private volatile boolean reading;
+  private Instant asked;
+  private Optional<BackupView> announced = Optional.empty();
+  private Optional<BackupView> best = Optional.empty();
+  private Instant complete;
+
+  /**
+   * What the store had.
+   *
+   * @param backups newest first
+   * @param problem why it could not be read last time; then the backups are those of before
+   */
+  record Contents(List<BackupView> backups, String problem) {}
+
+  /**
+   * The backups on the page.
+   *
+   * @param interval in seconds; 0 for none by schedule
+   * @param promise in seconds; 0 for none
+   * @param read whether the store has been asked yet
+   * @param verified when the newest verified backup was made; empty for none
+   * @param lacksSince since when that one lacks something; empty while it does not
+   * @param late how far it or the recorded changes are behind, as a sentence; empty while the
+   *     promise holds
+   * @param proven whether this node judges them, and the store has shown that the promise holds
+   * @param failure why the last attempt of this node failed
+   * @param unreadable why this node cannot read the store
+   * @param next when this node makes the next one
+   * @param reach up to where changes after the newest are stored
+   * @param auto whether stored changes keep the promise; the interval is then that of their check
+   */
+  record Summary(
+      String url,
+      long interval,
+      long promise,
+      boolean read,
+      String verified,
+      String lacksSince,
+      String late,
+      boolean proven,
+      String failure,
+      String unreadable,
+      String next,
+      String reach,
+      boolean auto) {}
+
+  BackupMonitor(Duration interval, boolean auto, Executor calls, InstantSource clock) {
+    this.auto = auto;
+    this.interval = interval;
+    this.calls = calls;
+    this.clock = clock;
+    this.complete = clock.instant();
+    this.asked = complete;
+  }
+
+  Contents contents() {
+    return contents;
+  }
+
+  /**
+   * Judges the backups, and reads the store again if that is due.
+   *
+   * @param cluster one that serves; otherwise nothing is promised
+   * @param watched whether a page is open
+   * @param alerting whether a late backup is to be noticed even if this node has no doubt
+   */
+  Summary summarize(Snapshots snapshots, ClusterState cluster, boolean watched, boolean alerting) {
+    Instant now = clock.instant();
+    noticeHang(now);
+    Snapshots.State state = snapshots.state();
+    // Other nodes may each have a folder of their own, which gets fewer backups.
+    boolean inCharge = cluster.serves() && cluster.isInCharge(NodeCard::isVoter);
+    // Read first: the backups are stored before it, so they are never older than it says.
+    Optional<Instant> answer = answered;
+    boolean covered = follow(cluster, now);
+    if (auto) {
+      countChanges(state, inCharge, now);
+    }
+    Instant deadline = complete.plus(promise());
+    boolean overdue = inCharge && !interval.isZero() && now.isAfter(deadline);
+    boolean confirmed = answer.filter(time -> time.isAfter(deadline)).isPresent();
+    boolean news = !announced.equals(Optional.ofNullable(state.newest()));
+    boolean due = now.isBefore(asked) || !now.isBefore(asked.plus(pause()));
+    if ((watched && (news || due || answer.isEmpty()))
+        || (inCharge && (news || (due && (alerting || overdue))))
+        || (overdue && !confirmed)) {
+      read(snapshots, state, now);
+    }
+    return summary(state, answer.isPresent(), covered, overdue && confirmed, inCharge && !overdue);
+  }
+
+  private Summary summary(
+      Snapshots.State state, boolean read, boolean covered, boolean late, boolean inTime) {
+    return new Summary(
+        state.url(),
+        interval.toSeconds(),
+        interval.isZero() ? 0 : promise().toSeconds(),
+        read,
+        best.map(BackupView::time).orElse(""),
+        covered ? "" : complete.toString(),
+        late ? late() : state.changesOverdue(),
+        state.changesOverdue().isEmpty()
+            && (interval.isZero() || (inTime && best.isPresent() && contents.problem().isEmpty())),
+        state.problem().contains(BackupState.FIRST_BACKUP_AWAITED) ? "" : state.problem(),
+        contents.problem(),
+        state.nextTime(),
+        state.reach(),
+        auto);
+  }
+
+  /** Moves the time up to which a backup is complete; returns whether that is now. */
+  private boolean follow(ClusterState cluster, Instant now) {
+    Optional<BackupView> before = best;
+    // One from the future was made by a wrong clock, and would hide all later gaps.
+    best =
+        contents.backups().stream()
+            .filter(backup -> !backup.verified().isEmpty() && isUsable(backup))
+            .filter(backup -> time(backup).isBefore(now.plus(promise())))
+            .findFirst();
+    if (!auto && best.isPresent() && !best.map(BackupView::id).equals(before.map(BackupView::id))) {
+      complete = time(best.get());
+    }
+    long revision =
+        cluster.where(NodeCard::answers).stream()
+            .mapToLong(node -> node.etcd().revision())
+            .max()
+            .orElse(Long.MAX_VALUE);
+    boolean covered =
+        contents.problem().isEmpty()
+            && best.filter(
+                    backup ->
+                        backup.revision() >= revision
+                            && backup.clusterId().equals(cluster.status().clusterId()))
+                .isPresent();
+    if (covered || complete.isAfter(now)) {
+      complete = now;
+    }
+    return covered;
+  }
+
+  /**
+   * The node compares the stored changes with its member at each interval. One that has just come
+   * in charge has not done so yet, and the age of the full backup tells it nothing.
+   */
+  private void countChanges(Snapshots.State state, boolean inCharge, Instant now) {
+    if (!inCharge) {
+      complete = now;
+    } else if (!state.currentTime().isEmpty()) {
+      Instant checked = Instant.parse(state.currentTime());
+      complete = checked.isAfter(complete) && !checked.isAfter(now) ? checked : complete;
+    }
+  }
+
+  private static boolean isUsable(BackupView backup) {
+    return backup.problem().isEmpty()
+        || backup.problem().startsWith(BackupProblems.SUSPECT_CHANGES);
+  }
+
+  private static Instant time(BackupView backup) {
+    return Instant.parse(backup.time());
+  }
+
+  private String late() {
+    if (!contents.problem().isEmpty()) {
+      return "no verified backup is known to be recent, because the store cannot be read: "
+          + contents.problem();
+    }
+    if (auto && best.isPresent()) {
+      return "the newest backup and its changes have not been found complete since "
+          + complete.truncatedTo(ChronoUnit.SECONDS);
+    }
+    return best.map(
+            backup ->
+                "the newest verified backup, of "
+                    + time(backup).truncatedTo(ChronoUnit.SECONDS)
+                    + ", is older than promised")
+        .orElse("the store has no verified backup");
+  }
+
+  private Duration promise() {
+    return Collections.max(List.of(interval.multipliedBy(INTERVALS), MIN_PROMISE));
+  }
+
+  private Duration pause() {
+    return interval.isZero()
+        ? MAX_INTERVAL
+        : Collections.max(List.of(MIN_INTERVAL, Collections.min(List.of(interval, MAX_INTERVAL))));
+  }
+
+  /** A store that hangs never answers, which must not keep its backups from counting as late. */
+  private void noticeHang(Instant now) {
+    if (reading && now.isAfter(asked.plus(MIN_PROMISE))) {
+      contents = new Contents(contents.backups(), "it does not answer");
+      answered = Optional.of(now);
+    }
+  }
+
+  private void read(Snapshots snapshots, Snapshots.State state, Instant now) {
+    if (reading) {
+      return;
+    }
+    reading = true;
+    asked = now;
+    announced = Optional.ofNullable(state.newest());
+    calls.execute(
+        () -> {
+          try {
+            contents = new Contents(snapshots.list().stream().limit(MAX_SHOWN).toList(), "");
+          } catch (E2dException | RuntimeException | Error e) {
+            contents = new Contents(contents.backups(), String.valueOf(e.getMessage()));
+          }
+          answered = Optional.of(now);
+          reading = false;
+        });
+  }
+}
