@@ -9,10 +9,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Vitals.Timers;
-import sh.crit.e2d.config.internal.machine.DatabaseQuota;
-import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+import sh.crit.e2d.common.etcd.EtcdQuota;
+import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.values.EtcdFlags;
 
 /**
@@ -61,7 +60,7 @@ public record Configuration(Map<Key<?>, Object> values) {
 
   /** The quota of etcd's database; {@link Long#MAX_VALUE} for none. */
   public long quotaBytes() {
-    return DatabaseQuota.of(this);
+    return EtcdQuota.of(get(Keys.ETCD_FLAGS).getOrDefault(EtcdQuota.FLAG, ""));
   }
 
   public Network network() {
@@ -86,11 +85,6 @@ public record Configuration(Map<Key<?>, Object> values) {
     return get(Keys.SNAPSHOT_FILE).filter(url -> SPACES.matcher(url).lookingAt()).isPresent();
   }
 
-  /** The resulting configurations for Config Admin, by PID. Values are never null. */
-  public Map<String, Map<String, Object>> toPids() {
-    return ConfigAdminProperties.of(this);
-  }
-
   @Override
   public String toString() {
     return Keys.all().stream()
@@ -107,35 +101,6 @@ public record Configuration(Map<Key<?>, Object> values) {
    * @param gossip where the appliance exchanges gossip
    */
   public record Network(Listener client, Listener peer, Listener gossip) {}
-
-  /**
-   * One socket.
-   *
-   * @param bindHost an address literal, {@code 0.0.0.0} for every interface; a name only if it does
-   *     not resolve
-   * @param advertised the address at which others reach it
-   * @param tls whether it uses TLS
-   */
-  public record Listener(String bindHost, HostPort advertised, boolean tls) {
-    /** A socket that advertises the port it binds. */
-    public int port() {
-      return advertised.port();
-    }
-
-    /** {@code http[s]://bindHost:port}. */
-    public String listenUrl() {
-      return scheme() + new HostPort(bindHost, port());
-    }
-
-    /** {@code http[s]://advertised}. */
-    public String advertisedUrl() {
-      return scheme() + advertised;
-    }
-
-    private String scheme() {
-      return tls ? "https://" : "http://";
-    }
-  }
 
   /**
    * PEM files. A certificate always has its key.
@@ -162,53 +127,5 @@ public record Configuration(Map<Key<?>, Object> values) {
           && !life.isZero()
           && (serverCert.isPresent() || peerCert.isPresent());
     }
-  }
-
-  /**
-   * Where health, metrics and the status page are served without TLS.
-   *
-   * @param configured empty unless an address is set
-   * @param loopback empty if the configured address includes loopback, or if it is {@code off}
-   */
-  public record WebAddresses(Optional<HostPort> configured, Optional<HostPort> loopback) {}
-
-  /**
-   * Who decides that a cluster whose majority has lost its data continues with the remaining data.
-   */
-  public enum Recovery {
-    /** The nodes decide, after {@code healthCheckTimeout}. */
-    AUTOMATIC,
-    /** The operator decides, with {@code e2d recover}. */
-    MANUAL
-  }
-
-  /**
-   * When full backups are made.
-   *
-   * @param period how often the leader's node brings the backups up to date; zero for never
-   * @param auto whether stored changes do for that, until a full backup pays
-   */
-  public record BackupInterval(Duration period, boolean auto) {}
-
-  /** The compression of backups. */
-  public enum Compression {
-    NONE,
-    GZIP,
-    ZSTD
-  }
-
-  /** The file format of backups. */
-  public enum Format {
-    /** The format of this version, encrypted or not. */
-    SEALED,
-    /** The format that the Go version can restore. */
-    E2D
-  }
-
-  /** What a webhook gets. */
-  public enum AlertFormat {
-    JSON,
-    SLACK,
-    ALERTMANAGER
   }
 }

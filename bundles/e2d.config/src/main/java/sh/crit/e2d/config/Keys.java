@@ -17,32 +17,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.config.Configuration.AlertFormat;
-import sh.crit.e2d.config.Configuration.BackupInterval;
-import sh.crit.e2d.config.Configuration.Compression;
-import sh.crit.e2d.config.Configuration.Format;
-import sh.crit.e2d.config.Configuration.Listener;
-import sh.crit.e2d.config.Configuration.Recovery;
-import sh.crit.e2d.config.Configuration.WebAddresses;
 import sh.crit.e2d.config.Key.Effect;
+import sh.crit.e2d.config.ValueTypes.AlertFormat;
+import sh.crit.e2d.config.ValueTypes.BackupInterval;
+import sh.crit.e2d.config.ValueTypes.Compression;
+import sh.crit.e2d.config.ValueTypes.Format;
+import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.ValueTypes.Recovery;
+import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.schema.Pid;
-import sh.crit.e2d.config.internal.values.AlertValues;
-import sh.crit.e2d.config.internal.values.CertificateValues;
 import sh.crit.e2d.config.internal.values.ClusterValues;
-import sh.crit.e2d.config.internal.values.DiscoveryValues;
-import sh.crit.e2d.config.internal.values.EtcdFlags;
-import sh.crit.e2d.config.internal.values.NetworkValues;
-import sh.crit.e2d.config.internal.values.PathValues;
-import sh.crit.e2d.config.internal.values.SnapshotValues;
 import sh.crit.e2d.config.internal.values.Syntax;
 
 /**
  * Declares the configuration keys, in the order in which commands print them.
  *
- * <p>A key is declared only here. Its parsing, its default, its variable, its properties in Config
- * Admin, the effect of a change and its row in {@code docs/reference/configuration.md} follow from
- * the declaration. {@code ManualTest} rewrites the rows if it is run with {@code
- * -De2d.manual.write}.
+ * <p>A key is declared here. Its default, its variable, its properties in Config Admin, the effect
+ * of a change and its row in {@code docs/reference/configuration.md} follow from the declaration.
+ * {@code ManualTest} rewrites the rows if it is run with {@code -De2d.manual.write}. A key with
+ * {@link Syntax#dependent} also needs a line in {@code KeyReaders}.
  */
 public final class Keys {
   private static final List<Key<?>> ALL = new ArrayList<>();
@@ -59,7 +52,7 @@ public final class Keys {
                   + " name once and keeps it. A copy of a machine invents a name of its own.");
 
   public static final Key<Path> DATA_DIR =
-      key("dataDir", "E2D_DATA_DIR", new Syntax<>(TEXT, PathValues::dataDir))
+      key("dataDir", "E2D_DATA_DIR", Syntax.<Path>dependent(TEXT))
           .byDefault("/var/lib/etcd")
           .inAlpha()
           .effect(Effect.RESTART)
@@ -79,7 +72,7 @@ public final class Keys {
                   + " packages set it to `/var/lib/e2d`.");
 
   public static final Key<String> HOST =
-      key("host", "E2D_HOST", new Syntax<>(TEXT, NetworkValues::host))
+      key("host", "E2D_HOST", Syntax.<String>dependent(TEXT))
           .defaultInWords("[detected](#addresses)")
           .inAlpha()
           .means(
@@ -149,28 +142,28 @@ public final class Keys {
                   + " it only warns about them. Set it on all nodes.");
 
   public static final Key<Listener> LISTEN_CLIENT =
-      key("listen.client", "E2D_CLIENT_ADDR", new Syntax<>(LITERAL, NetworkValues::client))
+      key("listen.client", "E2D_CLIENT_ADDR", Syntax.<Listener>dependent(LITERAL))
           .byDefault("0.0.0.0:2379")
           .inAlpha("clientAddr")
           .effect(Effect.RESTART)
           .means("etcd listens here for its clients.");
 
   public static final Key<Listener> LISTEN_PEER =
-      key("listen.peer", "E2D_PEER_ADDR", new Syntax<>(LITERAL, NetworkValues::peer))
+      key("listen.peer", "E2D_PEER_ADDR", Syntax.<Listener>dependent(LITERAL))
           .byDefault("0.0.0.0:2380")
           .inAlpha("peerAddr")
           .effect(Effect.RESTART)
           .means("etcd listens here for the other members.");
 
   public static final Key<Listener> LISTEN_GOSSIP =
-      key("listen.gossip", "E2D_GOSSIP_ADDR", new Syntax<>(LITERAL, NetworkValues::gossip))
+      key("listen.gossip", "E2D_GOSSIP_ADDR", Syntax.<Listener>dependent(LITERAL))
           .byDefault("0.0.0.0:7980")
           .inAlpha("gossipAddr")
           .effect(Effect.RESTART)
           .means("e2d listens here for the other nodes, over TCP.");
 
   public static final Key<WebAddresses> LISTEN_WEB =
-      key("listen.web", "E2D_WEB_ADDR", new Syntax<>(LITERAL, NetworkValues::web))
+      key("listen.web", "E2D_WEB_ADDR", Syntax.<WebAddresses>dependent(LITERAL))
           .defaultInWords("port 7979 on loopback only")
           .inAlpha("webAddr")
           .means(
@@ -179,7 +172,7 @@ public final class Keys {
                   + " port on loopback.");
 
   public static final Key<Optional<HostPort>> LISTEN_PAGE =
-      key("listen.page", "E2D_PAGE_ADDR", new Syntax<>(LITERAL, NetworkValues::page))
+      key("listen.page", "E2D_PAGE_ADDR", Syntax.<Optional<HostPort>>dependent(LITERAL))
           .defaultInWords("closed")
           .property("secureAddress", Pid.WEB)
           .means(
@@ -187,14 +180,14 @@ public final class Keys {
                   + " An address without a port gets port 7982.");
 
   public static final Key<Optional<Path>> CA_CERT =
-      key("tls.caCert", "E2D_CA_CERT", Syntax.PEM_FILE)
+      key("tls.caCert", "E2D_CA_CERT", Syntax.<Optional<Path>>dependent(TEXT))
           .inAlpha("caCert")
           .effect(Effect.IN_TURN)
           .property("caCert", Pid.ETCD, Pid.CERTIFICATES, Pid.DB, Pid.WEB)
           .means("This file holds the certificate of the certificate authority (CA).");
 
   public static final Key<Optional<Path>> CA_KEY =
-      key("tls.caKey", "E2D_CA_KEY", Syntax.PEM_FILE)
+      key("tls.caKey", "E2D_CA_KEY", Syntax.<Optional<Path>>dependent(TEXT))
           .inAlpha("caKey")
           .effect(Effect.RESTART)
           .property("caKey", Pid.CERTIFICATES, Pid.GOSSIP, Pid.SNAPSHOT, Pid.WEB)
@@ -203,7 +196,7 @@ public final class Keys {
                   + " and encrypt backups are derived from it.");
 
   public static final Key<Optional<Path>> SERVER_CERT =
-      key("tls.serverCert", "E2D_SERVER_CERT", Syntax.PAIR_FILE)
+      key("tls.serverCert", "E2D_SERVER_CERT", Syntax.<Optional<Path>>dependent(TEXT))
           .defaultInWords("made by the node")
           .inAlpha("serverCert")
           .effect(Effect.IN_TURN)
@@ -212,7 +205,7 @@ public final class Keys {
           .means("etcd shows this certificate to its clients.");
 
   public static final Key<Optional<Path>> SERVER_KEY =
-      key("tls.serverKey", "E2D_SERVER_KEY", Syntax.PAIR_FILE)
+      key("tls.serverKey", "E2D_SERVER_KEY", Syntax.<Optional<Path>>dependent(TEXT))
           .defaultInWords("made by the node")
           .inAlpha("serverKey")
           .effect(Effect.IN_TURN)
@@ -221,7 +214,7 @@ public final class Keys {
           .means("This file holds the private key of `tls.serverCert`.");
 
   public static final Key<Optional<Path>> PEER_CERT =
-      key("tls.peerCert", "E2D_PEER_CERT", Syntax.PAIR_FILE)
+      key("tls.peerCert", "E2D_PEER_CERT", Syntax.<Optional<Path>>dependent(TEXT))
           .defaultInWords("made by the node")
           .inAlpha("peerCert")
           .effect(Effect.IN_TURN)
@@ -229,7 +222,7 @@ public final class Keys {
           .means("etcd shows this certificate to the other members.");
 
   public static final Key<Optional<Path>> PEER_KEY =
-      key("tls.peerKey", "E2D_PEER_KEY", Syntax.PAIR_FILE)
+      key("tls.peerKey", "E2D_PEER_KEY", Syntax.<Optional<Path>>dependent(TEXT))
           .defaultInWords("made by the node")
           .inAlpha("peerKey")
           .effect(Effect.IN_TURN)
@@ -237,7 +230,7 @@ public final class Keys {
           .means("This file holds the private key of `tls.peerCert`.");
 
   public static final Key<Duration> CERT_LIFE =
-      key("tls.certLife", "E2D_CERT_LIFE", new Syntax<>(LITERAL, CertificateValues::life))
+      key("tls.certLife", "E2D_CERT_LIFE", Syntax.<Duration>dependent(LITERAL))
           .byDefault("2160h")
           .inAlpha("certLife")
           .effect(Effect.RESTART)
@@ -247,7 +240,7 @@ public final class Keys {
                   + " node makes none.");
 
   public static final Key<List<String>> SERVER_NAMES =
-      key("tls.serverNames", "E2D_SERVER_NAMES", new Syntax<>(LIST, CertificateValues::serverNames))
+      key("tls.serverNames", "E2D_SERVER_NAMES", Syntax.<List<String>>dependent(LIST))
           .effect(Effect.RESTART)
           .property("serverNames", Pid.CERTIFICATES)
           .means(
@@ -263,7 +256,7 @@ public final class Keys {
                   + " TLS](../operate/security.md#clients-without-tls). Members and gossip keep it.");
 
   public static final Key<Map<String, String>> CLIENTS =
-      key("tls.clients", "E2D_CLIENTS", new Syntax<>(PAIRS, CertificateValues::clients))
+      key("tls.clients", "E2D_CLIENTS", Syntax.<Map<String, String>>dependent(PAIRS))
           .property("clients", Pid.CERTIFICATES)
           .means(
               "The node makes these [certificates for clients](../operate/security.md#clients-on-a-node) and"
@@ -280,7 +273,7 @@ public final class Keys {
                   + " TLS](../operate/security.md#change-a-running-cluster-to-tls).");
 
   public static final Key<Optional<Path>> ETCD_BINARY =
-      key("etcd.binary", "E2D_ETCD_BINARY", Syntax.PATH)
+      key("etcd.binary", "E2D_ETCD_BINARY", Syntax.<Optional<Path>>dependent(TEXT))
           .defaultInWords(
               "[one that comes with e2d](../operate/etcd-upgrades.md#which-version-runs), or else the one on `PATH`")
           .inAlpha()
@@ -291,7 +284,7 @@ public final class Keys {
                   + " [upgrade](../operate/etcd-upgrades.md).");
 
   public static final Key<Map<String, String>> ETCD_FLAGS =
-      key("etcd.flags", "E2D_ETCD_FLAGS", new Syntax<>(OPTIONS, EtcdFlags::read))
+      key("etcd.flags", "E2D_ETCD_FLAGS", Syntax.<Map<String, String>>dependent(OPTIONS))
           .effect(Effect.IN_TURN)
           .property("flags", Pid.ETCD)
           .means("etcd gets these additional flags, for example `{quota-backend-bytes: 8GB}`.");
@@ -321,14 +314,14 @@ public final class Keys {
       key(
               "etcd.rootPasswordFile",
               "E2D_ETCD_ROOT_PASSWORD_FILE",
-              new Syntax<>(TEXT, PathValues::passwordFile))
+              Syntax.<Optional<Path>>dependent(TEXT))
           .property("rootPasswordFile", Pid.ETCD, Pid.DB)
           .means(
               "This file holds the [password of etcd's user `root`](../operate/security.md#a-root-password)."
                   + " The node enables authentication with it, and logs in as `root`.");
 
   public static final Key<String> DISCOVERY_TYPE =
-      key("discovery.type", "E2D_DISCOVERY_TYPE", new Syntax<>(TEXT, DiscoveryValues::readType))
+      key("discovery.type", "E2D_DISCOVERY_TYPE", Syntax.<String>dependent(TEXT))
           .byDefault("static")
           .inAlpha()
           .formerly("E2D_PEER_DISCOVERY")
@@ -336,10 +329,7 @@ public final class Keys {
           .means("This selects how the node finds its peers.");
 
   public static final Key<List<HostPort>> INITIAL_PEERS =
-      key(
-              "discovery.initialPeers",
-              "E2D_INITIAL_PEERS",
-              new Syntax<>(LIST, DiscoveryValues::readPeers))
+      key("discovery.initialPeers", "E2D_INITIAL_PEERS", Syntax.<List<HostPort>>dependent(LIST))
           .inAlpha()
           .formerly("bootstrapAddrs", "E2D_BOOTSTRAP_ADDRS")
           .property("initialPeers", Pid.STATIC_DISCOVERY)
@@ -350,7 +340,7 @@ public final class Keys {
       key(
               "discovery.matches",
               "E2D_DISCOVERY_MATCHES",
-              new Syntax<>(PAIRS, DiscoveryValues::readMatches))
+              Syntax.<Map<String, String>>dependent(PAIRS))
           .inAlpha()
           .formerly("discovery.extraArgs")
           .property("discoveryMatches", Pid.CORE)
@@ -359,7 +349,7 @@ public final class Keys {
                   + " tags of machines.");
 
   public static final Key<Optional<String>> FOLLOW =
-      key("follow", "E2D_FOLLOW", new Syntax<>(TEXT, SnapshotValues::follow))
+      key("follow", "E2D_FOLLOW", Syntax.<Optional<String>>dependent(TEXT))
           .inAlpha()
           .property("follow", Pid.CORE)
           .means(
@@ -367,7 +357,7 @@ public final class Keys {
                   + " data become a [standby](../operate/standby.md) of that cluster.");
 
   public static final Key<Optional<String>> SNAPSHOT_FILE =
-      key("snapshot.file", "E2D_SNAPSHOT_FILE", Syntax.STORE_URL)
+      key("snapshot.file", "E2D_SNAPSHOT_FILE", Syntax.<Optional<String>>dependent(TEXT))
           .defaultInWords("no backups")
           .inAlpha()
           .formerly("snapshot.backupUrl", "E2D_SNAPSHOT_BACKUP_URL")
@@ -378,10 +368,7 @@ public final class Keys {
                   + " never starts an empty cluster by itself.");
 
   public static final Key<BackupInterval> SNAPSHOT_INTERVAL =
-      key(
-              "snapshot.interval",
-              "E2D_SNAPSHOT_INTERVAL",
-              new Syntax<>(LITERAL, SnapshotValues::interval))
+      key("snapshot.interval", "E2D_SNAPSHOT_INTERVAL", Syntax.<BackupInterval>dependent(LITERAL))
           .byDefault("5m")
           .inAlpha()
           .property("intervalMillis", Pid.SNAPSHOT)
@@ -395,7 +382,7 @@ public final class Keys {
       key(
               "snapshot.deltaInterval",
               "E2D_SNAPSHOT_DELTA_INTERVAL",
-              SnapshotValues.withAuto(Duration.ofSeconds(10)))
+              Syntax.<Duration>dependent(LITERAL))
           .byDefault("0")
           .inAlpha()
           .property("deltaIntervalMillis", Pid.SNAPSHOT)
@@ -413,7 +400,7 @@ public final class Keys {
       key(
               "snapshot.compression",
               "E2D_SNAPSHOT_COMPRESSION",
-              new Syntax<>(LITERAL, SnapshotValues::compression))
+              Syntax.<Compression>dependent(LITERAL))
           .byDefault("none")
           .inAlpha()
           .property("compression", Pid.SNAPSHOT)
@@ -439,7 +426,7 @@ public final class Keys {
                   + " can then [reveal something about their content](../operate/backups.md#compression).");
 
   public static final Key<Format> SNAPSHOT_FORMAT =
-      key("snapshot.format", "E2D_SNAPSHOT_FORMAT", Syntax.parsed(TEXT, SnapshotValues::format))
+      key("snapshot.format", "E2D_SNAPSHOT_FORMAT", Syntax.<Format>dependent(TEXT))
           .byDefault("sealed")
           .inAlpha()
           .property("format", Pid.SNAPSHOT)
@@ -448,10 +435,7 @@ public final class Keys {
                   + " restore them. The compression must then be `none` or `gzip`.");
 
   public static final Key<Duration> KEEP_CHANGES =
-      key(
-              "snapshot.keep.changes",
-              "E2D_SNAPSHOT_KEEP_CHANGES",
-              SnapshotValues.withAuto(Duration.ofDays(7)))
+      key("snapshot.keep.changes", "E2D_SNAPSHOT_KEEP_CHANGES", Syntax.<Duration>dependent(LITERAL))
           .byDefault("0")
           .property("keepChangesMillis", Pid.SNAPSHOT)
           .means(
@@ -477,19 +461,13 @@ public final class Keys {
           .means("The last backup of each day is kept for this long.");
 
   public static final Key<Integer> KEEP_AT_LEAST =
-      key(
-              "snapshot.keep.atLeast",
-              "E2D_SNAPSHOT_KEEP_AT_LEAST",
-              Syntax.parsed(NUMBER, SnapshotValues::atLeast))
+      key("snapshot.keep.atLeast", "E2D_SNAPSHOT_KEEP_AT_LEAST", Syntax.<Integer>dependent(NUMBER))
           .byDefault("3")
           .property("keepAtLeast", Pid.SNAPSHOT)
           .means("This many verified backups are kept, however old they are.");
 
   public static final Key<Optional<URI>> S3_ENDPOINT =
-      key(
-              "snapshot.s3.endpoint",
-              "E2D_SNAPSHOT_S3_ENDPOINT",
-              new Syntax<>(TEXT, SnapshotValues::endpoint))
+      key("snapshot.s3.endpoint", "E2D_SNAPSHOT_S3_ENDPOINT", Syntax.<Optional<URI>>dependent(TEXT))
           .defaultInWords("Amazon's")
           .inAlpha()
           .means("Set this to `https://HOST:PORT` to use another S3 server.");
@@ -539,7 +517,7 @@ public final class Keys {
           .means("The sessions of the role get this name.");
 
   public static final Key<Optional<String>> BUNDLE_URL =
-      key("bundle.url", "E2D_BUNDLE_URL", Syntax.STORE_URL)
+      key("bundle.url", "E2D_BUNDLE_URL", Syntax.<Optional<String>>dependent(TEXT))
           .property("url", Pid.RECOVERY)
           .means(
               "Recovery bundles are written to this folder in a second"
@@ -549,7 +527,7 @@ public final class Keys {
       key(
               "bundle.passphraseFile",
               "E2D_BUNDLE_PASSPHRASE_FILE",
-              new Syntax<>(TEXT, PathValues::expectedFile))
+              Syntax.<Optional<Path>>dependent(TEXT))
           .property("passphraseFile", Pid.RECOVERY)
           .means(
               "This file holds the passphrase of the recovery bundles, as one line of at"
@@ -570,13 +548,13 @@ public final class Keys {
           .means("This many recovery bundles of the cluster are kept at `bundle.url`.");
 
   public static final Key<String> ALERTS_WEBHOOK =
-      key("alerts.webhook", "E2D_ALERTS_WEBHOOK", new Syntax<>(LITERAL, AlertValues::webhook))
+      key("alerts.webhook", "E2D_ALERTS_WEBHOOK", Syntax.<String>dependent(LITERAL))
           .hidden()
           .property("alertWebhook", Pid.WEB)
           .means("Alerts are posted to this URL, which may contain `USER:PASSWORD@`.");
 
   public static final Key<AlertFormat> ALERTS_FORMAT =
-      key("alerts.format", "E2D_ALERTS_FORMAT", new Syntax<>(TEXT, AlertValues::format))
+      key("alerts.format", "E2D_ALERTS_FORMAT", Syntax.<AlertFormat>dependent(TEXT))
           .defaultInWords("chosen by the URL")
           .property("alertFormat", Pid.WEB)
           .means("The webhook gets alerts in this format: `json`, `slack` or `alertmanager`.");
@@ -610,7 +588,7 @@ public final class Keys {
                   + " namespace or a resource. Commands and alerts still do.");
 
   public static final Key<Optional<Path>> PLUGINS_SIGNERS =
-      key("plugins.signers", "E2D_PLUGINS_SIGNERS", Syntax.PEM_FILE)
+      key("plugins.signers", "E2D_PLUGINS_SIGNERS", Syntax.<Optional<Path>>dependent(TEXT))
           .inAlpha()
           .property("signers", Pid.PLUGINS)
           .means(

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.config.Configuration.BackupInterval;
-import sh.crit.e2d.config.Configuration.Listener;
-import sh.crit.e2d.config.Configuration.WebAddresses;
+import sh.crit.e2d.config.ValueTypes.BackupInterval;
+import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.values.GoDuration;
 

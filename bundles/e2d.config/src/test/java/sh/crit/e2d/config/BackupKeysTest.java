@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 /** The keys of backups whose defaults and limits depend on each other. */
 class BackupKeysTest {
@@ -33,7 +34,8 @@ class BackupKeysTest {
         "encryption: true, compressEncrypted: true, compression: gzip | [false, 300000, 0, 0, gzip]"
       })
   void valuesReachConfigAdmin(String keys, String expected) {
-    Map<String, Object> properties = Loading.valid(file(keys)).toPids().get("sh.crit.e2d.snapshot");
+    Map<String, Object> properties =
+        ConfigAdminProperties.of(Loading.valid(file(keys))).get("sh.crit.e2d.snapshot");
     assertEquals(
         expected,
         Stream.of(

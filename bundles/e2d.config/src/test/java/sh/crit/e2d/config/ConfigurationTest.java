@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 /** The values of a valid configuration, and the resulting properties of components. */
 class ConfigurationTest {
@@ -40,7 +41,7 @@ class ConfigurationTest {
     String named =
         "{listen: {peer: 'debian:2380'}, cluster: {size: 3}, discovery: {initialPeers:"
             + " [node-1.example]}}";
-    Configuration.Listener peer = Loading.valid(named).network().peer();
+    ValueTypes.Listener peer = Loading.valid(named).network().peer();
     assertEquals("0.0.0.0", peer.bindHost(), "others must reach it");
     assertEquals("http://debian:2380", peer.advertisedUrl());
     String here = "{host: debian, discovery: {initialPeers: ['localhost:1']}}";
@@ -52,7 +53,7 @@ class ConfigurationTest {
     Configuration.Network told = Loading.valid("host: shop_node_1").network();
     assertEquals("http://10.0.0.1:2380", told.peer().advertisedUrl());
     assertEquals(new HostPort("10.0.0.1", 7980), told.gossip().advertised());
-    Configuration.Listener client = Loading.valid("clientAddr: shop_node_1").network().client();
+    ValueTypes.Listener client = Loading.valid("clientAddr: shop_node_1").network().client();
     assertEquals("10.0.0.1", client.bindHost());
     assertEquals("http://10.0.0.1:2379", client.advertisedUrl());
   }
@@ -98,8 +99,8 @@ class ConfigurationTest {
     assertEquals("static", read.get(Keys.DISCOVERY_TYPE));
     assertEquals(Duration.ofMinutes(5), read.get(Keys.SNAPSHOT_INTERVAL).period());
     assertTrue(read.get(Keys.SNAPSHOT_FILE).isEmpty());
-    assertEquals(Configuration.Compression.NONE, read.get(Keys.SNAPSHOT_COMPRESSION));
-    assertEquals(Configuration.Format.SEALED, read.get(Keys.SNAPSHOT_FORMAT));
+    assertEquals(ValueTypes.Compression.NONE, read.get(Keys.SNAPSHOT_COMPRESSION));
+    assertEquals(ValueTypes.Format.SEALED, read.get(Keys.SNAPSHOT_FORMAT));
     assertEquals(Duration.ZERO, read.get(Keys.SNAPSHOT_DELTA_INTERVAL));
     assertFalse(read.get(Keys.SNAPSHOT_ENCRYPTION));
     assertEquals(
@@ -169,8 +170,8 @@ class ConfigurationTest {
             new HostPort("fd00::1", 7)),
         read.get(Keys.INITIAL_PEERS));
     assertEquals(Duration.ZERO, read.get(Keys.SNAPSHOT_INTERVAL).period());
-    assertEquals(Configuration.Compression.GZIP, read.get(Keys.SNAPSHOT_COMPRESSION));
-    assertEquals(Configuration.Format.E2D, read.get(Keys.SNAPSHOT_FORMAT));
+    assertEquals(ValueTypes.Compression.GZIP, read.get(Keys.SNAPSHOT_COMPRESSION));
+    assertEquals(ValueTypes.Format.E2D, read.get(Keys.SNAPSHOT_FORMAT));
     assertTrue(read.get(Keys.SNAPSHOT_ENCRYPTION));
     assertEquals(
         List.<Object>of(
@@ -189,15 +190,15 @@ class ConfigurationTest {
 
   @Test
   void withoutAUrlBackupsHaveNoConfiguration() {
-    assertFalse(Loading.valid("").toPids().containsKey("sh.crit.e2d.snapshot"));
+    assertFalse(ConfigAdminProperties.of(Loading.valid("")).containsKey("sh.crit.e2d.snapshot"));
   }
 
   @Test
   void configuresBackupsForTheirBundle() {
     Map<String, Object> backups =
-        Loading.valid(
-                "snapshot: {file: 's3://b/k', interval: 90s, compression: true, deltaInterval: 2s}")
-            .toPids()
+        ConfigAdminProperties.of(
+                Loading.valid(
+                    "snapshot: {file: 's3://b/k', interval: 90s, compression: true, deltaInterval: 2s}"))
             .get("sh.crit.e2d.snapshot");
     assertEquals("s3://b/k", backups.get("url"));
     assertEquals(90_000L, backups.get("intervalMillis"));
@@ -220,8 +221,7 @@ class ConfigurationTest {
     "'\"true\"', GZIP",
     "zstd, ZSTD",
   })
-  void compressionIsAWordOrTheGoProgramsBoolean(
-      String written, Configuration.Compression expected) {
+  void compressionIsAWordOrTheGoProgramsBoolean(String written, ValueTypes.Compression expected) {
     Configuration read = Loading.valid("snapshot: {compression: " + written + "}");
     assertEquals(expected, read.get(Keys.SNAPSHOT_COMPRESSION));
   }
@@ -236,8 +236,8 @@ class ConfigurationTest {
   })
   void theEndpointIsThatOfTheBackupsUrl(String url, String amazon, String spaces) {
     Map<String, Object> s3 =
-        Loading.valid("snapshot: {file: '" + url + "', s3: {endpoint: 'http://h:1'}}")
-            .toPids()
+        ConfigAdminProperties.of(
+                Loading.valid("snapshot: {file: '" + url + "', s3: {endpoint: 'http://h:1'}}"))
             .get("sh.crit.e2d.storage.s3");
     assertEquals(amazon, s3.get("endpoint"));
     assertEquals(spaces, s3.get("spacesEndpoint"));

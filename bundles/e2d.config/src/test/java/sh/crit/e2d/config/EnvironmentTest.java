@@ -9,6 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 class EnvironmentTest {
   private static Configuration valid(Map<String, String> environment) {
@@ -189,7 +190,7 @@ class EnvironmentTest {
                 "hush",
                 "E2D_DO_SPACES_SECRET",
                 "hush"));
-    assertFalse((read + " " + read.configuration().toPids()).contains("hush"));
+    assertFalse((read + " " + ConfigAdminProperties.of(read.configuration())).contains("hush"));
     assertEquals(List.of(), read.warnings());
   }
 }

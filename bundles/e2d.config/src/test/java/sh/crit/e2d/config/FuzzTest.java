@@ -12,6 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 /** For any text, the result is a configuration or messages that fit a screen. */
 @Tag("long")
@@ -141,7 +142,7 @@ class FuzzTest {
   private static void check(LoadResult result, int seed) {
     if (result instanceof LoadResult.Loaded loaded) {
       int backups = loaded.configuration().get(Keys.SNAPSHOT_FILE).isPresent() ? 1 : 0;
-      assertEquals(11 + 2 * backups, loaded.configuration().toPids().size());
+      assertEquals(11 + 2 * backups, ConfigAdminProperties.of(loaded.configuration()).size());
       return;
     }
     for (String line : Loading.lines(result.problems())) {

@@ -8,7 +8,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import sh.crit.e2d.config.Configuration.AlertFormat;
+import sh.crit.e2d.config.ValueTypes.AlertFormat;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 class MonitoringKeysTest {
   private static final String VERSION = "apiVersion: e2d.crit.sh/v1beta1\n";
@@ -29,7 +30,8 @@ class MonitoringKeysTest {
       """)
   void thePageIsOnLoopbackUnlessItIsOff(String listen, String configured, String loopback) {
     Map<String, Object> web =
-        Loading.valid(VERSION + "listen: " + listen).toPids().get("sh.crit.e2d.web");
+        ConfigAdminProperties.of(Loading.valid(VERSION + "listen: " + listen))
+            .get("sh.crit.e2d.web");
 
     assertEquals(configured, web.get("host") + ":" + web.get("port"));
     assertEquals(loopback, web.get("loopbackAddress"));

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 /** When the node uses certificates without any configured files. */
 class OwnCertificatesTest {
@@ -26,10 +27,11 @@ class OwnCertificatesTest {
     assertEquals(Optional.of(pki.resolve("peer.key")), read.certificates().peerKey());
     assertTrue(read.network().client().tls() && read.network().peer().tls());
     assertTrue(read.certificates().issued());
-    Map<String, Object> pid = read.toPids().get("sh.crit.e2d.certificates");
+    Map<String, Object> pid = ConfigAdminProperties.of(read).get("sh.crit.e2d.certificates");
     assertEquals(90L * 24 * 3600 * 1000, pid.get("lifeMillis"));
     assertEquals(List.of("10.9.8.7"), List.of((Object[]) pid.get("hosts")));
-    assertEquals(true, read.toPids().get("sh.crit.e2d.etcd").get("certificatesIssued"));
+    assertEquals(
+        true, ConfigAdminProperties.of(read).get("sh.crit.e2d.etcd").get("certificatesIssued"));
   }
 
   @Test
@@ -85,14 +87,14 @@ class OwnCertificatesTest {
     Configuration read = changing.configuration();
     assertTrue(read.certificates().issued());
     assertFalse(read.network().client().tls() || read.network().peer().tls());
-    assertEquals(true, read.toPids().get("sh.crit.e2d.gossip").get("plaintext"));
+    assertEquals(true, ConfigAdminProperties.of(read).get("sh.crit.e2d.gossip").get("plaintext"));
 
     Path pki = Files.createDirectories(dataDir.resolve("e2d").resolve("pki"));
     Files.createFile(pki.resolve("server.crt"));
     Files.createFile(pki.resolve("peer.crt"));
     Configuration after = Loading.valid(yaml(""));
     assertTrue(after.network().client().tls() && after.network().peer().tls());
-    assertEquals(false, after.toPids().get("sh.crit.e2d.gossip").get("plaintext"));
+    assertEquals(false, ConfigAdminProperties.of(after).get("sh.crit.e2d.gossip").get("plaintext"));
   }
 
   @Test
@@ -102,7 +104,7 @@ class OwnCertificatesTest {
     assertFalse(read.network().client().tls());
     assertTrue(read.certificates().serverCert().isPresent());
     assertTrue(read.network().peer().tls());
-    assertEquals(false, read.toPids().get("sh.crit.e2d.gossip").get("plaintext"));
+    assertEquals(false, ConfigAdminProperties.of(read).get("sh.crit.e2d.gossip").get("plaintext"));
   }
 
   @Test
@@ -119,7 +121,8 @@ class OwnCertificatesTest {
   void takesMoreNamesForTheServerCertificate() {
     Map<String, String> names = Map.of("E2D_SERVER_NAMES", "etcd.shop.svc, 10.96.0.7,fd00::7");
     Configuration read = Loading.loaded(yaml(""), names).configuration();
-    Object given = read.toPids().get("sh.crit.e2d.certificates").get("serverNames");
+    Object given =
+        ConfigAdminProperties.of(read).get("sh.crit.e2d.certificates").get("serverNames");
 
     assertEquals(List.of("etcd.shop.svc", "10.96.0.7", "fd00::7"), List.of((Object[]) given));
     for (String wrong : List.of("etcd:2379", "https://etcd", "a_b", "10.0.0.300")) {
@@ -134,9 +137,7 @@ class OwnCertificatesTest {
   void takesClientsWhoseCertificatesItKeeps() {
     Map<String, String> clients = Map.of("E2D_CLIENTS", "007=/pki/a.crt,system:api=/pki/b.pem");
     Object given =
-        Loading.loaded(yaml(""), clients)
-            .configuration()
-            .toPids()
+        ConfigAdminProperties.of(Loading.loaded(yaml(""), clients).configuration())
             .get("sh.crit.e2d.certificates")
             .get("clients");
 

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 /** What the bundles get from Config Admin. */
 class PidPropertiesTest {
   @Test
   void everyPidHasAllItsProperties() {
-    Map<String, Map<String, Object>> pids = Loading.valid("snapshot: {file: file:///b/s}").toPids();
+    Map<String, Map<String, Object>> pids =
+        ConfigAdminProperties.of(Loading.valid("snapshot: {file: file:///b/s}"));
     assertEquals(
         Set.of("dataDir", "url", "passphraseFile", "intervalMillis", "keep"),
         pids.remove("sh.crit.e2d.recovery").keySet());
@@ -125,13 +127,13 @@ class PidPropertiesTest {
   @Test
   void propertiesHaveTheRightTypes() {
     Map<String, Map<String, Object>> pids =
-        Loading.valid(
+        ConfigAdminProperties.of(
+            Loading.valid(
                 """
                 requiredClusterSize: 3
                 discovery: {type: aws/tags, initialPeers: [a, "b:1"], matches: {Name: x, t: ""}}
                 snapshot: {file: "file:///b/s.tar.gz"}
-                """)
-            .toPids();
+                """));
     Map<String, Object> core = pids.get("sh.crit.e2d.core");
     assertEquals("", core.get("name"));
     assertEquals(3, core.get("requiredClusterSize"));

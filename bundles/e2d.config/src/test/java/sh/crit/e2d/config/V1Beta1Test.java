@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import sh.crit.e2d.config.Configuration.Recovery;
+import sh.crit.e2d.config.ValueTypes.Recovery;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 
 class V1Beta1Test {
   private static final String HEADER = "apiVersion: e2d.crit.sh/v1beta1\n";
@@ -111,7 +112,7 @@ class V1Beta1Test {
             read.get(Keys.KEEP_HOURLY),
             read.get(Keys.KEEP_DAILY),
             read.get(Keys.KEEP_AT_LEAST)));
-    Map<String, Map<String, Object>> pids = read.toPids();
+    Map<String, Map<String, Object>> pids = ConfigAdminProperties.of(read);
     assertEquals("manual", pids.get("sh.crit.e2d.core").get("recovery"));
     assertEquals(2, ((String[]) pids.get("sh.crit.e2d.etcd").get("flags")).length);
     assertEquals(7_200_000L, pids.get("sh.crit.e2d.snapshot").get("keepAllMillis"));

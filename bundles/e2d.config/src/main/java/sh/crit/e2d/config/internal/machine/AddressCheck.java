@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 

@@ -17,12 +17,12 @@ import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.client.tls.PrivateKeys;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
-import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.ValueTypes.Format;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**

@@ -17,16 +17,11 @@ public final class DatabaseQuota {
 
   private DatabaseQuota() {}
 
-  /** As {@link EtcdQuota#of}. */
-  public static long of(Configuration configuration) {
-    return EtcdQuota.of(configuration.get(Keys.ETCD_FLAGS).getOrDefault(EtcdQuota.FLAG, ""));
-  }
-
   /** Why etcd would accept no writes; empty if the database has room. */
   public static Optional<String> problem(Configuration configuration) {
     Path database = new NodeFiles(configuration.dataDir()).member().resolve("snap/db");
     long size = database.toFile().length();
-    long quota = of(configuration);
+    long quota = configuration.quotaBytes();
     if (size < quota) {
       return Optional.empty();
     }

@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.config.Configuration;
-import sh.crit.e2d.config.Configuration.BackupInterval;
-import sh.crit.e2d.config.Configuration.Listener;
-import sh.crit.e2d.config.Configuration.WebAddresses;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.BackupInterval;
+import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.schema.Pid;
 
 /**

@@ -18,6 +18,7 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.Setting;
+import sh.crit.e2d.config.ValueTypes;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
 
 /** Decides what strangers may see of a configuration. Text is withheld unless it is listed here. */
@@ -30,9 +31,9 @@ public final class Discloser {
           Enum.class,
           Path.class,
           HostPort.class,
-          Configuration.Listener.class,
-          Configuration.WebAddresses.class,
-          Configuration.BackupInterval.class);
+          ValueTypes.Listener.class,
+          ValueTypes.WebAddresses.class,
+          ValueTypes.BackupInterval.class);
   private static final Set<Key<?>> OPEN_TEXTS =
       Set.of(
           Keys.NAME,

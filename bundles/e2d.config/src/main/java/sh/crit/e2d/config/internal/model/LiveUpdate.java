@@ -9,10 +9,10 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
-import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Key.Effect;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.values.GoDuration;
 
 /**

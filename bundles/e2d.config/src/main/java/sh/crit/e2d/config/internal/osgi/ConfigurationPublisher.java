@@ -192,7 +192,8 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
             ? new LiveUpdate(loaded.configuration(), List.of())
             : LiveUpdate.of(inForce, loaded.configuration());
     try {
-      Set<String> written = writer.write(update.inForce().toPids(), ConfigAdminProperties.OPTIONAL);
+      Set<String> written =
+          writer.write(ConfigAdminProperties.of(update.inForce()), ConfigAdminProperties.OPTIONAL);
       if (!written.isEmpty()) {
         LOG.info("applied the configuration of {} to {}", loaded.label(), written);
       }

@@ -36,7 +36,7 @@ final class HarmfulChanges {
   /** Only a lower quota is rejected: a database that is full already must not block other keys. */
   private List<ConfigurationProblem> lowQuota(LoadResult.Loaded loaded) {
     Configuration now = loaded.configuration();
-    return DatabaseQuota.of(now) < DatabaseQuota.of(inForce)
+    return now.quotaBytes() < inForce.quotaBytes()
         ? DatabaseQuota.problem(now).stream()
             .map(
                 problem ->

@@ -4,9 +4,9 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.config.Configuration.AlertFormat;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.AlertFormat;
 
 /** Reads the keys of alerts. Messages never repeat the webhook, whose URL is its password. */
 public final class AlertValues {

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import sh.crit.e2d.config.Configuration;
-import sh.crit.e2d.config.Configuration.BackupInterval;
-import sh.crit.e2d.config.Configuration.Compression;
-import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.BackupInterval;
+import sh.crit.e2d.config.ValueTypes.Compression;
+import sh.crit.e2d.config.ValueTypes.Format;
 
 /** Finds settings of backups that contradict each other or have no effect. */
 final class BackupContradictions {

@@ -98,7 +98,7 @@ public final class CertificateValues {
   }
 
   public static Duration life(ValueParser values, Key<?> key) {
-    Duration life = Syntax.DURATION_OR_OFF.read(values, key);
+    Duration life = values.read(key, Syntax.DURATION_OR_OFF);
     if (!life.isZero() && life.compareTo(MIN) < 0) {
       values
           .draft()

@@ -1,9 +1,7 @@
 package sh.crit.e2d.config.internal.values;
 
-import java.time.Duration;
 import java.util.Locale;
-import sh.crit.e2d.config.Configuration.Recovery;
-import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.Recovery;
 import sh.crit.e2d.config.internal.model.MessageText;
 
 /** Reads the keys of the section {@code cluster}. */
@@ -36,29 +34,5 @@ public final class ClusterValues {
       throw new IllegalArgumentException("is not a healing mode; write automatic or manual");
     }
     return mode;
-  }
-
-  /** The timeout is not less than the interval. A default gives way to a value that was set. */
-  static void fitHealthChecks(ValueParser values) {
-    Duration interval = values.get(Keys.HEALTH_CHECK_INTERVAL);
-    Duration timeout = values.get(Keys.HEALTH_CHECK_TIMEOUT);
-    if (timeout.compareTo(interval) >= 0) {
-      return;
-    }
-    if (!values.given(Keys.HEALTH_CHECK_INTERVAL)) {
-      values.resolve(Keys.HEALTH_CHECK_INTERVAL, timeout);
-    } else if (!values.given(Keys.HEALTH_CHECK_TIMEOUT)) {
-      values.resolve(Keys.HEALTH_CHECK_TIMEOUT, interval);
-    } else if (values.isValid(Keys.HEALTH_CHECK_INTERVAL)
-        && values.isValid(Keys.HEALTH_CHECK_TIMEOUT)) {
-      values.refuse(
-          Keys.HEALTH_CHECK_TIMEOUT,
-          GoDuration.format(timeout)
-              + " is less than "
-              + values.problems().nameOf(Keys.HEALTH_CHECK_INTERVAL)
-              + ", "
-              + GoDuration.format(interval)
-              + "; write at least that");
-    }
   }
 }

@@ -1,5 +1,6 @@
 package sh.crit.e2d.config.internal.values;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ public final class Interpreter {
           "plugins.",
           "");
 
+  private final KeyReaders readers;
   private final ValueParser values;
 
   /**
@@ -58,7 +60,8 @@ public final class Interpreter {
       HostAddresses hosts,
       Map<String, String> environment,
       ProvidedTypes provided) {
-    this.values = new ValueParser(draft, problems, hosts, environment, provided);
+    this.readers = new KeyReaders(hosts);
+    this.values = new ValueParser(draft, problems, readers::read, environment, provided);
   }
 
   /** The configuration. Only valid if no problems were reported. */
@@ -70,9 +73,9 @@ public final class Interpreter {
     new RequiredKeys(values).check();
     new TlsContradictions(values).check(read);
     new BackupContradictions(values).check(read);
-    NetworkContradictions network = new NetworkContradictions(values);
+    NetworkContradictions network = new NetworkContradictions(values, readers.network(values));
     network.checkPeers(read);
-    ClusterValues.fitHealthChecks(values);
+    fitHealthChecks();
     network.checkListeners(read);
     return Configuration.of(values::get);
   }
@@ -80,11 +83,35 @@ public final class Interpreter {
   /** Where each value was given, and why this machine's address was chosen when none was. */
   public Map<Key<?>, ValueOrigin> origins() {
     Map<Key<?>, ValueOrigin> origins = new HashMap<>();
-    values
-        .network()
+    readers
+        .network(values)
         .detected()
         .ifPresent(own -> origins.put(Keys.HOST, new ValueOrigin(DETECTED, 0, own.reason())));
     origins.putAll(values.draft().origins());
     return origins;
+  }
+
+  /** The timeout is not less than the interval. A default gives way to a value that was set. */
+  private void fitHealthChecks() {
+    Duration interval = values.get(Keys.HEALTH_CHECK_INTERVAL);
+    Duration timeout = values.get(Keys.HEALTH_CHECK_TIMEOUT);
+    if (timeout.compareTo(interval) >= 0) {
+      return;
+    }
+    if (!values.given(Keys.HEALTH_CHECK_INTERVAL)) {
+      values.resolve(Keys.HEALTH_CHECK_INTERVAL, timeout);
+    } else if (!values.given(Keys.HEALTH_CHECK_TIMEOUT)) {
+      values.resolve(Keys.HEALTH_CHECK_TIMEOUT, interval);
+    } else if (values.isValid(Keys.HEALTH_CHECK_INTERVAL)
+        && values.isValid(Keys.HEALTH_CHECK_TIMEOUT)) {
+      values.refuse(
+          Keys.HEALTH_CHECK_TIMEOUT,
+          GoDuration.format(timeout)
+              + " is less than "
+              + values.problems().nameOf(Keys.HEALTH_CHECK_INTERVAL)
+              + ", "
+              + GoDuration.format(interval)
+              + "; write at least that");
+    }
   }
 }

@@ -6,16 +6,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration;
-import sh.crit.e2d.config.Configuration.Listener;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.Listener;
 
 /** Finds addresses with which nodes could not listen or could not find each other. */
 final class NetworkContradictions {
   private final ValueParser values;
+  private final NetworkValues addresses;
 
-  NetworkContradictions(ValueParser values) {
+  NetworkContradictions(ValueParser values, NetworkValues addresses) {
+    this.addresses = addresses;
     this.values = values;
   }
 
@@ -95,7 +97,7 @@ final class NetworkContradictions {
     boolean misled =
         Stream.of(network.gossip(), network.peer(), network.client())
             .anyMatch(listener -> Address.isLoopback(listener.advertised().host()));
-    if (misled && !here && configuration.requiredClusterSize() > 1 && values.network().isApart()) {
+    if (misled && !here && configuration.requiredClusterSize() > 1 && addresses.isApart()) {
       told(Keys.LISTEN_GOSSIP, network.gossip());
       told(Keys.LISTEN_PEER, network.peer());
       told(Keys.LISTEN_CLIENT, network.client());

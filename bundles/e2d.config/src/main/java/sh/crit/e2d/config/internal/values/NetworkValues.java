@@ -12,17 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.config.Configuration.Listener;
-import sh.crit.e2d.config.Configuration.WebAddresses;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Items;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
 
 /** Determines the node's listening and advertised addresses. */
-public final class NetworkValues {
+final class NetworkValues {
   /** The default port of {@code listen.web}. */
   private static final int WEB_PORT = 7981;
 
@@ -117,8 +117,8 @@ public final class NetworkValues {
   }
 
   /** The advertised host of an address without its own host. */
-  public static String host(ValueParser values, Key<?> key) {
-    return values.network().host;
+  String host() {
+    return host;
   }
 
   /** This machine's address and why it was chosen; empty when the user wrote one. */
@@ -126,41 +126,36 @@ public final class NetworkValues {
     return detected;
   }
 
-  public static Listener client(ValueParser values, Key<?> key) {
-    NetworkValues network = values.network();
-    boolean tls = network.requiresTls(Keys.SERVER_CERT) && !values.get(Keys.PLAIN_CLIENTS);
-    return network.listener(network.client, network.host, tls);
+  Listener client() {
+    boolean tls = requiresTls(Keys.SERVER_CERT) && !values.get(Keys.PLAIN_CLIENTS);
+    return listener(client, host, tls);
   }
 
-  public static Listener peer(ValueParser values, Key<?> key) {
-    NetworkValues network = values.network();
-    return network.listener(network.peer, network.host, network.requiresTls(Keys.PEER_CERT));
+  Listener peer() {
+    return listener(peer, host, requiresTls(Keys.PEER_CERT));
   }
 
   private boolean requiresTls(Key<Optional<Path>> certificate) {
     return values.get(certificate).isPresent() && !values.get(Keys.ALLOW_PLAINTEXT);
   }
 
-  public static Listener gossip(ValueParser values, Key<?> key) {
-    NetworkValues network = values.network();
-    return network.listener(network.gossip, network.heard(), values.get(Keys.CA_KEY).isPresent());
+  Listener gossip() {
+    return listener(gossip, heard(), values.get(Keys.CA_KEY).isPresent());
   }
 
-  public static Optional<HostPort> page(ValueParser values, Key<?> key) {
-    return values.network().optional(key, SECURE_PAGE_PORT);
+  Optional<HostPort> page(Key<?> key) {
+    return optional(key, SECURE_PAGE_PORT);
   }
 
   /** Nodes that share a machine have a loopback address each, and serve their pages there. */
-  public static WebAddresses web(ValueParser values, Key<?> key) {
-    NetworkValues network = values.network();
-    Optional<HostPort> web = network.optional(key, WEB_PORT);
+  WebAddresses web(Key<?> key) {
+    Optional<HostPort> web = optional(key, WEB_PORT);
     boolean covered =
         web.map(HostPort::host)
             .filter(at -> Address.isLoopback(at) || Address.isUnspecified(at))
             .isPresent();
     String gossipHost = values.get(Keys.LISTEN_GOSSIP).bindHost();
-    List<Integer> taken =
-        List.of(network.client.port(), network.peer.port(), network.gossip.port());
+    List<Integer> taken = List.of(client.port(), peer.port(), gossip.port());
     int port = LOOPBACK_PAGE_PORT;
     while (taken.contains(port)) {
       port--;

@@ -45,7 +45,7 @@ public final class PathValues {
     Optional<Path> path = path(values, key);
     if (path.isPresent()) {
       try {
-        String unused = PasswordFile.read(path.get());
+        PasswordFile.read(path.get());
       } catch (IOException e) {
         values.refuse(
             key,

@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.common.text.Spelling;
-import sh.crit.e2d.config.Configuration.BackupInterval;
-import sh.crit.e2d.config.Configuration.Compression;
-import sh.crit.e2d.config.Configuration.Format;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.BackupInterval;
+import sh.crit.e2d.config.ValueTypes.Compression;
+import sh.crit.e2d.config.ValueTypes.Format;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.config.internal.schema.ValueShape;
 
 /** Reads the settings of backups and of S3. */
 public final class SnapshotValues {
@@ -21,7 +20,7 @@ public final class SnapshotValues {
 
   public static Optional<String> follow(ValueParser values, Key<?> key) {
     Optional<String> file = values.get(Keys.SNAPSHOT_FILE);
-    Optional<String> follow = Syntax.STORE_URL.read(values, key);
+    Optional<String> follow = new BackupUrl(key, values).url();
     if (follow.isPresent() && (file.isEmpty() || file.equals(follow))) {
       values.refuse(
           key, "needs a snapshot.file with another URL, where this cluster keeps its own backups");
@@ -41,7 +40,7 @@ public final class SnapshotValues {
   }
 
   private static Duration period(String text) {
-    if (text.matches("\\p{Alpha}+") && !ValueParser.NEVER.contains(text.toLowerCase(Locale.ROOT))) {
+    if (text.matches("\\p{Alpha}+") && !Syntax.NEVER.contains(text.toLowerCase(Locale.ROOT))) {
       throw unknown(text, "is not an interval", "auto, or a duration such as 5m or 1h30m", "auto");
     }
     return Syntax.duration(text, true);
@@ -57,13 +56,10 @@ public final class SnapshotValues {
   }
 
   /** A duration that may be off, and has another default with {@code snapshot.interval: auto}. */
-  public static Syntax<Duration> withAuto(Duration fallback) {
-    return new Syntax<>(
-        ValueShape.LITERAL,
-        (values, key) ->
-            isAuto(values) && !values.given(key)
-                ? fallback
-                : Syntax.DURATION_OR_OFF.read(values, key));
+  static Duration withAuto(ValueParser values, Key<?> key, Duration fallback) {
+    return isAuto(values) && !values.given(key)
+        ? fallback
+        : values.read(key, Syntax.DURATION_OR_OFF);
   }
 
   /** At least one, so that a node that was off for a long time still has a backup. */

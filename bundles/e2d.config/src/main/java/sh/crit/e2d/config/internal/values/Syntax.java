@@ -1,22 +1,24 @@
 package sh.crit.e2d.config.internal.values;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.Set;
 import java.util.function.Function;
-import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
 /**
  * How the value of a key is written and read.
  *
  * @param <T> the type of the value
- * @param reader returns the value or its default. It reports mistakes to the parser, and may ask
- *     the parser for the values of other keys
+ * @param parser throws IllegalArgumentException with the problem; null if the text alone does not
+ *     determine the value
+ * @param defaultParser reads the default
  */
-public record Syntax<T>(ValueShape shape, BiFunction<ValueParser, Key<?>, T> reader) {
+public record Syntax<T>(
+    ValueShape shape, Function<String, T> parser, Function<String, T> defaultParser) {
+  /** How people switch something off. */
+  static final Set<String> NEVER = Set.of("off", "no", "false", "never", "none");
+
   /** A boolean in any spelling of YAML 1.1, or as a digit, which scripts use. */
   public static final Syntax<Boolean> BOOLEAN = parsed(ValueShape.FLAG, Syntax::flag);
 
@@ -32,36 +34,22 @@ public record Syntax<T>(ValueShape shape, BiFunction<ValueParser, Key<?>, T> rea
           "[\\w.-]{1,128}",
           "has characters that are not allowed, or none; use up to 128 letters, digits, - _ and .");
 
-  public static final Syntax<Optional<Path>> PATH = new Syntax<>(ValueShape.TEXT, PathValues::path);
-
-  /** The path of a file that exists and can be read. */
-  public static final Syntax<Optional<Path>> PEM_FILE =
-      new Syntax<>(ValueShape.TEXT, PathValues::file);
-
-  /** A certificate or key of etcd, which the node may make itself. */
-  public static final Syntax<Optional<Path>> PAIR_FILE =
-      new Syntax<>(ValueShape.TEXT, CertificateValues::pairFile);
-
-  public static final Syntax<Optional<String>> STORE_URL =
-      new Syntax<>(ValueShape.TEXT, (values, key) -> new BackupUrl(key, values).url());
-
   private static final Duration MIN = Duration.ofMillis(100);
   private static final Duration MAX_DURATION = Duration.ofDays(365);
 
-  /**
-   * A value that depends on its text alone.
-   *
-   * @param parser also parses the default; throws IllegalArgumentException with the problem
-   */
+  /** A value that depends on its text alone. */
   public static <T> Syntax<T> parsed(ValueShape shape, Function<String, T> parser) {
-    return new Syntax<>(shape, (values, key) -> values.parsed(key, parser));
+    return new Syntax<>(shape, parser, parser);
+  }
+
+  /** A value that also depends on other keys or on the machine. */
+  public static <T> Syntax<T> dependent(ValueShape shape) {
+    return new Syntax<>(shape, null, null);
   }
 
   /** A text that has to match a regular expression if it is set. */
   public static Syntax<String> matching(String regex, String problem) {
-    return new Syntax<>(
-        ValueShape.TEXT,
-        (values, key) -> values.parsed(key, key.fallback(), text -> require(text, regex, problem)));
+    return new Syntax<>(ValueShape.TEXT, text -> require(text, regex, problem), text -> text);
   }
 
   /** A number of things, from 1 to 9999. */
@@ -71,8 +59,8 @@ public record Syntax<T>(ValueShape shape, BiFunction<ValueParser, Key<?>, T> rea
         ValueShape.NUMBER, text -> Integer.valueOf(require(text, "[1-9][0-9]{0,3}", problem)));
   }
 
-  T read(ValueParser values, Key<?> key) {
-    return reader.apply(values, key);
+  boolean isDependent() {
+    return parser == null;
   }
 
   private static String require(String text, String regex, String problem) {
@@ -84,7 +72,7 @@ public record Syntax<T>(ValueShape shape, BiFunction<ValueParser, Key<?>, T> rea
 
   static Duration duration(String text, boolean zeroAllowed) {
     Duration duration =
-        zeroAllowed && ValueParser.NEVER.contains(text.toLowerCase(Locale.ROOT))
+        zeroAllowed && NEVER.contains(text.toLowerCase(Locale.ROOT))
             ? Duration.ZERO
             : GoDuration.parse(text);
     if (duration.isZero() && zeroAllowed) {

@@ -6,10 +6,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Key;
-import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue;
@@ -22,27 +21,24 @@ import sh.crit.e2d.config.internal.model.Problems;
  * rest is still checked. {@link #isValid} shows whether a value was correct.
  */
 public final class ValueParser {
-  /** How people switch something off. */
-  static final Set<String> NEVER = Set.of("off", "no", "false", "never", "none");
 
   private final Draft draft;
   private final Problems problems;
   private final Set<Key<?>> invalid = new HashSet<>();
   private final Map<Key<?>, Object> parsed = new HashMap<>();
-  private final HostAddresses hosts;
+  private final BiFunction<ValueParser, Key<?>, Object> dependent;
   private final Map<String, String> environment;
   private final ProvidedTypes provided;
-  private NetworkValues network;
 
   ValueParser(
       Draft draft,
       Problems problems,
-      HostAddresses hosts,
+      BiFunction<ValueParser, Key<?>, Object> dependent,
       Map<String, String> environment,
       ProvidedTypes provided) {
     this.draft = draft;
     this.problems = problems;
-    this.hosts = hosts;
+    this.dependent = dependent;
     this.environment = environment;
     this.provided = provided;
   }
@@ -51,17 +47,15 @@ public final class ValueParser {
   @SuppressWarnings("unchecked") // A value is only stored with a key of its type.
   <T> T get(Key<T> key) {
     if (!parsed.containsKey(key)) {
-      resolve(key, key.syntax().read(this, key));
+      parsed.put(
+          key, key.syntax().isDependent() ? dependent.apply(this, key) : read(key, key.syntax()));
     }
     return (T) parsed.get(key);
   }
 
-  /** The addresses of the node, which depend on each other and are determined together. */
-  NetworkValues network() {
-    if (network == null) {
-      network = new NetworkValues(draft, this, hosts, new NodeFiles(get(Keys.DATA_DIR)));
-    }
-    return network;
+  /** The value of a key as this syntax reads it. */
+  <T> T read(Key<?> key, Syntax<T> syntax) {
+    return parsed(key, syntax.defaultParser().apply(key.fallback()), syntax.parser());
   }
 
   Draft draft() {
@@ -93,7 +87,7 @@ public final class ValueParser {
   boolean isOff(Key<?> key) {
     return draft
         .scalar(key)
-        .filter(value -> NEVER.contains(value.text().toLowerCase(Locale.ROOT)))
+        .filter(value -> Syntax.NEVER.contains(value.text().toLowerCase(Locale.ROOT)))
         .isPresent();
   }
 
