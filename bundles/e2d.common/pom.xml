@@ -10,5 +10,9 @@
   </parent>
   <artifactId>e2d.common</artifactId>
   <name>e2d.common</name>
-  <description>Files, processes and texts: a small library that each bundle which uses it carries privately</description>
+  <description>A small library of shared functions, which each bundle that uses it carries privately</description>
+
+  <dependencies>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><optional>true</optional></dependency>
+  </dependencies>
 </project>

@@ -103,7 +103,7 @@ public final class EtcdTrial {
     Process process = builder.start();
     String said = ProgramOutput.of(process, TIMEOUT, MAX_BYTES, serves).text();
     // It was killed, and must not write any more when its directory is deleted.
-    int unused = process.waitFor();
+    process.waitFor();
     Matcher refused =
         REFUSAL.matcher(
             new String(said.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));

@@ -44,7 +44,7 @@ public enum PortState {
       }
       socket.setSoTimeout(millis);
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-      int unused = socket.getInputStream().read();
+      socket.getInputStream().read();
       return REACTS;
     } catch (IOException e) {
       if (connected) {

@@ -1,7 +1,7 @@
 package sh.crit.e2d.launcher.internal;
 
-import com.google.gson.GsonBuilder;
 import java.util.List;
+import sh.crit.e2d.common.json.Gsons;
 
 /**
  * The answer of {@code restore --bundle}.
@@ -25,7 +25,7 @@ record BundleReport(
     List<String> next) {
   String format(boolean json) {
     if (json) {
-      return new GsonBuilder().disableHtmlEscaping().create().toJson(this) + System.lineSeparator();
+      return Gsons.UNESCAPED.toJson(this) + System.lineSeparator();
     }
     StringBuilder text = new StringBuilder();
     text.append(

@@ -1,15 +1,13 @@
 package sh.crit.e2d.launcher.internal;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Value;
 
 /** Prints a configuration for people or for machines. */
 final class ConfigurationReport {
-  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
   private static final String NOTHING = "-";
   private static final List<String> TITLES = List.of("KEY", "VALUE", "FROM");
 
@@ -18,7 +16,7 @@ final class ConfigurationReport {
   /** The values, one line each; ends with a line break. */
   static String values(List<Value> values, boolean json) {
     if (json) {
-      return GSON.toJson(values) + System.lineSeparator();
+      return Gsons.UNESCAPED.toJson(values) + System.lineSeparator();
     }
     int keys = width(values.stream().map(Value::key).toList(), TITLES.get(0));
     int texts = width(values.stream().map(ConfigurationReport::shown).toList(), TITLES.get(1));
@@ -42,7 +40,9 @@ final class ConfigurationReport {
 
   /** A document as it is, or as the only field of an object. Ends with a line break. */
   static String converted(String document, boolean json) {
-    return json ? GSON.toJson(Map.of("document", document)) + System.lineSeparator() : document;
+    return json
+        ? Gsons.UNESCAPED.toJson(Map.of("document", document)) + System.lineSeparator()
+        : document;
   }
 
   /** The message that the configuration is valid. Ends with a line break. */
@@ -52,7 +52,7 @@ final class ConfigurationReport {
       answer.put("valid", true);
       answer.put("source", source);
       answer.put("warnings", warnings);
-      return GSON.toJson(answer) + System.lineSeparator();
+      return Gsons.UNESCAPED.toJson(answer) + System.lineSeparator();
     }
     return source + " is valid" + System.lineSeparator();
   }

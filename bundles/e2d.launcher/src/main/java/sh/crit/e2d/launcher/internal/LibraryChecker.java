@@ -23,6 +23,7 @@ import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.Setting;
+import sh.crit.e2d.config.ValueTypes;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
@@ -165,7 +166,7 @@ final class LibraryChecker implements ConfigurationChecker {
 
     @Override
     public Optional<InetSocketAddress> plainClient() {
-      Configuration.Listener client = loaded.configuration().network().client();
+      ValueTypes.Listener client = loaded.configuration().network().client();
       return client.tls()
           ? Optional.empty()
           : Optional.of(new InetSocketAddress(client.bindHost(), client.port()));

@@ -2,7 +2,6 @@ package sh.crit.e2d.recoverybundle.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +21,7 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.recovery.RecoveryFiles;
 
 /** Reads bundles as a stream, so that their size does not matter. */
@@ -127,7 +127,7 @@ public final class BundleReader implements RecoveryFiles {
                 + BundleWriter.FORMAT
                 + "; install a newer e2d");
       }
-      return new Gson().fromJson(json, Description.class);
+      return Gsons.COMPACT.fromJson(json, Description.class);
     } catch (RuntimeException e) {
       // Gson has an unchecked exception for each kind of wrong field.
       throw BundleErrors.notABundle(source, "its " + BundleWriter.DESCRIPTION + " is not valid");

@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.RecoveryBundles;
+import sh.crit.e2d.common.concurrent.Backoff;
 import sh.crit.e2d.spi.notice.WarningSource;
 
 /**
@@ -19,8 +20,7 @@ import sh.crit.e2d.spi.notice.WarningSource;
  */
 final class BundleSchedule implements WarningSource {
   private static final Logger LOG = LoggerFactory.getLogger(BundleSchedule.class);
-  private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
-  private static final Duration LAST_RETRY = Duration.ofHours(1);
+  private static final Backoff RETRIES = new Backoff(Duration.ofMinutes(1), Duration.ofHours(1));
   private static final Duration GRACE = Duration.ofHours(1);
 
   private final BundleSettings settings;
@@ -28,7 +28,7 @@ final class BundleSchedule implements WarningSource {
   private final RecoveryBundles maker;
   private final InstantSource clock;
   private Instant next = Instant.MIN;
-  private Duration retry = FIRST_RETRY;
+  private int failures;
   private volatile String failure = "";
 
   /** When the bundle that is due last made progress; null if this node makes none. */
@@ -51,11 +51,11 @@ final class BundleSchedule implements WarningSource {
         failure = "";
         next = Instant.MIN;
       } else if (!now.isBefore(next)
-          || next.isAfter(now.plus(settings.interval()).plus(LAST_RETRY))) {
+          || next.isAfter(now.plus(settings.interval()).plus(RETRIES.max()))) {
         working = now;
         next = newest(node, now).plus(settings.interval());
         failure = "";
-        retry = FIRST_RETRY;
+        failures = 0;
       }
     } catch (E2dException e) {
       failed(e.getMessage(), e);
@@ -88,8 +88,10 @@ final class BundleSchedule implements WarningSource {
     failure = "the recovery bundle that is due cannot be made: " + why;
     LOG.warn("{}", failure);
     LOG.debug("the cause", cause);
-    next = clock.instant().plus(Collections.min(List.of(retry, settings.interval())));
-    retry = Collections.min(List.of(retry.multipliedBy(2), LAST_RETRY));
+    next =
+        clock
+            .instant()
+            .plus(Collections.min(List.of(RETRIES.after(++failures), settings.interval())));
   }
 
   @Override

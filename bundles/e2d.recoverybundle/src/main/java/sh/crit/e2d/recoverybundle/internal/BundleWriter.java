@@ -2,7 +2,6 @@ package sh.crit.e2d.recoverybundle.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.GsonBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
 
@@ -82,7 +82,7 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
   private void archive(OutputStream plaintext) throws IOException {
     TarArchiveOutputStream out = BundleTar.writer(plaintext);
     Instant time = Instant.parse(description.time());
-    String json = new GsonBuilder().setPrettyPrinting().create().toJson(description) + "\n";
+    String json = Gsons.PRETTY.toJson(description) + "\n";
     entry(out, DESCRIPTION, json.getBytes(UTF_8), time);
     for (Map.Entry<String, byte[]> each : small.entrySet()) {
       entry(out, each.getKey(), each.getValue(), time);

@@ -4,10 +4,8 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +18,9 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.PositionedInput;
+import sh.crit.e2d.common.files.ScratchFile;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
@@ -130,32 +131,20 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
       if (file == null) {
         // Frees the files of earlier lists, which a loop that fails again and again would pile up.
         System.gc();
-        Path name = Files.createTempFile(Files.createDirectories(directory), "revision-", ".tmp");
-        try {
-          file = new RandomAccessFile(name.toFile(), "rw");
-        } finally {
-          Files.delete(name);
-        }
+        file = ScratchFile.openUnnamed(Files.createDirectories(directory));
         out =
             new DataOutputStream(
                 new BufferedOutputStream(new FileOutputStream(file.getFD()), BUFFER));
       }
       if (weight - looked >= LOOK_BYTES) {
-        requireRoom(weight - looked);
+        new ScratchFile.Disk(directory, FreeSpace::ofSystem, reserve, false)
+            .requireRoom(weight - looked);
         looked = weight;
       }
       for (Change change : held) {
         write(change, out);
       }
       held.clear();
-    }
-
-    /** A file system without a size reports no free space either. */
-    private void requireRoom(long bytes) throws IOException {
-      File disk = directory.toFile();
-      if (disk.getTotalSpace() > 0 && disk.getUsableSpace() - bytes < reserve) {
-        throw new IOException("etcd needs the last " + (reserve >> 20) + " MiB of that disk");
-      }
     }
 
     /** Frees the file at once, unless a list was built from it. */
@@ -228,30 +217,17 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
     return size + " changes";
   }
 
-  /** Reads the file from its beginning, independently of other readers. */
-  private final class Content extends InputStream {
-    private long position;
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      synchronized (file) {
-        file.seek(position);
-        int count = file.read(target, offset, length);
-        position += Math.max(count, 0);
-        return count;
-      }
+  private int readAt(long position, byte[] target, int offset, int length) throws IOException {
+    synchronized (file) {
+      file.seek(position);
+      return file.read(target, offset, length);
     }
   }
 
   private final class Cursor implements ListIterator<Change> {
     private final DataInputStream in =
-        new DataInputStream(new BufferedInputStream(new Content(), BUFFER));
+        new DataInputStream(
+            new BufferedInputStream(new PositionedInput(0, SpooledChanges.this::readAt), BUFFER));
     private int index;
 
     @Override

@@ -25,6 +25,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
  * A client for the HTTP API of a cloud that fulfils the rules for plugins.
@@ -276,8 +277,9 @@ public final class HttpApi implements AutoCloseable {
   private <T> T attempts(HttpRequest request, IntPredicate away, Use<T> use) throws E2dException {
     boolean unclear = false;
     int last = ATTEMPTS;
+    Duration first = timeout.dividedBy(PAUSES);
     for (int attempt = 1; ; attempt++) {
-      Duration pause = timeout.dividedBy(PAUSES).multipliedBy(Math.min(1L << (attempt - 1), 60));
+      Duration pause = new Backoff(first, first.multipliedBy(60)).after(attempt);
       try {
         HttpResponse<ResponseBody> response = send(request, ENDLESS);
         int status = response.statusCode();

@@ -138,7 +138,7 @@ public final class Loop implements AutoCloseable {
     turning = null;
     if (interrupted) {
       interrupted = false;
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
     }
   }
 
@@ -211,7 +211,7 @@ public final class Loop implements AutoCloseable {
     long end = System.nanoTime() + pause.toNanos();
     do {
       // Work may leave its thread interrupted; only closing ends the loop.
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
       if (closed || woken.get()) {
         break;
       }

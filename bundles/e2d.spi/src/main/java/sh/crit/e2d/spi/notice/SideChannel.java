@@ -123,7 +123,7 @@ public final class SideChannel implements WarningSource {
       String problem = attempt(line.write());
       long missing = problem.isEmpty() ? takeGap() : 0;
       if (missing > 0) {
-        String unused = attempt(() -> gap.accept(missing));
+        attempt(() -> gap.accept(missing));
       }
       written(problem);
     }

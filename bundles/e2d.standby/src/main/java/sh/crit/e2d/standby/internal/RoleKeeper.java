@@ -84,7 +84,7 @@ final class RoleKeeper {
     StandbyMemory.Content known = parts.memory().get();
     boolean isFinal = known.isStopped() && known.seen().stage() == Stage.SUCCEEDED;
     succeeded = isFinal ? OptionalLong.of(succeeded.orElse(node.nanos())) : OptionalLong.empty();
-    boolean due = isFinal && parts.isOver(succeeded.getAsLong(), BEFORE_RESTART);
+    boolean due = isFinal && node.isOver(succeeded.getAsLong(), BEFORE_RESTART);
     boolean stopped = known.isStopped() || !state.fences().isEmpty();
     boolean readOnly = known.standby() || due || (stopped && node.isReadOnly());
     if (!known.standby()) {

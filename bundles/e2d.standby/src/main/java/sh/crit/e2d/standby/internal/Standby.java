@@ -164,21 +164,20 @@ final class Standby {
     long begun = node.nanos();
     while (needsRecord()
         && parts.store().service().get().isEmpty()
-        && !parts.isOver(begun, START_BUNDLE)) {
+        && !node.isOver(begun, START_BUNDLE)) {
       node.pause(100);
     }
     begun = node.nanos();
     while (needsRecord()) {
       try {
         Duration left = START_CHECK.minusNanos(node.nanos() - begun);
-        boolean unused =
-            parts.memory().see(parts.store().within(left).read(node.ownStore()).record());
+        parts.memory().see(parts.store().within(left).read(node.ownStore()).record());
         return;
       } catch (E2dException e) {
         if (e.code() == ErrorCode.CANCELLED) {
           throw e;
         }
-        if (parts.isOver(begun, START_CHECK.minus(RETRY.multipliedBy(2)))) {
+        if (node.isOver(begun, START_CHECK.minus(RETRY.multipliedBy(2)))) {
           LOG.warn("etcd starts although a standby may have taken over: {}", e.getMessage());
           return;
         }

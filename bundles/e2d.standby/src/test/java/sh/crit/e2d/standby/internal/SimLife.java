@@ -77,7 +77,8 @@ final class SimLife implements StandbyNode, Replication {
   }
 
   private boolean isFresh(Note heartbeat) {
-    long millis = StandbyStore.JSON.fromJson(heartbeat.text(), Heartbeat.class).millis();
+    long millis =
+        sh.crit.e2d.common.json.Gsons.COMPACT.fromJson(heartbeat.text(), Heartbeat.class).millis();
     return Math.abs(now().toEpochMilli() - millis) < 10_000;
   }
 

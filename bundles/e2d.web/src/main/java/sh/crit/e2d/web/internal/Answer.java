@@ -2,13 +2,12 @@ package sh.crit.e2d.web.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.zip.GZIPOutputStream;
+import sh.crit.e2d.common.json.Gsons;
 
 /**
  * An HTTP response.
@@ -18,7 +17,6 @@ import java.util.zip.GZIPOutputStream;
  * @param body never null; sent as UTF-8
  */
 record Answer(int code, String type, String body) {
-  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
   /** Shorter bodies fit into one packet anyway. */
   private static final int COMPRESSED_FROM = 1200;
@@ -28,7 +26,7 @@ record Answer(int code, String type, String body) {
   static final String JSON = "application/json; charset=utf-8";
 
   static Answer json(boolean ok, Object content) {
-    return new Answer(ok ? OK : UNAVAILABLE, JSON, GSON.toJson(content) + "\n");
+    return new Answer(ok ? OK : UNAVAILABLE, JSON, Gsons.UNESCAPED.toJson(content) + "\n");
   }
 
   static Answer text(int code, String line) {

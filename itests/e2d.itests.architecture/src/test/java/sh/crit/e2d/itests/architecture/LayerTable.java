@@ -33,7 +33,7 @@ final class LayerTable {
           Map.ofEntries(
               Map.entry("common", Set.of()),
               Map.entry("api", Set.of()),
-              Map.entry("spi", Set.of("api")),
+              Map.entry("spi", Set.of("api", "common")),
               Map.entry("brain", Set.of("api")),
               Map.entry("core", Set.of("api", "spi", "common", "brain")),
               Map.entry("standby", PROVIDER),
@@ -144,7 +144,9 @@ final class LayerTable {
 
   private static boolean foreign(String from, JavaClass to) {
     String name = to.getName();
-    return CodeBase.bundleOf(to).isPresent() || OF_JAVA.stream().anyMatch(name::startsWith);
+    // Only bundles that have Gson carry the package of common that uses it.
+    boolean json = from.equals("common") && name.startsWith("com.google.gson.");
+    return json || CodeBase.bundleOf(to).isPresent() || OF_JAVA.stream().anyMatch(name::startsWith);
   }
 
   private static boolean library(String from, JavaClass to) {

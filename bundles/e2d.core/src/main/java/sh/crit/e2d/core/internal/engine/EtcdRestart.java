@@ -106,7 +106,7 @@ final class EtcdRestart {
         if (serves(clientUrl)) {
           return Optional.empty();
         }
-        boolean unused = changes.tryAcquire(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+        changes.tryAcquire(LOOK.toMillis(), TimeUnit.MILLISECONDS);
       }
       return Optional.empty();
     } catch (InterruptedException e) {

@@ -149,7 +149,7 @@ final class CurrentCluster {
 
   /** Whether there is still a quorum. */
   void confirmQuorum() throws E2dException {
-    ClusterReading unused = client.read(endpoints(), READ);
+    client.read(endpoints(), READ);
   }
 
   /**

@@ -72,7 +72,8 @@ final class DefragOrder implements AutoCloseable {
     List<Member> voters = online.voters(cluster);
     for (Member member : members) {
       if (voters.contains(member)) {
-        Optional<String> unused = obstacle(member);
+        // Throws if the member must not be defragmented at all.
+        obstacle(member);
       } else if (!member.learner() && !order.all()) {
         throw NodeControl.refused("the etcd of this node does not answer; see e2d status");
       }
@@ -209,7 +210,7 @@ final class DefragOrder implements AutoCloseable {
   private boolean isOrdered() throws E2dException {
     String url = control.config().clientUrl();
     // After a read through the quorum this member knows of the lock.
-    var unused = control.client().read(List.of(url), DEADLINE);
+    control.client().read(List.of(url), DEADLINE);
     var status = control.client().status(url, DEADLINE);
     String claim = ClusterChangeLock.beginOfClaim(change(status.memberId()));
     return lock.claim(url, DEADLINE).orElse("").startsWith(claim)

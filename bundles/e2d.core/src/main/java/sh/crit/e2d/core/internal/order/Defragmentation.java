@@ -63,7 +63,7 @@ final class Defragmentation {
       throw NodeControl.refused("a restore of the cluster is in progress");
     }
     try {
-      RollingChange.Others unused = check();
+      check();
       return Optional.empty();
     } catch (E2dException e) {
       return switch (e.code()) {
@@ -146,7 +146,7 @@ final class Defragmentation {
       return change(cluster, lease -> online.run(own.get(), why.get(), lease, progress));
     }
     // Before the lock too, which is a write.
-    RollingChange.Others unused = check();
+    check();
     return change(cluster, lease -> locked(lease, progress));
   }
 
@@ -171,7 +171,7 @@ final class Defragmentation {
           ErrorCode.REFUSED_FOR_NOW, "order", "defrag", "this etcd is being defragmented already");
     }
     try {
-      List<String> unused = rolling.defragment(lease, () -> abandonIfNeeded(others.voters()));
+      rolling.defragment(lease, () -> abandonIfNeeded(others.voters()));
     } finally {
       running.unlock();
     }

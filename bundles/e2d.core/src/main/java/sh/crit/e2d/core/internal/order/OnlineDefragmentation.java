@@ -79,7 +79,7 @@ final class OnlineDefragmentation {
     Duration longest = before.outage().multipliedBy(20).plusMinutes(15);
     control.client().defragment(url(member), longest);
     // It answers such a read only when it has caught up.
-    var unused = control.client().read(List.of(url(member)), longest);
+    control.client().read(List.of(url(member)), longest);
     return before.size() + " bytes before, " + file(member).size() + " after";
   }
 

@@ -247,7 +247,7 @@ final class RestoreOrder {
     if (checked) {
       requireLock(lease);
     }
-    List<String> unused = last.run();
+    last.run();
     String mark = control.config().instance() + "-" + control.nanos();
     Rewind rewind =
         new Rewind(

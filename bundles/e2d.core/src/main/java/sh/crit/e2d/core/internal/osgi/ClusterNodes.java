@@ -1,7 +1,5 @@
 package sh.crit.e2d.core.internal.osgi;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +17,7 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.api.service.Nodes;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.core.internal.engine.MemberNames;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
@@ -35,8 +34,6 @@ public final class ClusterNodes implements Nodes {
 
   /** A node without a quorum waits for several of its own timeouts, one after the other. */
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(20);
-
-  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
   private final Appliance appliance;
   private final Questions questions;
@@ -74,7 +71,7 @@ public final class ClusterNodes implements Nodes {
 
   /** This node's health in the form sent to others. Later versions may only add fields. */
   String ownHealth() {
-    return GSON.toJson(appliance.health());
+    return Gsons.UNESCAPED.toJson(appliance.health());
   }
 
   /** All nodes check themselves at the same time. */
@@ -121,7 +118,7 @@ public final class ClusterNodes implements Nodes {
   /** Parses a node's health. Empty when the text is something else or incomplete. */
   private static Optional<HealthView> parse(String text) {
     try {
-      return Optional.ofNullable(GSON.fromJson(text, HealthView.class))
+      return Optional.ofNullable(Gsons.UNESCAPED.fromJson(text, HealthView.class))
           .filter(
               health ->
                   health.checks().stream().allMatch(c -> c.name() != null && c.detail() != null));

@@ -3,19 +3,19 @@ package sh.crit.e2d.core.internal.osgi;
 import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
  * The pause after a provider's failures, during which its last failure is repeated. It doubles each
  * time, because a throttled cloud API would otherwise stay throttled.
  *
  * @param failure the last failure; null for none
- * @param pauseNanos the length of the pause, before a random part is taken off
+ * @param failures how many there were in a row
  * @param untilNanos when the provider may be asked again
  * @param sinceNanos when it first failed
  */
-record ProviderBackoff(E2dException failure, long pauseNanos, long untilNanos, long sinceNanos) {
-  private static final long MIN = Duration.ofSeconds(4).toNanos();
-  private static final long MAX = Duration.ofMinutes(1).toNanos();
+record ProviderBackoff(E2dException failure, int failures, long untilNanos, long sinceNanos) {
+  private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(4), Duration.ofMinutes(1));
 
   static ProviderBackoff none() {
     return new ProviderBackoff(null, 0, 0, 0);
@@ -34,10 +34,10 @@ record ProviderBackoff(E2dException failure, long pauseNanos, long untilNanos, l
    * @param chance random, from 0 to 1
    */
   ProviderBackoff after(E2dException next, long nowNanos, double chance) {
-    long pause = pauseNanos == 0 ? MIN : Math.min(2 * pauseNanos, MAX);
+    long pause = PAUSES.after(failures + 1).toNanos();
     return new ProviderBackoff(
         next,
-        pause,
+        failures + 1,
         nowNanos + (long) (pause * (0.75 + chance / 4)),
         failure == null ? nowNanos : sinceNanos);
   }
@@ -46,8 +46,6 @@ record ProviderBackoff(E2dException failure, long pauseNanos, long untilNanos, l
    * How long the provider has been failing, if a second attempt has failed too; otherwise empty.
    */
   Optional<Duration> lasting(long nowNanos) {
-    return pauseNanos > MIN
-        ? Optional.of(Duration.ofNanos(nowNanos - sinceNanos))
-        : Optional.empty();
+    return failures > 1 ? Optional.of(Duration.ofNanos(nowNanos - sinceNanos)) : Optional.empty();
   }
 }

@@ -1,6 +1,5 @@
 package sh.crit.e2d.core.internal.restore;
 
-import com.google.gson.Gson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /**
@@ -36,7 +36,7 @@ final class OriginMarker {
       marker.put("time", Instant.ofEpochMilli(ballot.time()).toString());
     }
     origin.ifPresent(cluster -> marker.put("cluster", cluster));
-    json = new Gson().toJson(marker);
+    json = Gsons.COMPACT.toJson(marker);
   }
 
   /** Writes it into a data directory, because clients are served before etcd has the key. */

@@ -1,6 +1,5 @@
 package sh.crit.e2d.core.internal.restore;
 
-import com.google.gson.Gson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,6 +30,7 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Description;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Format;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Piece;
@@ -59,7 +59,6 @@ final class PeerBackups {
 
   private final Questions questions;
   private final Supplier<List<NodeInfo>> heard;
-  private final Gson gson = new Gson();
 
   private record Holder(NodeInfo node, Description database) {}
 
@@ -166,8 +165,9 @@ final class PeerBackups {
       Reply reply = await(each.getValue());
       if (reply.outcome() == Outcome.ANSWERED && !reply.text().isEmpty()) {
         try {
-          Description database = gson.fromJson(reply.text(), Description.class);
-          Backups.Fetched unused = database.fetched();
+          Description database = Gsons.COMPACT.fromJson(reply.text(), Description.class);
+          // Throws if the time in the description is malformed.
+          database.fetched();
           if (fits.test(database)) {
             return Optional.of(new Holder(node, database));
           }
@@ -254,7 +254,7 @@ final class PeerBackups {
   }
 
   private CompletableFuture<Reply> ask(NodeInfo node, Format format, Piece piece) {
-    return questions.ask(node, format.topic, gson.toJson(piece), PIECE);
+    return questions.ask(node, format.topic, Gsons.COMPACT.toJson(piece), PIECE);
   }
 
   /** Requests a piece again that was lost or came too late. */

@@ -1,6 +1,5 @@
 package sh.crit.e2d.core.internal.restore;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +22,7 @@ import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
@@ -52,7 +52,6 @@ final class RestoreSurvey implements AutoCloseable {
   private final Supplier<Optional<Observation>> seen;
   private final LongSupplier nanos;
   private final AgreedLeases leases;
-  private final Gson gson = new Gson();
   private final AtomicLong highestSeen = new AtomicLong();
 
   /** A store may hang, and other questions to this node still need a thread. */
@@ -137,7 +136,7 @@ final class RestoreSurvey implements AutoCloseable {
       List<NodeInfo> rest = current.stream().filter(node -> !first.contains(node)).toList();
       failure = failure.isPresent() ? failure : read(ballot, own.isEmpty(), List.of(), findings);
       if (findings.stream().allMatch(finding -> finding.state() == null)) {
-        Optional<E2dException> unused = read(ballot, false, rest, findings);
+        read(ballot, false, rest, findings);
       }
     }
     long ofNodes =
@@ -190,7 +189,7 @@ final class RestoreSurvey implements AutoCloseable {
       }
       failure = Optional.of(e);
     }
-    ask(nodes, STORE, gson.toJson(ballot), READING)
+    ask(nodes, STORE, Gsons.COMPACT.toJson(ballot), READING)
         .forEach((node, reply) -> parse(node, reply).ifPresent(findings::add));
     return failure;
   }
@@ -199,7 +198,7 @@ final class RestoreSurvey implements AutoCloseable {
     try {
       return Optional.of(reply)
           .filter(r -> r.outcome() == Outcome.ANSWERED)
-          .map(r -> gson.fromJson(r.text(), Finding.class));
+          .map(r -> Gsons.COMPACT.fromJson(r.text(), Finding.class));
     } catch (JsonParseException e) {
       LOG.debug("{} gave an unreadable answer", node.name());
       return Optional.empty();
@@ -219,7 +218,7 @@ final class RestoreSurvey implements AutoCloseable {
       throw refusal(ErrorCode.REFUSED_FOR_NOW, "is still reading its store");
     }
     try {
-      return gson.toJson(inOwnStore(gson.fromJson(question, Ballot.class)));
+      return Gsons.COMPACT.toJson(inOwnStore(Gsons.COMPACT.fromJson(question, Ballot.class)));
     } catch (JsonParseException e) {
       throw refusal(ErrorCode.BAD_USAGE, "not a valid request");
     } finally {

@@ -1,6 +1,5 @@
 package sh.crit.e2d.core.internal.restore;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,6 +28,7 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
@@ -74,7 +74,6 @@ final class SharedDatabase implements AutoCloseable {
   private final Source source;
   private final Supplier<Optional<Observation>> seen;
   private final LongSupplier clock;
-  private final Gson gson = new Gson();
   private final ReentrantLock turn = new ReentrantLock();
   private final Gossip.Subscription describing;
   private final Gossip.Subscription reading;
@@ -280,7 +279,7 @@ final class SharedDatabase implements AutoCloseable {
       }
       Backups.Fetched fetched = database.fetched();
       String asOf = fetched.asOf().map(Instant::toString).orElse("");
-      return gson.toJson(
+      return Gsons.COMPACT.toJson(
           new Description(
               Files.size(file),
               fetched.hashed(),
@@ -315,7 +314,7 @@ final class SharedDatabase implements AutoCloseable {
       throws E2dException {
     Piece piece;
     try {
-      piece = gson.fromJson(question, Piece.class);
+      piece = Gsons.COMPACT.fromJson(question, Piece.class);
     } catch (JsonParseException e) {
       throw new E2dException(ErrorCode.BAD_USAGE, "core.restore", "", "not a valid request", e);
     }

@@ -35,7 +35,7 @@ record TermsDecider(
    */
   Ballot decide(Ballot ballot) throws E2dException {
     Ballot decided = ballot.terms().bindAll() ? ballot : ballot.with(terms(ballot));
-    var unused = leases.obtain(decided.terms().leases());
+    leases.obtain(decided.terms().leases());
     return decided;
   }
 

@@ -1,7 +1,5 @@
 package sh.crit.e2d.core.internal.state;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +17,7 @@ import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.json.Gsons;
 
 /**
  * Keeps {@link NodeState} as a JSON file, which is synced to disk and then replaced by a rename.
@@ -38,7 +37,6 @@ public final class FileStateStore implements StateStore {
 
   private final Path file;
   private Optional<NodeState> onDisk = Optional.empty();
-  private final Gson gson = new GsonBuilder().setPrettyPrinting().create();
 
   /**
    * @param file the JSON file; its directory is created if missing
@@ -67,7 +65,7 @@ public final class FileStateStore implements StateStore {
   public synchronized NodeState load() throws E2dException {
     try {
       Document document =
-          gson.fromJson(Files.readString(file, StandardCharsets.UTF_8), Document.class);
+          Gsons.PRETTY.fromJson(Files.readString(file, StandardCharsets.UTF_8), Document.class);
       onDisk = Optional.of(checked(document));
       return onDisk.get();
     } catch (NoSuchFileException e) {
@@ -135,7 +133,7 @@ public final class FileStateStore implements StateStore {
   @Override
   public synchronized void save(NodeState state) throws E2dException {
     String json =
-        gson.toJson(
+        Gsons.PRETTY.toJson(
             new Document(
                 schema(state.founding()),
                 state.name(),

@@ -2,7 +2,6 @@ package sh.crit.e2d.crypto.internal.pki;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.common.json.Gsons;
 
 /**
  * What the cluster remembers of a client's certificate. Nodes and etcd each hold a list of these,
@@ -40,7 +40,6 @@ record ClientRecord(
   static final int MAX = 2000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientRecord.class);
-  private static final Gson GSON = new Gson();
   private static final int DIGITS = 12;
   private static final Comparator<ClientRecord> PRECEDENCE =
       Comparator.comparingLong(ClientRecord::version)
@@ -92,7 +91,7 @@ record ClientRecord(
   /** A damaged list counts as empty, so that the other copies replace it. */
   static List<ClientRecord> parse(byte[] json) {
     try {
-      return List.of(GSON.fromJson(new String(json, UTF_8), ClientRecord[].class));
+      return List.of(Gsons.COMPACT.fromJson(new String(json, UTF_8), ClientRecord[].class));
     } catch (RuntimeException e) {
       LOG.debug("a list of client certificates is damaged: {}", e.getClass().getName());
       return List.of();
@@ -100,6 +99,6 @@ record ClientRecord(
   }
 
   static String json(List<ClientRecord> all) {
-    return GSON.toJson(all);
+    return Gsons.COMPACT.toJson(all);
   }
 }

@@ -174,12 +174,12 @@ public final class Etcd implements AutoCloseable {
 
   /** Revokes a lease, which deletes its keys. */
   public void revoke(long lease) {
-    LeaseRevokeResponse unused = read((channel, millis) -> revoke(channel, millis, lease));
+    read((channel, millis) -> revoke(channel, millis, lease));
   }
 
   /** Revokes a lease in one attempt. If that fails, the lease expires by itself. */
   public void revokeOnce(long lease) {
-    LeaseRevokeResponse unused = revoke(channel(), ATTEMPT_MILLIS, lease);
+    revoke(channel(), ATTEMPT_MILLIS, lease);
   }
 
   private static LeaseRevokeResponse revoke(ManagedChannel channel, long millis, long lease) {
@@ -260,7 +260,7 @@ public final class Etcd implements AutoCloseable {
    */
   void logIn(ByteString key) {
     if (user.isNamed()) {
-      long unused = revision(key);
+      revision(key);
     }
   }
 

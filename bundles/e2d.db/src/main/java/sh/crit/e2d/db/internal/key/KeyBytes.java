@@ -44,20 +44,6 @@ public final class KeyBytes {
     return parts.isEmpty() ? ByteString.EMPTY : join(parts).concat(SEPARATOR_BYTES);
   }
 
-  /** Returns the rest of a key after its first parts. */
-  public static ByteString afterParts(ByteString key, int parts) {
-    int at = 0;
-    for (int left = parts; left > 0; at++) {
-      if (at >= key.size()) {
-        throw new IllegalArgumentException("the key has fewer than " + parts + " parts");
-      }
-      if (key.byteAt(at) == SEPARATOR) {
-        left--;
-      }
-    }
-    return key.substring(at);
-  }
-
   /** Returns the first key after all that begin with the prefix. */
   public static ByteString endOf(ByteString prefix) {
     for (int i = prefix.size() - 1; i >= 0; i--) {

@@ -72,7 +72,7 @@ public final class PlainValues {
         Object stored = value == null ? null : stored(field.type(), value);
         if (stored != null) {
           // Only this shows whether a text is one of the type.
-          Object unused = field.type().fromDocument(stored);
+          field.type().fromDocument(stored);
           document.put(field.name(), stored);
         }
       } catch (E2dbException e) {

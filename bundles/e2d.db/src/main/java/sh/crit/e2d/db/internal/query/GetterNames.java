@@ -86,7 +86,7 @@ public final class GetterNames {
    */
   private static String ofKotlin(Object reference) throws ReflectiveOperationException {
     // References have one, and other objects with a name do not.
-    var unused = reference.getClass().getMethod("getSignature");
+    reference.getClass().getMethod("getSignature");
     return (String) reference.getClass().getMethod("getName").invoke(reference);
   }
 

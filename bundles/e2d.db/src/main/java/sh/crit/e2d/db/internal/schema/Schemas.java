@@ -153,7 +153,7 @@ public final class Schemas {
 
   /** Creates a table, unless one has its name. */
   public void create(TableModel model, RowCodec codec) {
-    Optional<Stored> unused = write(first(model, codec), 0);
+    write(first(model, codec), 0);
   }
 
   /** Returns the names of a table's fields; empty if there is no such table. */

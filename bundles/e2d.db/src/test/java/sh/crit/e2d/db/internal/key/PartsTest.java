@@ -159,11 +159,8 @@ class PartsTest {
   }
 
   @Test
-  void keysAreSplitIntoParts() {
+  void partsAreJoinedWithEscapes() {
     ByteString key = KeyBytes.join(List.of(Parts.text("a+b"), Parts.NULL, Parts.number(7)));
     assertEquals("a,2Bb++a7", key.toStringUtf8());
-    assertEquals("a7", KeyBytes.afterParts(key, 2).toStringUtf8());
-    assertEquals(
-        "", KeyBytes.afterParts(KeyBytes.terminated(List.of(Parts.text("x"))), 1).toStringUtf8());
   }
 }

@@ -146,7 +146,7 @@ final class ClusterClient implements EtcdCluster {
         deadline,
         true,
         (url, calls, status) -> {
-          var unused = leading("etcd.move-leader", url, status);
+          leading("etcd.move-leader", url, status);
           calls.moveLeader(memberId);
           return memberId;
         });

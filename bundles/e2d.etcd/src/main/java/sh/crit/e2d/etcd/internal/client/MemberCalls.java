@@ -186,7 +186,7 @@ final class MemberCalls {
    * member that it removed.
    */
   void settle() throws E2dException {
-    List<AlarmMember> unused = alarms();
+    alarms();
   }
 
   /** Returns the active alarms. etcd writes the question to the log, too. */

@@ -194,12 +194,8 @@ public final class MemberClient implements AutoCloseable {
 
   private boolean tellsStatus(CallOptions timed) {
     try {
-      var unused =
-          ClientCalls.blockingUnaryCall(
-              connection,
-              MaintenanceGrpc.getStatusMethod(),
-              timed,
-              StatusRequest.getDefaultInstance());
+      ClientCalls.blockingUnaryCall(
+          connection, MaintenanceGrpc.getStatusMethod(), timed, StatusRequest.getDefaultInstance());
       return true;
     } catch (StatusRuntimeException e) {
       if (isConnected() && EtcdErrors.isAnswer(e.getStatus())) {

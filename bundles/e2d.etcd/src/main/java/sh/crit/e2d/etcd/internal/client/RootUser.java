@@ -105,25 +105,20 @@ final class RootUser implements WarningSource {
         AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(wanted).build();
     if (!creates(() -> auth.userAdd(add))) {
       // Its password cannot be checked yet, and an unknown one would lock everybody out.
-      var unused =
-          auth.userChangePassword(
-              AuthUserChangePasswordRequest.newBuilder().setName(ROOT).setPassword(wanted).build());
+      auth.userChangePassword(
+          AuthUserChangePasswordRequest.newBuilder().setName(ROOT).setPassword(wanted).build());
     }
-    var unusedRole =
-        creates(() -> auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(ROOT).build()));
-    var unusedGrant =
-        auth.userGrantRole(
-            AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
-    var unusedAnswer = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+    creates(() -> auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(ROOT).build()));
+    auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
+    auth.authEnable(AuthEnableRequest.getDefaultInstance());
     return true;
   }
 
   /** Asks by a login, because etcd 3.4 has no call for it. */
   static boolean isEnabled(AuthBlockingStub auth, String name, String password) {
     try {
-      var unused =
-          auth.authenticate(
-              AuthenticateRequest.newBuilder().setName(name).setPassword(password).build());
+      auth.authenticate(
+          AuthenticateRequest.newBuilder().setName(name).setPassword(password).build());
       return true;
     } catch (StatusRuntimeException e) {
       if (says(e, "authentication is not enabled")) {
@@ -138,7 +133,7 @@ final class RootUser implements WarningSource {
 
   private static boolean creates(Supplier<?> call) {
     try {
-      var unused = call.get();
+      call.get();
       return true;
     } catch (StatusRuntimeException e) {
       if (says(e, EXISTS)) {

@@ -117,7 +117,7 @@ public final class StreamedCall implements AutoCloseable {
 
   /** Skips the value of the current field. */
   public void skip(int tag) throws E2dException {
-    boolean unused = read(in -> in.skipField(tag));
+    read(in -> in.skipField(tag));
   }
 
   @Override

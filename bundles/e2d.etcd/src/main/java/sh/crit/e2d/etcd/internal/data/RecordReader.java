@@ -75,7 +75,7 @@ public final class RecordReader implements DatabaseRecords {
   public Bytes value(Position position) throws E2dException {
     RecordBatch batch = new RecordBatch(path, false, position.revision());
     byte[] beyond = after(position.revision(), position.change());
-    boolean unused = read((file, bytes) -> batch.fill(file, bucket(file, "key"), beyond, 1));
+    read((file, bytes) -> batch.fill(file, bucket(file, "key"), beyond, 1));
     for (RecordBatch.Copied copied : batch.records()) {
       if (copied.record.position().equals(position)) {
         return copied.read();

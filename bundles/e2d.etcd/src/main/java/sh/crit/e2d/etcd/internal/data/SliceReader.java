@@ -161,9 +161,9 @@ public final class SliceReader {
       try {
         MessageFields fields = new MessageFields(content);
         for (int id : NUMBERS) {
-          long unused = fields.number(id);
+          fields.number(id);
         }
-        var unusedValue = fields.repeated(VALUE);
+        fields.repeated(VALUE);
         return fields.bytes(KEY);
       } catch (MalformedMessageException e) {
         throw new CorruptDataException(path, "has an invalid record at revision " + at.revision());

@@ -256,7 +256,8 @@ final class EtcdPrograms implements EtcdProgram {
   @Override
   public void check() throws E2dException {
     VersionQuery.mustTake(selector.next().path(), settings.flags());
-    EtcdSettings unused = settingsForData();
+    // Throws if the settings do not fit the data.
+    settingsForData();
     settings.server().mustBeReadable();
     settings.peer().mustBeReadable();
     settings.server().mustBeTrusted();

@@ -72,7 +72,7 @@ final class OfflineDefragmenter implements Defragmenter {
     try {
       if (FileTree.exists(work)) {
         for (ProcessHandle tool : ProcessTable.withArgument(argument(work), work)) {
-          boolean unused = ChildProcess.found(tool).end(Duration.ZERO, END_TIMEOUT);
+          ChildProcess.found(tool).end(Duration.ZERO, END_TIMEOUT);
         }
         FileTree.delete(work);
       }
@@ -88,7 +88,8 @@ final class OfflineDefragmenter implements Defragmenter {
     // The tool fills its pages to nine tenths.
     long size = inUse + inUse / 8 + STEP;
     room.mustSufficeForCopy("a defragmented copy of the database", database().getParent(), size);
-    Path unused = tool();
+    // Throws if etcd's tool is missing.
+    tool();
   }
 
   private Path database() {

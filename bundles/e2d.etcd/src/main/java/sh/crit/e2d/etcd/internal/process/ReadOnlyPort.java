@@ -44,7 +44,7 @@ final class ReadOnlyPort {
   synchronized void follow(List<String> arguments) {
     privateUrl = PrivatePort.url(arguments, keys);
     privateUrl.ifPresent(url -> OwnEtcds.redirect(advertised(), url, keys.own()));
-    boolean unused = isNeeded();
+    isNeeded();
   }
 
   /** Whether etcd is read-only. Listens again after a failure. */

@@ -47,7 +47,7 @@ record ToolRun(int exitCode, String output) {
     // etcdctl 3.4 would use the v2 API if a distribution has changed the default.
     builder.environment().put("ETCDCTL_API", "3");
     Process process = builder.start();
-    Watchdog unused = Watchdog.of(process, Watchdog.PATIENCE);
+    Watchdog.of(process, Watchdog.PATIENCE);
     try (InputStream output = process.getInputStream()) {
       return listen(process, output);
     } finally {

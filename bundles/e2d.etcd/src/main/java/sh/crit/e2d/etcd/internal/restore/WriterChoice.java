@@ -25,7 +25,8 @@ record WriterChoice(BinaryLocator etcd, FreeSpace space) {
       Path database, Path directory, long quota, boolean gentle, DoubleConsumer progress)
       throws E2dException {
     EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
-    RestoreTool unused = RestoreTool.beside(binary);
+    // Throws if etcd's tool is missing.
+    RestoreTool.beside(binary);
     Optional<DirectWriter> writer =
         DirectWriter.open(database, directory, quota, space, gentle, progress);
     if (writer.isPresent()

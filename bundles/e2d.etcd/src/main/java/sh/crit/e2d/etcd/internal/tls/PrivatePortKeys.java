@@ -24,7 +24,7 @@ public record PrivatePortKeys(Path directory) {
     FileTree.delete(directory);
     Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
     try {
-      PemFiles unused = OwnPair.make().write(directory);
+      OwnPair.make().write(directory);
     } catch (GeneralSecurityException e) {
       throw new IOException("no certificate can be created: " + e.getMessage(), e);
     }

@@ -16,6 +16,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.ScratchFile;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltWriter;
@@ -227,7 +228,7 @@ public final class DirectWriter implements DatabaseWriter {
 
   /** Returns false if the database is too large with its old revisions. */
   private boolean write(Path to, ShareDone done) throws IOException, CorruptDataException {
-    try (WorkFiles.Handle file = files.named(to)) {
+    try (ScratchFile file = files.named(to)) {
       BoltWriter out =
           new BoltWriter(new BufferedOutputStream(file, WorkFiles.BUFFER), source.pageSize());
       for (String name : base.names()) {
@@ -301,7 +302,7 @@ public final class DirectWriter implements DatabaseWriter {
     }
     usable = false;
     try {
-      WorkFiles.stopIfInterrupted();
+      ScratchFile.stopIfInterrupted();
       work.run();
       usable = true;
     } catch (IOException | UncheckedIOException | CorruptDataException | InternalError e) {

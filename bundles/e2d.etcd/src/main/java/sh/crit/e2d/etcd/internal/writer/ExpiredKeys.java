@@ -5,6 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import sh.crit.e2d.common.files.ScratchFile;
 
 /**
  * Sorts keys by their leases and then by name, on the disk. An entry is a lease, the length of a
@@ -15,7 +16,7 @@ final class ExpiredKeys {
   private static final int KEY = 2;
 
   private final WorkFiles files;
-  private final WorkFiles.Handle file;
+  private final ScratchFile file;
   private final DataOutputStream out;
   private long count;
 

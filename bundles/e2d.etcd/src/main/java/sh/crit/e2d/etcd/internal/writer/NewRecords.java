@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import sh.crit.e2d.common.files.ScratchFile;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.bbolt.EntrySink;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -20,7 +21,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 final class NewRecords {
   private static final int LENGTHS = 2 * Integer.BYTES;
 
-  private final WorkFiles.Handle file;
+  private final ScratchFile file;
   private final CodedOutputStream out;
 
   /** Takes keys and values without another copy. */

@@ -12,16 +12,19 @@ import java.util.stream.Stream;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Follows keys that are deleted one by one. A key counts in each of its scopes. A scope has a mass
- * deletion when it loses many more keys than it gains, and of scopes that overlap, only the one
- * that explains the most is reported.
+ * Finds mass deletions among keys that are deleted one by one.
+ *
+ * <p>A key lies in several scopes, such as its prefixes, its namespace and its resource. Each scope
+ * that loses keys has a {@link Decline}, which is a mass deletion once it has lost many more keys
+ * than it has gained. So one deleted namespace makes several declines of the same keys. Only the
+ * one with the most keys is reported, and another only if it has many keys besides those.
  */
 final class GradualDeletions {
   private static final int MAX_SCOPES = 1024;
   private static final int MAX_OVERLAPS = 32;
 
   /** This many keys come and go by chance. */
-  private static final int STRAYS = 10;
+  private static final int NOISE = 10;
 
   /** With equal weights, the swings of a steady churn would add up to a mass sooner or later. */
   private static final int WEIGHT_OF_CREATION = 2;
@@ -29,6 +32,7 @@ final class GradualDeletions {
   /** The scope that has not lost a key for the longest time comes first. */
   private final Map<DeletionScope, Decline> declines = new LinkedHashMap<>();
 
+  /** The deletions in one scope since it began to shrink. */
   private static final class Decline {
     DeletionScope scope;
     DeletedKeys keys;
@@ -36,52 +40,55 @@ final class GradualDeletions {
     /** The deletions less the weighted creations. */
     long balance;
 
-    /** By how much the scope had recently grown when the decline began. */
-    long backlog;
+    /** By how much the scope had recently grown. A queue that drains again has lost nothing. */
+    long recentGrowth;
 
-    /** How many of the keys were part of a backlog in their own directory. */
-    long young;
+    /** How many of the deleted keys were in a directory that had recently grown. */
+    long recentlyCreated;
 
-    /** The most by which the balance has exceeded the backlog. */
-    long loss;
+    /** The highest balance so far, less the keys that recent growth accounts for. */
+    long peakLoss;
 
-    /** The keys up to that moment, without the churn that followed. */
-    DeletedKeys lost;
+    /** The keys up to that peak. Later ones are ordinary churn. */
+    DeletedKeys keysAtPeak;
 
     /** How many of the keys have also counted in each wider scope. */
-    final Map<DeletionScope, Long> overlaps = new HashMap<>();
+    final Map<DeletionScope, Long> sharedKeys = new HashMap<>();
 
     boolean isMass() {
-      return loss >= DeletedKeys.MANY;
+      return peakLoss >= DeletedKeys.MANY;
     }
 
     long sharedWith(Decline other) {
-      return overlaps.getOrDefault(other.scope, 0L) + other.overlaps.getOrDefault(scope, 0L);
+      return sharedKeys.getOrDefault(other.scope, 0L) + other.sharedKeys.getOrDefault(scope, 0L);
     }
 
-    /** A few strays beside a directory do not make its parent the better answer. */
+    /** A deeper prefix gets a bonus, so that its parent does not win by a few unrelated keys. */
     long rank() {
-      return loss + (scope.isPrefix() ? (long) STRAYS * overlaps.size() : 0);
+      return peakLoss + (scope.isPrefix() ? (long) NOISE * sharedKeys.size() : 0);
     }
 
-    /** Strays are forgotten soon, or they would date the next mass deletion too early. */
+    /**
+     * A few deletions are forgotten at once, or the next mass deletion would seem to begin with
+     * them.
+     */
     boolean isOver(long now) {
       if (isMass()) {
-        return lost.isOlderThan(DeletedKeys.PAUSE, now);
+        return keysAtPeak.isOlderThan(DeletedKeys.PAUSE, now);
       }
       return balance <= 0
-          || keys.isOlderThan(balance < STRAYS ? Duration.ZERO : DeletedKeys.PAUSE, now);
+          || keys.isOlderThan(balance < NOISE ? Duration.ZERO : DeletedKeys.PAUSE, now);
     }
 
     MassDeletion result() {
-      String directory = KeyPaths.directory(lost.prefix());
+      String directory = KeyPaths.directory(keysAtPeak.prefix());
       boolean oneDirectory =
           scope.isPrefix()
               || KubernetesKey.ofPrefix(KeyPaths.bytes(directory))
                   .filter(objects -> !objects.namespace().isEmpty())
                   .isPresent();
-      String prefix = directory.isEmpty() ? lost.prefix() : directory;
-      return new MassDeletion(oneDirectory ? DeletionScope.prefix(prefix) : scope, lost);
+      String prefix = directory.isEmpty() ? keysAtPeak.prefix() : directory;
+      return new MassDeletion(oneDirectory ? DeletionScope.prefix(prefix) : scope, keysAtPeak);
     }
   }
 
@@ -90,7 +97,7 @@ final class GradualDeletions {
       Decline decline = declines.get(scope);
       if (decline != null) {
         decline.balance -= WEIGHT_OF_CREATION;
-        if (decline.balance <= -STRAYS) {
+        if (decline.balance <= -NOISE) {
           end(List.of(decline), ended);
         }
       }
@@ -107,8 +114,8 @@ final class GradualDeletions {
     for (DeletionScope scope : scopes) {
       Decline decline = count(key, scope, recent);
       for (DeletionScope other : wider) {
-        if (decline.overlaps.size() < MAX_OVERLAPS || decline.overlaps.containsKey(other)) {
-          decline.overlaps.merge(other, key.count(), Long::sum);
+        if (decline.sharedKeys.size() < MAX_OVERLAPS || decline.sharedKeys.containsKey(other)) {
+          decline.sharedKeys.merge(other, key.count(), Long::sum);
         }
       }
       wider.add(decline.scope);
@@ -124,17 +131,18 @@ final class GradualDeletions {
       decline = new Decline();
       decline.scope = scope;
       decline.keys = key;
-      decline.backlog = scope.isPrefix() ? recent.in(scope.name()) : 0;
+      decline.recentGrowth = scope.isPrefix() ? recent.in(scope.name()) : 0;
     } else {
       decline.keys = decline.keys.plus(key);
     }
     declines.put(decline.scope, decline);
     decline.balance += key.count();
-    decline.young += scope.isPrefix() && recent.in(KeyPaths.directory(key.prefix())) > 0 ? 1 : 0;
-    long loss = decline.balance - Math.max(decline.backlog, decline.young);
-    if (loss >= decline.loss) {
-      decline.loss = loss;
-      decline.lost = decline.keys;
+    decline.recentlyCreated +=
+        scope.isPrefix() && recent.in(KeyPaths.directory(key.prefix())) > 0 ? 1 : 0;
+    long net = decline.balance - Math.max(decline.recentGrowth, decline.recentlyCreated);
+    if (net >= decline.peakLoss) {
+      decline.peakLoss = net;
+      decline.keysAtPeak = decline.keys;
     }
     return decline;
   }
@@ -143,7 +151,10 @@ final class GradualDeletions {
     end(declines.values().stream().filter(decline -> decline.isOver(now)).toList(), ended);
   }
 
-  /** A reported decline takes those along that it explains, or they would be reported next. */
+  /**
+   * Removes these declines, and reports those that are the best description of a mass deletion.
+   * Other declines of the same keys are removed with them, so that no deletion is reported twice.
+   */
   private void end(List<Decline> over, Consumer<MassDeletion> ended) {
     List<Decline> reported = over.stream().anyMatch(Decline::isMass) ? reported() : List.of();
     for (Decline decline : over) {
@@ -157,11 +168,12 @@ final class GradualDeletions {
     }
   }
 
+  /** The mass deletions by rank, without those whose keys a better one already has. */
   private List<Decline> reported() {
     Comparator<Decline> best = Comparator.comparingLong(Decline::rank).reversed();
     List<Decline> reported = new ArrayList<>();
     for (Decline each : declines.values().stream().filter(Decline::isMass).sorted(best).toList()) {
-      if (each.loss - reported.stream().mapToLong(each::sharedWith).sum() >= DeletedKeys.MANY) {
+      if (each.peakLoss - reported.stream().mapToLong(each::sharedWith).sum() >= DeletedKeys.MANY) {
         reported.add(each);
       }
     }

@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.ScratchFile;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
@@ -34,7 +35,7 @@ final class LastChanges implements AutoCloseable {
   /** What {@link #write} adds to a key's name. */
   private static final int NUMBER_BYTES = 2 * Integer.BYTES + 5 * Long.BYTES;
 
-  private final ScratchFile.Directory directory;
+  private final ScratchDirectory directory;
   private final ScratchFile file;
   private final DataOutputStream out;
   private final Map<byte[], Placed> buffer = new TreeMap<>(Arrays::compareUnsigned);
@@ -57,7 +58,7 @@ final class LastChanges implements AutoCloseable {
   /** Sorted keys in the file. */
   private record Run(long start, long keys) {}
 
-  LastChanges(ScratchFile.Directory directory) throws E2dException {
+  LastChanges(ScratchDirectory directory) throws E2dException {
     this.directory = directory;
     try {
       file = directory.unnamed();

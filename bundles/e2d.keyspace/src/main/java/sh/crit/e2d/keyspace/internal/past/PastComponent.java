@@ -48,7 +48,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   volatile StoredHistory stored;
 
   private final DatabaseRecords member;
-  private final ScratchFile.Directory scratch;
+  private final ScratchDirectory scratch;
   private final RevisionSamples samples;
   private final Semaphore questions = new Semaphore(MAX_QUESTIONS);
 
@@ -64,7 +64,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     this.member = member;
     samples = new RevisionSamples(files.revisionTimes());
-    scratch = new ScratchFile.Directory(files.past(), FreeSpace::ofSystem);
+    scratch = new ScratchDirectory(files.past(), FreeSpace::ofSystem);
     scratch.clear();
   }
 

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.common.files.ScratchFile;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -48,7 +49,7 @@ final class PastSources implements AutoCloseable {
       Optional<StoredHistory> history,
       String clusterId,
       String followed,
-      ScratchFile.Directory scratch) {}
+      ScratchDirectory scratch) {}
 
   private record Unpacked(FullBackup backup, ScratchFile file) {}
 

@@ -9,7 +9,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 record SortedState(long revision, String source, LastChanges changes) implements KeyState {
 
   /** Like {@link Past.Reading#copy}. */
-  static KeyState copy(KeyState state, Filter wanted, ScratchFile.Directory scratch)
+  static KeyState copy(KeyState state, Filter wanted, ScratchDirectory scratch)
       throws E2dException {
     LastChanges changes = new LastChanges(scratch);
     try {

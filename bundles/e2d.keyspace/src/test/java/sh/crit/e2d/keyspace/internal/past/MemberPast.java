@@ -36,8 +36,7 @@ public final class MemberPast implements Past {
 
   @Override
   public Reading open(Consumer<String> progress) throws E2dException {
-    ScratchFile.Directory scratch =
-        new ScratchFile.Directory(files.past(), any -> FreeSpace.UNKNOWN);
+    ScratchDirectory scratch = new ScratchDirectory(files.past(), any -> FreeSpace.UNKNOWN);
     return PastReading.open(
         new PastSources.Node(
             new RecordReader(files.database()), Optional.empty(), CLUSTER, "", scratch),

@@ -232,7 +232,7 @@ public final class PastBench implements AutoCloseable {
             hasStore ? Optional.of(node().history()) : Optional.empty(),
             cluster(),
             followed,
-            new ScratchFile.Directory(files().past(), path -> free)),
+            new ScratchDirectory(files().past(), path -> free)),
         samples,
         Clock.systemUTC(),
         line -> {});

@@ -18,7 +18,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
-import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.ValueTypes;
 
 /**
  * Listens on the ports of a node that does not run, and answers other runs of {@code e2d doctor}.
@@ -40,9 +40,9 @@ final class StandIn implements AutoCloseable {
   }
 
   /** Returns a finding for each port that cannot be used. */
-  List<Finding> listen(List<Configuration.Listener> listeners) {
+  List<Finding> listen(List<ValueTypes.Listener> listeners) {
     List<Finding> findings = new ArrayList<>();
-    for (Configuration.Listener listener : listeners) {
+    for (ValueTypes.Listener listener : listeners) {
       try {
         sockets.add(
             new ServerSocket(listener.port(), 0, InetAddress.getByName(listener.bindHost())));

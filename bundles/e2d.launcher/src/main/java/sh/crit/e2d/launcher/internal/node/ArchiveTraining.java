@@ -19,7 +19,6 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.cli.CommandLine;
-import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
@@ -92,16 +91,15 @@ public final class ArchiveTraining {
     Files.writeString(directory.resolve("peers"), NOBODY.host() + "\n");
     Duration life = Duration.ofDays(365);
     try (CryptoLibrary library = CryptoLibrary.open(layout.home().resolve("bundles"))) {
-      var unused =
-          library
-              .certificates()
-              .init(
-                  new Request(
-                      directory.resolve("pki"),
-                      KeyType.ECDSA,
-                      Set.of(NOBODY.host()),
-                      life.multipliedBy(10),
-                      life));
+      library
+          .certificates()
+          .init(
+              new Request(
+                  directory.resolve("pki"),
+                  KeyType.ECDSA,
+                  Set.of(NOBODY.host()),
+                  life.multipliedBy(10),
+                  life));
     }
   }
 
@@ -109,8 +107,8 @@ public final class ArchiveTraining {
   private void startAgain(ConfigurationChoice choice, NodeFiles files, NamedPeers peers)
       throws IOException, E2dException, InterruptedException {
     Optional<RestartRecord> record = RestartRecord.parse(Files.readString(files.etcdRestart()));
-    Invocation unused = CommandLine.parse(List.of("run", "-c", choice.label()));
-    Optional<String> unusedDisk = new DataDisks(files, layout, System.getenv()).awaited();
+    CommandLine.parse(List.of("run", "-c", choice.label()));
+    new DataDisks(files, layout, System.getenv()).awaited();
     new EtcdFirst(layout.home(), choice, System.getenv()).start(files, peers::areOnly);
     if (record.isPresent()) {
       MemberListCheck question =

@@ -236,7 +236,7 @@ public final class EtcdFirst {
   /** Until the appliance can stop in order: whoever stops it does not want etcd to go on. */
   private static void stopBoth(NodeFiles files) {
     try {
-      boolean unused = new OrphanedEtcd(files).stop(FOR_ETCD);
+      new OrphanedEtcd(files).stop(FOR_ETCD);
     } catch (E2dException | InterruptedException e) {
       LoggerFactory.getLogger(EtcdFirst.class).error("etcd still runs", e);
     }

@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
@@ -25,7 +25,6 @@ import sh.crit.e2d.spi.storage.StoredObject;
  */
 record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   private static final Logger LOG = LoggerFactory.getLogger(Published.class);
-  private static final Gson GSON = new Gson();
   private static final int ATTEMPTS = 3;
 
   private record Pointer(String id, String version) {}
@@ -82,7 +81,10 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   void point(StoredObject object, String id) {
     try {
       SmallObjects.write(
-          store, names.pointer(), GSON.toJson(new Pointer(id, object.version())), Condition.NONE);
+          store,
+          names.pointer(),
+          Gsons.COMPACT.toJson(new Pointer(id, object.version())),
+          Condition.NONE);
     } catch (E2dException e) {
       LOG.warn("{} must be read completely the next time: {}", object.name(), e.getMessage());
     }
@@ -95,7 +97,7 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   private Optional<Pointer> pointer() throws E2dException {
     try {
       return Optional.ofNullable(
-          GSON.fromJson(SmallObjects.read(store, names.pointer()), Pointer.class));
+          Gsons.COMPACT.fromJson(SmallObjects.read(store, names.pointer()), Pointer.class));
     } catch (JsonParseException e) {
       LOG.debug("{}: is not a pointer", store.url(names.pointer()), e);
       return Optional.empty();

@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
-import com.google.gson.Gson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
@@ -49,7 +49,7 @@ public record RestorePace(
   public static Optional<RestorePace> read(Catalog catalog) {
     try {
       String text = SmallObjects.read(catalog.store(), catalog.names().pace());
-      return Optional.ofNullable(new Gson().fromJson(text, RestorePace.class));
+      return Optional.ofNullable(Gsons.COMPACT.fromJson(text, RestorePace.class));
     } catch (E2dException | RuntimeException e) {
       LOG.debug("the times of the last restore test are not known", e);
       return Optional.empty();
@@ -60,7 +60,7 @@ public record RestorePace(
   public void write(Catalog catalog) {
     try {
       SmallObjects.write(
-          catalog.store(), catalog.names().pace(), new Gson().toJson(this), Condition.NONE);
+          catalog.store(), catalog.names().pace(), Gsons.COMPACT.toJson(this), Condition.NONE);
     } catch (E2dException e) {
       LOG.warn("the times of the restore test are not stored: {}", e.getMessage());
     }

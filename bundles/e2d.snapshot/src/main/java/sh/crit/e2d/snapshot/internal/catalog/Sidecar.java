@@ -1,7 +1,5 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -33,8 +32,6 @@ record Sidecar(Store store, BackupObjectNames names) {
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern CHECKED =
       Pattern.compile("(.*),\\s*\"check\": \"([0-9a-f]{64})\"\\s*}\\s*", Pattern.DOTALL);
-
-  private static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
 
   /** The fields of the JSON. Times are ISO 8601 in UTC, ids and hashes hexadecimal. */
   private record Document(
@@ -127,7 +124,7 @@ record Sidecar(Store store, BackupObjectNames names) {
   private String document(Entry entry) {
     Origin from = entry.origin();
     Report report = entry.report();
-    return GSON.toJson(
+    return Gsons.PRETTY.toJson(
         new Document(
             SCHEMA,
             entry.id(),
@@ -169,7 +166,7 @@ record Sidecar(Store store, BackupObjectNames names) {
    */
   private Entry parse(String json, String id, String url) throws E2dException {
     try {
-      Version version = GSON.fromJson(json, Version.class);
+      Version version = Gsons.PRETTY.fromJson(json, Version.class);
       if (version == null || version.schema() != SCHEMA) {
         throw new E2dException(
             ErrorCode.SNAPSHOT_UNSUPPORTED,
@@ -178,7 +175,7 @@ record Sidecar(Store store, BackupObjectNames names) {
             "%s: has version %s, but this program reads %s; only the name of its backup is known"
                 .formatted(url, version == null ? 0 : version.schema(), SCHEMA));
       }
-      Entry entry = entry(GSON.fromJson(json, Document.class));
+      Entry entry = entry(Gsons.PRETTY.fromJson(json, Document.class));
       if (!isWhole(json)
           || !entry.id().equals(id)
           || !names.idOfObject(entry.object()).equals(Optional.of(id))

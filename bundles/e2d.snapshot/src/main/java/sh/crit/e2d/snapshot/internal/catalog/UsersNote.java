@@ -1,12 +1,11 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
@@ -28,7 +27,6 @@ public record UsersNote(
   /** Stands for a note that exists, but cannot be read. */
   static final UsersNote UNREADABLE = new UsersNote(0, 0, 0, 0, 0);
 
-  private static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
   private static final int ATTEMPTS = 3;
 
   private record Json(
@@ -80,7 +78,7 @@ public record UsersNote(
 
   private static UsersNote parse(String text) {
     try {
-      Json read = Sidecar.isWhole(text) ? GSON.fromJson(text, Json.class) : null;
+      Json read = Sidecar.isWhole(text) ? Gsons.PRETTY.fromJson(text, Json.class) : null;
       return read == null || read.clusterId() == null
           ? UNREADABLE
           : new UsersNote(
@@ -128,6 +126,6 @@ public record UsersNote(
 
   private String text() {
     Json json = new Json(HexId.format(clusterId), timeline, authVersion, formerVersion, until);
-    return Sidecar.checked(GSON.toJson(json)) + "\n";
+    return Sidecar.checked(Gsons.PRETTY.toJson(json)) + "\n";
   }
 }

@@ -124,7 +124,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
         if (attempt == ATTEMPTS) {
           store.delete(object);
           // If the source has decayed, the error must name that.
-          Chunk unused = chunks.check(from.store(), chunk.object());
+          chunks.check(from.store(), chunk.object());
           throw e;
         }
         LOG.warn("it is copied again: {}", e.getMessage());

@@ -173,7 +173,7 @@ final class ChainRecording {
     leases.putAll(other.used());
     for (Revision revision : other.pending) {
       if (revision.number() >= from()) {
-        boolean unused = take(revision, times);
+        take(revision, times);
       }
     }
   }

@@ -123,7 +123,7 @@ final class ChainSwitch {
       throw ChainRecording.gap(target.base(), target.reach(), chunk.object() + " does not fit");
     }
     for (Revision revision : revisions) {
-      boolean unused = target.take(revision, times);
+      target.take(revision, times);
     }
     Chunk.Head head = chunk.head();
     return Optional.of(new OwnMember.Position(head.term(), head.index(), head.to()));

@@ -101,10 +101,6 @@ final class ChainWatch implements AutoCloseable {
     return provisional ? next.orElseThrow().target() : chain;
   }
 
-  boolean isProvisional() {
-    return provisional;
-  }
-
   /** Returns the move to the chain of a new backup, while that is under way. */
   Optional<ChainSwitch> next() {
     return next;

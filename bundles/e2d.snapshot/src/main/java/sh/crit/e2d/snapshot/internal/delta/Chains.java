@@ -188,7 +188,7 @@ public final class Chains {
 
     private static void skip(Failures.Attempt<Chunk> reading) throws E2dException {
       try {
-        Chunk unused = reading.run();
+        reading.run();
       } catch (E2dException e) {
         Failures.rethrowUnless(e, ErrorCode.NOT_FOUND);
       }

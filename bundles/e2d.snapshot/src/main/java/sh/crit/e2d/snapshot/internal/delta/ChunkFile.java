@@ -1,9 +1,7 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,6 +12,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.PositionedInput;
+import sh.crit.e2d.common.files.ScratchFile;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.storage.Store;
@@ -58,12 +58,7 @@ final class ChunkFile implements AutoCloseable {
       throw new IOException("there is no room for them");
     }
     if (file == null) {
-      Path name = Files.createTempFile(directory, "changes-", ".tmp");
-      try {
-        file = new RandomAccessFile(name.toFile(), "rw");
-      } finally {
-        Files.delete(name);
-      }
+      file = ScratchFile.openUnnamed(directory);
     }
     return free.isEmpty() ? blocks++ : free.pop();
   }
@@ -151,7 +146,8 @@ final class ChunkFile implements AutoCloseable {
         if (!isWhole()) {
           throw failure;
         }
-        new ChunkReader(chunk.object(), new Content(), spool).readChecked(sink);
+        new ChunkReader(chunk.object(), new PositionedInput(0, this::read), spool)
+            .readChecked(sink);
       } catch (IOException e) {
         throw new E2dException(
             ErrorCode.STORAGE_UNUSABLE,
@@ -165,25 +161,13 @@ final class ChunkFile implements AutoCloseable {
       }
     }
 
-    private final class Content extends InputStream {
-      private long position;
-
-      @Override
-      public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    private int read(long position, byte[] bytes, int offset, int length) throws IOException {
+      if (position == size) {
+        return -1;
       }
-
-      @Override
-      public int read(byte[] bytes, int offset, int length) throws IOException {
-        if (position == size) {
-          return -1;
-        }
-        int part = inBlock(position, Math.min(length, size - position));
-        readAt(place(position), bytes, offset, part);
-        position += part;
-        return part;
-      }
+      int part = inBlock(position, Math.min(length, size - position));
+      readAt(place(position), bytes, offset, part);
+      return part;
     }
   }
 }

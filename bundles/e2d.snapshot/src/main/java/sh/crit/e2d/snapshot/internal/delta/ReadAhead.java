@@ -111,7 +111,7 @@ final class ReadAhead<T, R> implements AutoCloseable {
     threads.shutdownNow();
     boolean interrupted = Thread.interrupted();
     try {
-      boolean unused = threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
+      threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       interrupted = true;
     }

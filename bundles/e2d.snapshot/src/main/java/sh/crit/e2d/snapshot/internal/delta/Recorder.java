@@ -14,6 +14,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /**
@@ -270,7 +271,7 @@ public final class Recorder {
         return Duration.ZERO;
       }
       default -> {
-        if (e.operation().startsWith("etcd.") && !etcdFailed) {
+        if (Failures.isOfEtcd(e) && !etcdFailed) {
           etcdFailed = true; // it may only be restarting; the next turn tells
           return RETRY;
         }

@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.delta;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
  * The pause before a chain that could not be continued is tried again, or a first backup is
@@ -10,23 +11,26 @@ import java.util.Optional;
  *
  * @param subject the backup that the chain follows, or the cluster that has none
  */
-record RetryPause(String subject, Instant until, Duration length) {
-  private static final Duration FIRST = Duration.ofSeconds(30);
-  private static final Duration MAX = Duration.ofMinutes(10);
+record RetryPause(String subject, Instant until, int failures) {
+  private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(10));
 
-  /** Doubles the pause after each failure with the same chain. */
+  /** Counts only the failures with the same chain. */
   static RetryPause after(Optional<RetryPause> former, String subject, Instant now) {
-    Duration twice =
-        former
-            .filter(pause -> pause.subject().equals(subject))
-            .map(pause -> pause.length().multipliedBy(2))
-            .orElse(FIRST);
-    Duration length = twice.compareTo(MAX) < 0 ? twice : MAX;
-    return new RetryPause(subject, now.plus(length), length);
+    int failures =
+        1
+            + former
+                .filter(pause -> pause.subject().equals(subject))
+                .map(RetryPause::failures)
+                .orElse(0);
+    return new RetryPause(subject, now.plus(PAUSES.after(failures)), failures);
+  }
+
+  Duration length() {
+    return PAUSES.after(failures);
   }
 
   /** Also true when the clock was set back. */
   boolean isOver(Instant now) {
-    return !now.isBefore(until) || now.isBefore(until.minus(length));
+    return !now.isBefore(until) || now.isBefore(until.minus(length()));
   }
 }

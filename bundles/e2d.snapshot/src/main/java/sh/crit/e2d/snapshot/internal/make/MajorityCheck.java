@@ -48,7 +48,7 @@ public record MajorityCheck(
   /** Whether the members differ. They are compared first, unless that is known. */
   boolean findsDifference() throws E2dException {
     if (!differs()) {
-      Set<Long> unused = await(compare());
+      await(compare());
     }
     return differs();
   }

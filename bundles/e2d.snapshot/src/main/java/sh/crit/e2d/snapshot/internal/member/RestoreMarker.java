@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.member;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 
@@ -71,7 +71,7 @@ public record RestoreMarker(String backup, String instead, String time, String c
 
   static Optional<RestoreMarker> parse(String json) {
     try {
-      return Optional.ofNullable(new Gson().fromJson(json, RestoreMarker.class))
+      return Optional.ofNullable(Gsons.COMPACT.fromJson(json, RestoreMarker.class))
           .filter(marker -> marker.backup() != null && !marker.backup().isEmpty());
     } catch (JsonParseException e) {
       LOG.warn("the key {} was not written by e2d: it has no JSON of a restore", KEY);

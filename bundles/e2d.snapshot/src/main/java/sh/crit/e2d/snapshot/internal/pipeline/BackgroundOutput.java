@@ -92,6 +92,6 @@ class BackgroundOutput extends OutputStream {
    */
   @Override
   public void close() {
-    IOException unused = work.join();
+    work.join();
   }
 }

@@ -114,4 +114,12 @@ public final class Failures {
         ? e.getClass().getSimpleName()
         : message.lines().findFirst().orElseThrow();
   }
+
+  /**
+   * Whether etcd has failed, and not the store. Both use the same codes, but the bundle e2d.etcd
+   * begins the name of each of its operations with its own.
+   */
+  public static boolean isOfEtcd(E2dException e) {
+    return e.operation().startsWith("etcd.");
+  }
 }

@@ -13,7 +13,6 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
@@ -338,9 +337,9 @@ public final class BackupNode {
   private void glance() {
     boolean answers = false;
     try {
-      var unused = member.status();
+      member.status();
       answers = true;
-      List<BackupView> unusedList = service.list();
+      service.list();
     } catch (E2dException e) {
       LOG.debug("the status does not know the backups yet", e);
       if (!answers) {

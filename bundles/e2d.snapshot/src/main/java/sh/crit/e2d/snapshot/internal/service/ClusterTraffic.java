@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.service;
 
-import com.google.gson.Gson;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -13,6 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 
 /** Adds up what all nodes have asked of the store. Safe for several threads. */
@@ -45,7 +45,7 @@ public final class ClusterTraffic {
 
   /** Returns this node's part, for the others. */
   public String answer() {
-    return new Gson().toJson(own.lastDay());
+    return Gsons.COMPACT.toJson(own.lastDay());
   }
 
   /** Asks the other nodes, and returns the names of those that give no answer. */
@@ -77,7 +77,7 @@ public final class ClusterTraffic {
 
   private static Optional<StoreTraffic.Day> parse(String text) {
     try {
-      return Optional.ofNullable(new Gson().fromJson(text, StoreTraffic.Day.class));
+      return Optional.ofNullable(Gsons.COMPACT.fromJson(text, StoreTraffic.Day.class));
     } catch (RuntimeException e) {
       // The parser also passes on exceptions from the records' constructors.
       LOG.debug("the traffic of another node is unreadable", e);

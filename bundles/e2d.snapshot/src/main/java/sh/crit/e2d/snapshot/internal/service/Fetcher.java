@@ -294,7 +294,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
   private static boolean isOfReplay(E2dException e) {
     return Failures.isDamage(e)
         || e.code() == ErrorCode.REFUSED_FOR_NOW
-        || (e.operation().startsWith("etcd.") && !Thread.currentThread().isInterrupted());
+        || (Failures.isOfEtcd(e) && !Thread.currentThread().isInterrupted());
   }
 
   /** After the last revision only the copy can fail, which is no reason to leave anything out. */

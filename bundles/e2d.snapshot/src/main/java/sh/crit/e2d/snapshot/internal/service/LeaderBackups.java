@@ -54,15 +54,14 @@ final class LeaderBackups {
                 new Job(
                     "backup", settings.interval(), BEFORE_FIRST, leads, this::turn, status::next)));
     if (settings.auto()) {
-      Schedule unused =
-          scheduler.apply(
-              new Job(
-                  "check of users and roles",
-                  AUTH_CHECK,
-                  BEFORE_FIRST,
-                  leads,
-                  this::checkAuth,
-                  time -> {}));
+      scheduler.apply(
+          new Job(
+              "check of users and roles",
+              AUTH_CHECK,
+              BEFORE_FIRST,
+              leads,
+              this::checkAuth,
+              time -> {}));
     }
   }
 

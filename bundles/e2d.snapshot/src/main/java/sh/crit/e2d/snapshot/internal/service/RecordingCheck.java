@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.concurrent.Backoff;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -100,7 +101,7 @@ final class RecordingCheck implements AutoCloseable {
     private Duration moved;
     private Duration lacked;
     private Duration nextBackup;
-    private Duration pause = FIRST_PAUSE;
+    private int backups;
 
     Outage(Duration now) {
       moved = now;
@@ -299,8 +300,11 @@ final class RecordingCheck implements AutoCloseable {
     current.lacked = now;
     restartIfStuck(current);
     if (now.compareTo(current.nextBackup) >= 0 && isMyTurn(due)) {
-      current.nextBackup = now.plus(current.pause);
-      current.pause = Collections.min(List.of(current.pause.multipliedBy(2), settings.interval()));
+      current.nextBackup =
+          now.plus(
+              current.backups++ == 0
+                  ? FIRST_PAUSE
+                  : new Backoff(FIRST_PAUSE, settings.interval()).after(current.backups));
       remedies.backUp();
     }
   }

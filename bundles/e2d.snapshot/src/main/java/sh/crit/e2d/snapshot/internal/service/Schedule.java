@@ -10,6 +10,7 @@ import java.util.function.DoubleSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.concurrent.Backoff;
 import sh.crit.e2d.spi.notice.Loop;
 
 /**
@@ -25,7 +26,6 @@ final class Schedule implements AutoCloseable {
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(15);
 
-  private static final int MAX_DOUBLINGS = 20;
   private static final double JITTER = 0.1;
 
   private final Job job;
@@ -162,8 +162,7 @@ final class Schedule implements AutoCloseable {
   /** Returns the time until the next attempt. */
   private Duration countFailure() {
     failures++;
-    long factor = 1L << Math.min(failures - 1, MAX_DOUBLINGS);
-    return varied(shorter(FIRST_RETRY.multipliedBy(factor), job.interval()));
+    return varied(new Backoff(FIRST_RETRY, job.interval()).after(failures));
   }
 
   private void planIn(Duration time) {

@@ -214,7 +214,7 @@ public final class SnapshotService implements Snapshots {
               Listing listing = refreshStatus(catalog);
               if (listing.entries().stream().anyMatch(Entry::isContradicted)) {
                 // If this fails, the backup that follows is published.
-                String unused = tools.maker().publish(catalog, false, lines);
+                tools.maker().publish(catalog, false, lines);
               }
               return written;
             }));

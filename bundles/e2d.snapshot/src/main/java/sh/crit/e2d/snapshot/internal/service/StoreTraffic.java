@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.service;
 
-import com.google.gson.Gson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
@@ -73,7 +73,7 @@ final class StoreTraffic {
     this.since = clock.instant().getEpochSecond();
     try {
       String text = Files.readString(file);
-      Saved saved = new Gson().fromJson(text, Saved.class);
+      Saved saved = Gsons.COMPACT.fromJson(text, Saved.class);
       if (url.equals(saved.url())) {
         slots.putAll(Map.copyOf(saved.slots()));
         since = Math.min(since, saved.since());
@@ -135,7 +135,7 @@ final class StoreTraffic {
       return;
     }
     try {
-      String text = new Gson().toJson(current());
+      String text = Gsons.COMPACT.toJson(current());
       if (Files.isDirectory(file.getParent())) {
         DurableFile.replaceUnsynced(file, text);
       }

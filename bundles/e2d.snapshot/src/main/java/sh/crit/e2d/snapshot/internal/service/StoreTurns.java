@@ -56,7 +56,7 @@ final class StoreTurns {
     thread = Optional.empty();
     if (interrupted) {
       interrupted = false;
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
     }
   }
 

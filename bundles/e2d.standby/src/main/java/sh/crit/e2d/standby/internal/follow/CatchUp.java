@@ -1,7 +1,6 @@
 package sh.crit.e2d.standby.internal.follow;
 
 import java.time.Duration;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -65,7 +64,7 @@ public final class CatchUp {
     this.parts = parts;
     this.node = parts.node();
     this.lag = lag;
-    this.restNanos = parts.longAgo();
+    this.restNanos = parts.node().longAgo();
   }
 
   /** Makes no attempt for a while. */
@@ -84,7 +83,7 @@ public final class CatchUp {
    */
   void applied(State state, ClusterRole role, long revision) throws E2dException {
     double pace = measure(revision);
-    if (pace == 0 || !parts.isOver(restNanos, REST) || revision < role.drainsTo()) {
+    if (pace == 0 || !node.isOver(restNanos, REST) || revision < role.drainsTo()) {
       return;
     }
     MemberStatus own = node.status();
@@ -119,7 +118,7 @@ public final class CatchUp {
   private double measure(long revision) {
     double before = lastPace;
     if (periodRevision != 0) {
-      if (revision <= periodRevision || !parts.isOver(periodNanos, PERIOD)) {
+      if (revision <= periodRevision || !node.isOver(periodNanos, PERIOD)) {
         return 0;
       }
       boolean heard = !periodHeartbeat.equals(lag.watch().last());
@@ -161,7 +160,7 @@ public final class CatchUp {
             () -> {
               requireQuicker(offer, pace, begun);
               requirePrimary(role);
-              return parts.reserveForRestore(state);
+              return parts.restores().reserve(state);
             });
     long behind = offer.revision() - state.position().revision();
     LOG.warn(
@@ -170,7 +169,7 @@ public final class CatchUp {
         behind,
         role.source());
     try {
-      List<String> unused = restore.action().run();
+      restore.action().run();
     } finally {
       rest();
     }
@@ -188,7 +187,7 @@ public final class CatchUp {
   private void requirePrimary(ClusterRole role) throws E2dException {
     long cluster = role.history().clusterId();
     Heartbeat before = parts.store().heartbeat(role.source(), cluster);
-    for (long begun = node.nanos(); !parts.isOver(begun, NEXT_HEARTBEAT); ) {
+    for (long begun = node.nanos(); !node.isOver(begun, NEXT_HEARTBEAT); ) {
       node.pause(LOOK_MILLIS);
       Heartbeat next = parts.store().heartbeat(role.source(), cluster);
       if (next.exists() && !next.equals(before)) {

@@ -85,7 +85,7 @@ public final class ChangeApplier {
     try {
       return parts.store().within(limit).call(role.source(), call);
     } finally {
-      limit = parts.isOver(begun, limit) ? limit.multipliedBy(2) : limit;
+      limit = parts.node().isOver(begun, limit) ? limit.multipliedBy(2) : limit;
     }
   }
 

@@ -25,6 +25,14 @@ public record FollowOrder(StandbyParts parts) {
 
   private static final Logger LOG = LoggerFactory.getLogger(FollowOrder.class);
 
+  /** What the cluster is when it gets the order. */
+  private enum Position {
+    PRIMARY,
+    STANDBY,
+    /** A former primary, from which another cluster has taken over. */
+    SUPERSEDED
+  }
+
   /**
    * Makes the plan.
    *
@@ -35,24 +43,21 @@ public record FollowOrder(StandbyParts parts) {
     State state = parts.state();
     Optional<ClusterRole> role = ClusterRole.of(state);
     Succession own = parts.store().read(node.ownStore()).record();
-    boolean standby = role.filter(ClusterRole::isStandby).isPresent();
-    boolean stopped = !standby && own.stops(role.map(ClusterRole::supersedes).orElse(0L));
     if (own.stage() == Stage.REQUESTED) {
       throw StandbyParts.refused(own.other() + " is taking over at the moment");
     }
-    String source =
-        !named.isEmpty()
-            ? named
-            : standby ? nextOf(role.get()) : stopped ? own.successor() : node.follow();
+    Position position = position(own, role);
+    String source = named.isEmpty() ? defaultSource(position, own, role) : named;
     String backup = backup(state, source);
-    // Says now if not all members can take part.
-    PreparedOrder unused = node.restore(backup, List::of);
-    OptionalLong since = stopped ? since(own, role) : OptionalLong.empty();
-    List<String> effects = effects(source, since, standby, stopped);
+    // Throws if not all members can take part.
+    node.restore(backup, List::of);
+    boolean superseded = position == Position.SUPERSEDED;
+    OptionalLong since = superseded ? since(own, role) : OptionalLong.empty();
+    List<String> effects = effects(source, since, position);
     long bytes = parts.store().replication().backups(source).bytes(FollowedBackups.plain(backup));
     OversizedBackup.warning(bytes, node.status().dbQuota()).ifPresent(effects::add);
     return new PreparedOrder(
-        HexId.format(state.clusterId()) + " " + source + " " + stopped,
+        HexId.format(state.clusterId()) + " " + source + " " + superseded,
         effects,
         () -> {
           List<String> done = new ArrayList<>();
@@ -64,16 +69,34 @@ public record FollowOrder(StandbyParts parts) {
         });
   }
 
-  private List<String> effects(String source, OptionalLong since, boolean standby, boolean stopped)
+  private static Position position(Succession own, Optional<ClusterRole> role) {
+    if (role.filter(ClusterRole::isStandby).isPresent()) {
+      return Position.STANDBY;
+    }
+    boolean superseded = own.stops(role.map(ClusterRole::supersedes).orElse(0L));
+    return superseded ? Position.SUPERSEDED : Position.PRIMARY;
+  }
+
+  /** The store whose data replaces the cluster's, if the order names none. */
+  private String defaultSource(Position position, Succession own, Optional<ClusterRole> role)
+      throws E2dException {
+    return switch (position) {
+      case STANDBY -> nextOf(role.orElseThrow());
+      case SUPERSEDED -> own.successor();
+      case PRIMARY -> parts.node().follow();
+    };
+  }
+
+  private List<String> effects(String source, OptionalLong since, Position position)
       throws E2dException {
     List<String> effects = new ArrayList<>();
     if (since.isPresent()) {
       effects.add(new OnlyHereList(parts).describe(since.getAsLong()));
-    } else if (!standby) {
+    } else if (position == Position.SUPERSEDED) {
       effects.add(
-          stopped
-              ? "no list is made of keys that only this cluster has, as it is not known where they begin; they stay in its backup"
-              : "all that this cluster holds is replaced, and it takes no more writes");
+          "no list is made of keys that only this cluster has, as it is not known where they begin; they stay in its backup");
+    } else if (position == Position.PRIMARY) {
+      effects.add("all that this cluster holds is replaced, and it takes no more writes");
     }
     effects.add("all etcds stop, and each member moves its data aside");
     effects.add(
@@ -127,9 +150,9 @@ public record FollowOrder(StandbyParts parts) {
     Succession before = read.record();
     long id = before.stops(0) ? before.id() : parts.node().newId();
     Succession next = before.at(Stage.FOLLOWING, id, source, before.cluster());
-    boolean unused = parts.memory().see(parts.store().replace(read, next));
+    parts.memory().see(parts.store().replace(read, next));
     try {
-      return parts.node().restore(backup, () -> parts.reserveForRestore(state)).action().run();
+      return parts.node().restore(backup, () -> parts.restores().reserve(state)).action().run();
     } catch (E2dException e) {
       undo(before, id);
       throw e;
@@ -142,7 +165,7 @@ public record FollowOrder(StandbyParts parts) {
       if (read.record().id() == id) {
         Succession back =
             read.record().at(before.stage(), before.id(), before.successor(), before.cluster());
-        boolean unused = parts.memory().see(parts.store().replace(read, back));
+        parts.memory().see(parts.store().replace(read, back));
       }
     } catch (E2dException e) {
       LOG.warn("the cluster's store still says that it is a standby: {}", e.getMessage());

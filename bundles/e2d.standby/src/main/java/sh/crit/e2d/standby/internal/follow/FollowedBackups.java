@@ -76,7 +76,7 @@ public final class FollowedBackups implements Backups {
   /** A cluster that never had to do with a standby is restored also where it may not read that. */
   private static Succession ownRecord(StandbyParts parts) throws E2dException {
     try {
-      boolean unused = parts.memory().see(parts.store().read(parts.node().ownStore()).record());
+      parts.memory().see(parts.store().read(parts.node().ownStore()).record());
     } catch (E2dException e) {
       if (e.code() == ErrorCode.UNREACHABLE || !parts.node().follow().isEmpty()) {
         throw e;
@@ -136,7 +136,7 @@ public final class FollowedBackups implements Backups {
     boolean possible =
         (before.exists() && !before.isOf(clusterId))
             || !(record.owner().isEmpty() || record.owner().equals(HexId.format(clusterId)));
-    for (long begun = parts.node().nanos(); possible && !parts.isOver(begun, BEATS); ) {
+    for (long begun = parts.node().nanos(); possible && !parts.node().isOver(begun, BEATS); ) {
       parts.node().pause(LOOK_MILLIS);
       Heartbeat next = parts.store().heartbeat(url);
       if (next.exists() && !next.equals(before)) {

@@ -2,7 +2,6 @@ package sh.crit.e2d.standby.internal.follow;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -92,7 +91,7 @@ public final class StandbyDuties {
     this.node = parts.node();
     this.lag = new StandbyLag(node);
     this.catchUp = new CatchUp(parts, lag);
-    this.restoredNanos = parts.longAgo();
+    this.restoredNanos = parts.node().longAgo();
     this.offeredNanos = restoredNanos;
   }
 
@@ -112,7 +111,7 @@ public final class StandbyDuties {
   public Duration turn(State state, ClusterRole role, boolean woken) throws E2dException {
     observe(state, role);
     try {
-      if (woken || request != 0 || parts.isOver(lookedNanos, LOOK)) {
+      if (woken || request != 0 || node.isOver(lookedNanos, LOOK)) {
         readPrimaryStore(state, role);
       }
       if (read.isPresent() && read.get().record().isBy(state.clusterId())) {
@@ -144,7 +143,7 @@ public final class StandbyDuties {
 
   /** Changes hold only keys, so a standby keeps the users of the backup that it began with. */
   private void compareUsers(ClusterRole role) {
-    if (request == 0 && parts.isOver(comparedNanos, USERS)) {
+    if (request == 0 && node.isOver(comparedNanos, USERS)) {
       comparedNanos = node.nanos();
       try {
         lag.formerUsers(parts.store().hasNewerUsers(role.source()));
@@ -160,11 +159,11 @@ public final class StandbyDuties {
       applier = Optional.empty();
       read = Optional.empty();
       heartbeat = Heartbeat.NONE;
-      announcedNanos = parts.longAgo();
+      announcedNanos = parts.node().longAgo();
       request = 0;
       position = -1;
       applied = -1;
-      lookedNanos = parts.longAgo();
+      lookedNanos = parts.node().longAgo();
       searchedNanos = lookedNanos;
       comparedNanos = lookedNanos;
     }
@@ -179,8 +178,7 @@ public final class StandbyDuties {
       levelNanos = node.nanos();
     }
     lag.observe(state, role, read.map(StandbyStore.Read::record));
-    // The time of a restore counts from this node's first sight of it.
-    boolean unused = parts.isRestoring(role);
+    parts.restores().observe(role);
   }
 
   private boolean isBehind() {
@@ -190,7 +188,7 @@ public final class StandbyDuties {
   /** Nothing moves between two chunks of the primary, unless a takeover has asked for the last. */
   private boolean isStalled() {
     Duration between = LOOK.multipliedBy(2).plusMillis(heartbeat.deltaMillis());
-    return parts.isOver(levelNanos, STALLED) && (request != 0 || parts.isOver(levelNanos, between));
+    return node.isOver(levelNanos, STALLED) && (request != 0 || node.isOver(levelNanos, between));
   }
 
   private void readPrimaryStore(State state, ClusterRole role) throws E2dException {
@@ -234,10 +232,10 @@ public final class StandbyDuties {
         && !isBehind()
         && applier(role).divergence(state, role).isEmpty()) {
       Succession next = record.at(Stage.SUCCEEDED, record.id(), record.successor(), cluster);
-      Succession unused = parts.store().replace(from, next.upTo(position, true));
+      parts.store().replace(from, next.upTo(position, true));
       promotion.begin(state, role, record.id(), Duration.ZERO);
     } else if (unfit.isPresent() || isOverdue(stopped)) {
-      Succession unused = parts.store().replace(from, record.asPrimary(record.owner(), Set.of()));
+      parts.store().replace(from, record.asPrimary(record.owner(), Set.of()));
       String late =
           stopped
               ? "the last changes of " + role.source() + " were not applied in time"
@@ -248,9 +246,8 @@ public final class StandbyDuties {
 
   private boolean isOverdue(boolean stopped) {
     Duration patience = heartbeat.patience(HANDOVER);
-    return parts.isOver(requestNanos, heartbeat.patience(MAX_HANDOVER))
-        || (parts.isOver(requestNanos, patience)
-            && (!stopped || parts.isOver(movedNanos, patience)));
+    return node.isOver(requestNanos, heartbeat.patience(MAX_HANDOVER))
+        || (node.isOver(requestNanos, patience) && (!stopped || node.isOver(movedNanos, patience)));
   }
 
   private ChangeApplier applier(ClusterRole role) throws E2dException {
@@ -265,10 +262,10 @@ public final class StandbyDuties {
     Duration expected = OVERDUE.plusMillis(heartbeat.deltaMillis());
     boolean search =
         applied != position
-            || parts.isOver(searchedNanos, SEARCH)
+            || node.isOver(searchedNanos, SEARCH)
             || (isBehind()
-                && parts.isOver(movedNanos, expected)
-                && parts.isOver(searchedNanos, failure.isEmpty() ? LOOK : STALLED));
+                && node.isOver(movedNanos, expected)
+                && node.isOver(searchedNanos, failure.isEmpty() ? LOOK : STALLED));
     searchedNanos = search ? node.nanos() : searchedNanos;
     applied = position;
     try {
@@ -292,17 +289,17 @@ public final class StandbyDuties {
   /** Also a standby that is far behind, or stuck, makes its primary write heartbeats. */
   private void register(StandbyStore.Read from) throws E2dException {
     if (from.record().needsFollower(node.now())) {
-      lookedNanos = parts.longAgo();
+      lookedNanos = parts.node().longAgo();
       Succession next = from.record().followedBy(node.ownStore(), node.now());
-      Succession unused = parts.store().replace(from, next);
+      parts.store().replace(from, next);
     }
   }
 
   /** What is left to the leader's node when no more changes can be applied. */
   private void maintain(State state, ClusterRole role) throws E2dException {
-    if (role.restoring() != 0 && !parts.isRestoring(role)) {
+    if (role.restoring() != 0 && !parts.restores().isRestoring(role)) {
       // A node that starts later would wait for that restore again.
-      boolean unused = parts.set(state, role.restoringAt(Instant.EPOCH));
+      parts.set(state, role.restoringAt(Instant.EPOCH));
     } else if (needsBackup(role)) {
       startOver(state, role);
     } else if (role.divergence() == null && failure.isEmpty()) {
@@ -320,12 +317,12 @@ public final class StandbyDuties {
       return false;
     }
     if (failure.get().code() == ErrorCode.COMPACTED) {
-      return parts.isOver(failureNanos, heartbeat.patience(GAP));
+      return node.isOver(failureNanos, heartbeat.patience(GAP));
     }
     if (StandbySpace.obstacle(node.status()).isPresent()) {
       failures = 0;
     }
-    return failures >= ATTEMPTS && parts.isOver(failureNanos, heartbeat.patience(HOPELESS));
+    return failures >= ATTEMPTS && node.isOver(failureNanos, heartbeat.patience(HOPELESS));
   }
 
   /**
@@ -334,8 +331,8 @@ public final class StandbyDuties {
    * If a backup does not help, the next one is tried as soon as it is there.
    */
   private void startOver(State state, ClusterRole role) throws E2dException {
-    boolean rested = parts.isOver(restoredNanos, BETWEEN_RESTORES);
-    if (!parts.isOver(offeredNanos, STALLED) || (!rested && triedBackup.isEmpty())) {
+    boolean rested = node.isOver(restoredNanos, BETWEEN_RESTORES);
+    if (!node.isOver(offeredNanos, STALLED) || (!rested && triedBackup.isEmpty())) {
       return;
     }
     offeredNanos = node.nanos();
@@ -346,18 +343,18 @@ public final class StandbyDuties {
     if ((rested || !withoutChanges.equals(triedBackup))
         && offer.revision() >= position + (role.divergence() == null ? 1 : 0)
         && FollowedBackups.continues(parts, role, offer)) {
-      PreparedOrder restore = node.restore(offer.id(), () -> parts.reserveForRestore(state));
+      PreparedOrder restore = node.restore(offer.id(), () -> parts.restores().reserve(state));
       restoredNanos = node.nanos();
       triedBackup = withoutChanges;
       triedRevision = offer.revision();
       LOG.warn("this standby starts over with the newest backup of {}", source);
-      List<String> unused = restore.action().run();
+      restore.action().run();
     }
   }
 
   /** Says in the cluster's own store that it is a standby, so that nobody follows that one. */
   private void announce(ClusterRole role) throws E2dException {
-    if (parts.isOver(announcedNanos, Succession.REWRITE)) {
+    if (node.isOver(announcedNanos, Succession.REWRITE)) {
       StandbyStore.Read own = parts.store().read(node.ownStore());
       Succession record = own.record();
       if (record.stage() != Stage.FOLLOWING || record.isOld(node.now())) {
@@ -365,7 +362,7 @@ public final class StandbyDuties {
             record.stage() == Stage.FOLLOWING
                 ? record
                 : record.at(Stage.FOLLOWING, record.id(), role.source(), record.cluster());
-        boolean unused = parts.memory().see(parts.store().replace(own, next));
+        parts.memory().see(parts.store().replace(own, next));
       }
       announcedNanos = node.nanos();
     }

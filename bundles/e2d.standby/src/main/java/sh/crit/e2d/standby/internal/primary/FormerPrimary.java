@@ -43,7 +43,7 @@ final class FormerPrimary {
 
   FormerPrimary(StandbyParts parts) {
     this.parts = parts;
-    this.lookedNanos = parts.longAgo();
+    this.lookedNanos = parts.node().longAgo();
   }
 
   String problem() {
@@ -65,7 +65,7 @@ final class FormerPrimary {
     Duration pause = recent || !problem.isEmpty() ? OFTEN : SELDOM;
     if (role.source().isEmpty()
         || parts.memory().get().seen().stops(role.supersedes())
-        || !(woken || parts.isOver(lookedNanos, pause))) {
+        || !(woken || parts.node().isOver(lookedNanos, pause))) {
       return;
     }
     try {
@@ -102,10 +102,9 @@ final class FormerPrimary {
         || (record.stage() == Stage.SUCCEEDED && record.revision() < takeover.revision())) {
       Succession next =
           record.at(Stage.SUCCEEDED, takeover.id(), parts.node().ownStore(), role.cluster());
-      Succession unused =
-          store.replace(read, next.upTo(takeover.revision(), takeover.leaseSeconds() == 0));
+      store.replace(read, next.upTo(takeover.revision(), takeover.leaseSeconds() == 0));
     } else if (hasStopped(read, takeover, store)) {
-      boolean unused = parts.set(state, role.with(takeover.asConfirmed()));
+      parts.set(state, role.with(takeover.asConfirmed()));
     }
   }
 
@@ -140,7 +139,7 @@ final class FormerPrimary {
                 .replace(own, record.at(Stage.SUCCEEDED, id, store, cluster).upTo(0, false));
         LOG.error("this cluster takes no more writes: the cluster of {} counts instead", store);
       }
-      boolean unused = parts.memory().see(record);
+      parts.memory().see(record);
       parts.node().wake();
     } catch (E2dException e) {
       parts.etcd().fence(parts.node().clientUrl(), id);

@@ -59,7 +59,7 @@ public final class PrimaryDuties {
     this.parts = parts;
     this.node = parts.node();
     this.former = new FormerPrimary(parts);
-    this.beatNanos = parts.longAgo();
+    this.beatNanos = parts.node().longAgo();
     this.lookedNanos = beatNanos;
     this.restoredNanos = beatNanos;
   }
@@ -75,7 +75,7 @@ public final class PrimaryDuties {
    * @param woken whether another node has changed something
    */
   public Duration turn(boolean woken) throws E2dException {
-    if (!isInvolved() && !woken && !node.leads() && !parts.isOver(lookedNanos, AT_REST)) {
+    if (!isInvolved() && !woken && !node.leads() && !node.isOver(lookedNanos, AT_REST)) {
       return LEADER_AT_REST;
     }
     Optional<StandbyStore.Read> read = readRecord();
@@ -91,7 +91,7 @@ public final class PrimaryDuties {
     if (restored.getAndSet(false)) {
       restoredNanos = node.nanos();
     }
-    if (node.isReadOnly() && !parts.isOver(restoredNanos, MARKING)) {
+    if (node.isReadOnly() && !node.isOver(restoredNanos, MARKING)) {
       return POLL;
     }
     if (read.isPresent() && fence(state, read.get().record())) {
@@ -128,15 +128,14 @@ public final class PrimaryDuties {
       lookedNanos = node.nanos();
       failure = "";
       boolean counts = parts.memory().see(read.record());
-      // The time of an order to follow counts from this node's first sight of it.
-      boolean unused = parts.isRestoring(parts.memory().get().seen());
+      parts.restores().observe(parts.memory().get().seen());
       if (counts && !read.record().equals(before)) {
         node.wake();
       }
       return counts || !read.record().exists() ? Optional.of(read) : Optional.empty();
     } catch (E2dException e) {
       LOG.debug("the record in the cluster's store cannot be read", e);
-      failure = parts.isOver(lookedNanos, LEADER_AT_REST) ? e.getMessage() : "";
+      failure = node.isOver(lookedNanos, LEADER_AT_REST) ? e.getMessage() : "";
       return Optional.empty();
     }
   }
@@ -154,7 +153,7 @@ public final class PrimaryDuties {
     if (read.record().exists() || !tookBack || !node.runs()) {
       return read;
     }
-    Succession unused = parts.store().replace(read, before);
+    parts.store().replace(read, before);
     return parts.store().read(node.ownStore());
   }
 
@@ -187,7 +186,7 @@ public final class PrimaryDuties {
     String cluster = HexId.format(state.clusterId());
     if (!record.exists() && state.fences().contains(seen.id())) {
       // The store has lost what keeps a restored cluster, or another standby, from writing.
-      Succession unused = parts.store().replace(read, seen);
+      parts.store().replace(read, seen);
       return;
     }
     boolean outdated =
@@ -198,10 +197,10 @@ public final class PrimaryDuties {
       Succession next = record.asPrimary(role.isPresent() ? cluster : "", Set.of(supersedes()));
       // The former primary may follow this cluster, or be ordered to take over again.
       next = role.isPresent() ? next.followedAt(node.now()) : next;
-      boolean unused = parts.memory().see(parts.store().replace(read, next));
+      parts.memory().see(parts.store().replace(read, next));
       node.wake();
     } else if (record.isOld(node.now())) {
-      boolean unused = parts.memory().see(parts.store().replace(read, record));
+      parts.memory().see(parts.store().replace(read, record));
     } else if (record.hasStandby(node.now()) || fenced || isAsked(record)) {
       beat(state, record);
     }
@@ -210,7 +209,7 @@ public final class PrimaryDuties {
   /** With another fence than the record's, the cluster has another successor already. */
   private void beat(State state, Succession record) throws E2dException {
     long fence = state.fences().equals(Set.of(record.id())) ? record.id() : 0;
-    if (fence != reported || isAsked(record) || parts.isOver(beatNanos, BEAT)) {
+    if (fence != reported || isAsked(record) || node.isOver(beatNanos, BEAT)) {
       long millis = node.now().toEpochMilli();
       State now = parts.state();
       // A standby that asks may be about to take over, and should not wait for the next chunk.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.snapshot.Replication;
@@ -86,7 +87,7 @@ public record ClusterRole(
       return Optional.empty();
     }
     try {
-      return Optional.ofNullable(StandbyStore.JSON.fromJson(state.role(), ClusterRole.class))
+      return Optional.ofNullable(Gsons.COMPACT.fromJson(state.role(), ClusterRole.class))
           .filter(role -> HexId.format(state.clusterId()).equals(role.cluster()));
     } catch (JsonParseException e) {
       String key = EtcdStandby.PREFIX + "role";
@@ -96,7 +97,7 @@ public record ClusterRole(
   }
 
   public String text() {
-    return StandbyStore.JSON.toJson(this);
+    return Gsons.COMPACT.toJson(this);
   }
 
   public boolean isStandby() {

@@ -28,7 +28,7 @@ public record Promotion(StandbyParts parts) {
    * @param age zero after a planned takeover
    */
   public void begin(State state, ClusterRole role, long id, Duration age) throws E2dException {
-    parts.requireNoRestore(role);
+    parts.restores().requireNoRestore(role);
     long now = parts.node().now().toEpochMilli();
     if (parts.set(
         state,
@@ -45,10 +45,7 @@ public record Promotion(StandbyParts parts) {
   /** The ID with which the cluster's own record says that it is a standby. */
   private long ownId(ClusterRole role) {
     try {
-      boolean unused =
-          parts
-              .memory()
-              .see(parts.store().within(OWN_STORE).read(parts.node().ownStore()).record());
+      parts.memory().see(parts.store().within(OWN_STORE).read(parts.node().ownStore()).record());
     } catch (E2dException e) {
       LOG.debug("the cluster's own record cannot be read", e);
     }

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /**
@@ -140,7 +141,7 @@ public final class StandbyMemory {
   private void set(Content next) throws E2dException {
     if (!next.equals(get())) {
       try {
-        disk.write(StandbyStore.JSON.toJson(next));
+        disk.write(Gsons.COMPACT.toJson(next));
       } catch (IOException e) {
         throw new E2dException(
             ErrorCode.STORAGE_UNUSABLE, "standby.remember", "", FileErrors.fileAndReason(e), e);

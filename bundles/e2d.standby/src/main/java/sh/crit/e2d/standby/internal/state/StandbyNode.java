@@ -1,6 +1,7 @@
 package sh.crit.e2d.standby.internal.state;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
@@ -59,4 +60,14 @@ public interface StandbyNode {
   Instant now();
 
   void pause(long millis) throws E2dException;
+
+  /** Whether this much time has passed since a reading of the monotonic clock. */
+  default boolean isOver(long sinceNanos, Duration time) {
+    return nanos() - sinceNanos >= time.toNanos();
+  }
+
+  /** A reading of the monotonic clock after which every waiting time is over. */
+  default long longAgo() {
+    return nanos() - Duration.ofDays(365).toNanos();
+  }
 }

@@ -1,6 +1,5 @@
 package sh.crit.e2d.standby.internal.state;
 
-import com.google.gson.Gson;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.storage.Condition;
 
@@ -20,8 +20,6 @@ import sh.crit.e2d.spi.storage.Condition;
  */
 public record StandbyStore(
     Supplier<Optional<Replication>> service, Timer timer, Supplier<Instant> clock, Duration limit) {
-
-  public static final Gson JSON = new Gson();
 
   private static final String RECORD = "succession.json";
   private static final String HEARTBEAT = "heartbeat.json";
@@ -107,14 +105,13 @@ public record StandbyStore(
 
   private void write(String url, String name, Object content, Condition condition)
       throws E2dException {
-    String text = JSON.toJson(content) + "\n";
-    String unused =
-        call(
-            url,
-            () -> {
-              replication().write(url, name, text, condition);
-              return name;
-            });
+    String text = Gsons.COMPACT.toJson(content) + "\n";
+    call(
+        url,
+        () -> {
+          replication().write(url, name, text, condition);
+          return name;
+        });
   }
 
   private static <T> Optional<T> content(
@@ -134,7 +131,7 @@ public record StandbyStore(
 
   static <T> T parse(String text, Class<T> type) throws IOException {
     try {
-      return Objects.requireNonNull(JSON.fromJson(text, type));
+      return Objects.requireNonNull(Gsons.COMPACT.fromJson(text, type));
     } catch (RuntimeException e) {
       // Gson wraps what a record's constructor throws in no type of its own.
       throw new IOException("it is not the JSON that e2d writes", e);

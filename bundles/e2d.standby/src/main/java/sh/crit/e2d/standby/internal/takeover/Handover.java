@@ -36,7 +36,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
   void catchUp() throws E2dException {
     long begun = parts.node().nanos();
     while (!lag.isNear()) {
-      if (lag.isStuck() || parts.isOver(begun, CATCH_UP)) {
+      if (lag.isStuck() || parts.node().isOver(begun, CATCH_UP)) {
         throw StandbyParts.refused(
             "this standby is %s behind, because %s; order the takeover again when e2d status shows a few seconds"
                 .formatted(lag.behind(), hindrance()));
@@ -56,7 +56,9 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
     long begun = parts.node().nanos();
     Duration patience = lag.watch().last().patience(DECIDED);
     boolean stopped = false;
-    for (int look = 1; !parts.isOver(begun, patience) && parts.memory().get().standby(); look++) {
+    for (int look = 1;
+        !parts.node().isOver(begun, patience) && parts.memory().get().standby();
+        look++) {
       parts.node().pause(LOOK_MILLIS);
       stopped |= lag.watch().last().fence() == id;
       if (look % LOOKS_PER_READ == 0 && isWithdrawn(id)) {

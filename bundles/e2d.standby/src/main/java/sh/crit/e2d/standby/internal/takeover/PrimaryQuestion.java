@@ -71,7 +71,7 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
       }
       try {
         Succession next = read.record().followedBy(parts.node().ownStore(), parts.node().now());
-        Succession unused = parts.store().replace(read, next);
+        parts.store().replace(read, next);
         return;
       } catch (E2dException e) {
         if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
@@ -88,7 +88,7 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
     String other = "";
     for (boolean last = false; !last; ) {
       parts.node().pause(LOOK_MILLIS);
-      last = parts.isOver(asked, time.plusNanos(CALLS * slowest));
+      last = parts.node().isOver(asked, time.plusNanos(CALLS * slowest));
       long begun = parts.node().nanos();
       Heartbeat read = parts.store().heartbeat(role.source());
       slowest = Math.max(slowest, parts.node().nanos() - begun);

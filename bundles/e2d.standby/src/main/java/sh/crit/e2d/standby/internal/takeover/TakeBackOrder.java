@@ -68,7 +68,7 @@ public final class TakeBackOrder {
 
   /** An order to follow that is under way would replace what the cluster acknowledges. */
   private void requireNoRestore(Succession record) throws E2dException {
-    if (parts.isRestoring(record)) {
+    if (parts.restores().isRestoring(record)) {
       throw StandbyParts.refused("this cluster was just ordered to follow; try again shortly");
     }
   }
@@ -122,7 +122,7 @@ public final class TakeBackOrder {
       Set<Long> ids = new HashSet<>(state.fences());
       ids.add(role.supersedes());
       Succession next = own.get().record().asPrimary(role.cluster(), ids).followedAt(node.now());
-      boolean unused = parts.memory().see(store.replace(own.get(), next));
+      parts.memory().see(store.replace(own.get(), next));
     }
     ClusterRole.Takeover takeover =
         new ClusterRole.Takeover(node.newId(), 0, node.now().toEpochMilli(), 0, shared, false);

@@ -52,7 +52,7 @@ public final class TakeoverOrder {
   }
 
   public PreparedOrder prepare() throws E2dException {
-    parts.requireNoRestore(role);
+    parts.restores().requireNoRestore(role);
     MemberStatus own = requireWritable(node);
     lag.observe(state, role, Optional.empty());
     examine();
@@ -126,7 +126,7 @@ public final class TakeoverOrder {
       if (doubts.isEmpty()) {
         applier.get().divergence(state, role).ifPresent(found -> doubts.add(found.what()));
       }
-      var unused = applier.get().next(state, role, true);
+      applier.get().next(state, role, true);
     } catch (E2dException e) {
       doubts.add(e.getMessage());
       if (applier.isEmpty()) {

@@ -9,7 +9,6 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.standby.internal.follow.ChangeApplier;
@@ -60,11 +59,13 @@ final class TakeoverRun implements PreparedOrder.Action {
 
   /** Writes the role again, because only a write shows what the other members refuse. */
   private void proveWritable() throws E2dException {
-    MemberStatus unusedStatus = TakeoverOrder.requireWritable(node);
+    TakeoverOrder.requireWritable(node);
     State now = parts.state();
     Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
     try {
-      boolean unused = standby.isPresent() && parts.set(now, standby.get());
+      if (standby.isPresent()) {
+        parts.set(now, standby.get());
+      }
     } catch (E2dException e) {
       throw StandbyParts.refused("this standby's etcd takes no writes: " + e.getMessage());
     }
@@ -75,7 +76,7 @@ final class TakeoverRun implements PreparedOrder.Action {
     proveWritable();
     StandbyStore.Read read = parts.store().read(role.source());
     requireFree(read.record());
-    parts.requireNoRestore(ClusterRole.of(parts.state()).orElse(role));
+    parts.restores().requireNoRestore(ClusterRole.of(parts.state()).orElse(role));
     Succession next = read.record().at(stage, node.newId(), node.ownStore(), role.cluster());
     try {
       return parts.store().replace(read, next.upTo(revision, false).followedAt(node.now()));
@@ -117,7 +118,7 @@ final class TakeoverRun implements PreparedOrder.Action {
     State now = parts.state();
     long id =
         plan.storeAnswers() ? claim(Stage.SUCCEEDED, now.position().revision()).id() : node.newId();
-    for (long begun = node.nanos(); !promote(id, parts.isOver(begun, RETRIES)); ) {
+    for (long begun = node.nanos(); !promote(id, node.isOver(begun, RETRIES)); ) {
       node.pause(LOOK_MILLIS);
     }
     return outcome(parts);
@@ -152,7 +153,7 @@ final class TakeoverRun implements PreparedOrder.Action {
         if (e.code() == ErrorCode.CANCELLED) {
           throw e;
         }
-        more = !HOPELESS.contains(e.code()) && !parts.isOver(moved, RETRIES);
+        more = !HOPELESS.contains(e.code()) && !node.isOver(moved, RETRIES);
         if (more) {
           node.pause(RETRY_MILLIS);
         } else {
@@ -171,8 +172,8 @@ final class TakeoverRun implements PreparedOrder.Action {
     }
     long last = plan.heartbeat().revision();
     if (Math.max(now.position().revision(), standby.get().drainsTo()) < last) {
-      parts.requireNoRestore(standby.get());
-      boolean unused = parts.set(now, standby.get().drainingTo(last));
+      parts.restores().requireNoRestore(standby.get());
+      parts.set(now, standby.get().drainingTo(last));
       return true;
     }
     if (changes.step(now, standby.get(), true).isEmpty()) {
@@ -199,7 +200,7 @@ final class TakeoverRun implements PreparedOrder.Action {
   /** Waits until this node's etcd takes writes. */
   static List<String> outcome(StandbyParts parts) throws E2dException {
     StandbyNode node = parts.node();
-    for (long begun = node.nanos(); !parts.isOver(begun, OUTCOME); node.pause(LOOK_MILLIS)) {
+    for (long begun = node.nanos(); !node.isOver(begun, OUTCOME); node.pause(LOOK_MILLIS)) {
       try {
         if (node.runs() && !node.isReadOnly()) {
           State state = parts.state();

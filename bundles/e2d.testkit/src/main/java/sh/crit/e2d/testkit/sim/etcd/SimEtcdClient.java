@@ -180,7 +180,7 @@ public final class SimEtcdClient implements EtcdCluster {
   /** These etcds always learn at once what is committed, so one that answers is enough. */
   @Override
   public void settle(String endpoint, Duration deadline) throws E2dException {
-    MemberStatus unused = status(endpoint, deadline);
+    status(endpoint, deadline);
   }
 
   /** Databases have no quota here. */

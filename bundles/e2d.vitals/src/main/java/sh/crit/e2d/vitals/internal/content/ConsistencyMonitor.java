@@ -2,14 +2,9 @@ package sh.crit.e2d.vitals.internal.content;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -30,14 +25,16 @@ import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.vitals.DataComparison;
 
 /**
- * Compares the members' data in the background, and holds the last finding. A difference is
- * confirmed again at each turn, so that it ends with the data or the member that it was about.
+ * Compares the members' data in the background, and holds the last finding.
+ *
+ * <p>A scan of the whole database finds a difference. It runs on a schedule, on request, after a
+ * start of etcd, and when another node reports a difference. From then on, the keys that differ are
+ * read again every few seconds, and only that ends the difference.
  */
 public final class ConsistencyMonitor implements DataComparison, WarningSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyMonitor.class);
-  private static final Duration TURN = Duration.ofSeconds(3);
+  private static final Duration INTERVAL = Duration.ofSeconds(3);
   private static final Duration PRESENT = Duration.ofSeconds(5);
-  private static final Duration LISTENER_PATIENCE = Duration.ofSeconds(10);
 
   /** A difference that could not be confirmed for this long is no longer reported. */
   private static final Duration VALID = Duration.ofSeconds(20);
@@ -48,15 +45,15 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   private final Gossip.Subscription changes;
   private final Loop loop =
       new Loop("the comparison of the members' data", Loop.LASTING, LOG::error);
-  private final AtomicReference<CompletableFuture<Set<Long>>> wanted = new AtomicReference<>();
-  private final Map<Listener, List<Contradiction>> told = new ConcurrentHashMap<>();
+  private final AtomicReference<CompletableFuture<Set<Long>>> requested = new AtomicReference<>();
+  private final ComparisonListeners listeners = new ComparisonListeners();
   private final AtomicReference<Set<Vitals.Comparison>> reports = new AtomicReference<>(Set.of());
   private final Dispute dispute = new Dispute();
-  private volatile Held held = new Held(Finding.NONE, 0, 0);
+  private volatile Confirmed confirmed = new Confirmed(Finding.NONE, 0, 0);
   private volatile Optional<Thread> thread = Optional.empty();
 
   /** The voters of the last scan, if that had no result. */
-  private volatile Optional<Witnesses> undecided = Optional.empty();
+  private volatile Optional<Witnesses> inconclusive = Optional.empty();
 
   /** The etcd that ran at the last turn; 0 if none did, or if no peer was present. */
   private long lastPid;
@@ -82,19 +79,20 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       BooleanSupplier alarmed,
       LongSupplier clock) {}
 
-  private record Held(Finding finding, long pid, long nanos) {}
+  /** A finding, the etcd process that it is about, and when it was last confirmed. */
+  private record Confirmed(Finding finding, long pid, long nanos) {}
 
   /** Answers other nodes from now on. */
   public ConsistencyMonitor(Parts parts) {
     this.parts = parts;
-    this.recheckedNanos = now() - TURN.toNanos();
+    this.recheckedNanos = now() - INTERVAL.toNanos();
     this.schedule = new ScanSchedule(parts.clock());
     this.questions = new SliceQuestions(parts.questions(), parts.records(), schedule::answered);
     this.changes = parts.gossip().onChange(this::readReports);
   }
 
   public void start() {
-    thread = Optional.of(loop.start("e2d-content", TURN, TURN, this::turn));
+    thread = Optional.of(loop.start("e2d-content", INTERVAL, INTERVAL, this::turn));
   }
 
   public Vitals.Comparison comparison() {
@@ -102,7 +100,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   private Finding current() {
-    Held last = held;
+    Confirmed last = confirmed;
     boolean stale = last.finding().differs() && now() - last.nanos() > VALID.toNanos();
     return stale || last.pid() != parts.pid().getAsLong() ? Finding.NONE : last.finding();
   }
@@ -120,13 +118,13 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * A node cannot always name a key that its member lacks. The word of the others then stops its
-   * backups, but never makes it leave.
+   * Also true if the own scan had no result, and the other nodes report that they outvote this
+   * member. That stops its backups. Only its own finding makes it leave the cluster.
    */
   @Override
   public boolean isContradicted() {
     return current().contradictsOwnMember()
-        || undecided
+        || inconclusive
             .filter(own -> reportedDifferences().stream().anyMatch(own::isOutvotedIn))
             .isPresent();
   }
@@ -142,19 +140,19 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       return CompletableFuture.completedFuture(Set.of());
     }
     CompletableFuture<Set<Long>> result =
-        wanted.updateAndGet(open -> open == null ? new CompletableFuture<>() : open);
+        requested.updateAndGet(open -> open == null ? new CompletableFuture<>() : open);
     loop.wake();
     return result.copy();
   }
 
   @Override
   public void addListener(Listener listener) {
-    told.put(listener, List.of());
+    listeners.add(listener);
   }
 
   @Override
   public void removeListener(Listener listener) {
-    told.remove(listener);
+    listeners.remove(listener);
   }
 
   private long now() {
@@ -183,7 +181,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     if (reports.getAndSet(all).containsAll(all)) {
       return;
     }
-    told.keySet().forEach(Listener::reported);
+    listeners.reportsChanged();
     if (!current().differs() && !all.stream().allMatch(this::clearsOwnMember)) {
       schedule.soon();
       loop.wake();
@@ -191,7 +189,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   private boolean clearsOwnMember(Vitals.Comparison report) {
-    Finding last = held.finding();
+    Finding last = confirmed.finding();
     return report.versions().stream()
         .anyMatch(version -> version.contains(last.memberId()) && version.size() >= last.quorum());
   }
@@ -204,10 +202,10 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       lastPid = pid;
       schedule.soon();
     }
-    CompletableFuture<Set<Long>> asked = wanted.getAndSet(null);
+    CompletableFuture<Set<Long>> asked = requested.getAndSet(null);
     Set<Long> agreeing = Set.of();
     try {
-      settle();
+      resolveDispute();
       recheck();
       if (pid != 0 && (asked != null || schedule.isDue())) {
         agreeing = scan(pid);
@@ -225,7 +223,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     try {
       Witnesses witnesses = witnesses();
       result = scanWith(witnesses).run();
-      undecided =
+      inconclusive =
           result.equals(DatabaseScan.Result.NONE) ? Optional.of(witnesses) : Optional.empty();
     } catch (E2dException e) {
       LOG.debug("the members' data is not compared", e);
@@ -236,7 +234,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     }
     // A scan may have missed the member that differs, so only a recheck ends a difference.
     if (result.finding().differs() || (result.finding().hasMajority() && !current().differs())) {
-      hold(result.finding(), pid);
+      publish(result.finding(), pid);
     }
     return result.agreeing();
   }
@@ -249,15 +247,13 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     return new DatabaseScan(witnesses, peers(), questions, this::recheck);
   }
 
-  /** Tells the listeners of the members whose version has left the cluster with them. */
-  private void settle() {
+  /** In a dispute without a majority, the members that the operator has removed count as wrong. */
+  private void resolveDispute() {
     if (dispute.isEmpty() || parts.pid().getAsLong() == 0) {
       return;
     }
     try {
-      for (Contradiction member : dispute.takeGivenUp(witnesses())) {
-        told.keySet().forEach(listener -> tell(listener, member));
-      }
+      dispute.takeGivenUp(witnesses()).forEach(listeners::tellAll);
     } catch (E2dException e) {
       LOG.debug("the voters are not known now", e);
     }
@@ -265,9 +261,9 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
 
   /** Confirms a difference again, also between the slices of a long scan. */
   private void recheck() {
-    Finding last = held.finding();
+    Finding last = confirmed.finding();
     long pid = parts.pid().getAsLong();
-    if (!last.differs() || pid == 0 || now() - recheckedNanos < TURN.toNanos()) {
+    if (!last.differs() || pid == 0 || now() - recheckedNanos < INTERVAL.toNanos()) {
       return;
     }
     try {
@@ -276,7 +272,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
           last.keys().isEmpty()
               ? scanWith(witnesses).damageAt(last.revision())
               : witnesses.ask(witnesses.voters(), last.keys());
-      hold(found.differs() ? found : Finding.NONE, pid);
+      publish(found.differs() ? found : Finding.NONE, pid);
       if (!found.differs()) {
         schedule.soon();
       }
@@ -287,35 +283,21 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     }
   }
 
-  /** The listeners come first, because the report leads to the removal of the member. */
-  private void hold(Finding found, long pid) {
-    Held next = new Held(found, pid, now());
-    if (found.differs() && !found.versions().equals(held.finding().versions())) {
+  /**
+   * Makes a finding the current one. The backups are marked first, because the finding leads to the
+   * removal of the member.
+   */
+  private void publish(Finding found, long pid) {
+    Confirmed next = new Confirmed(found, pid, now());
+    if (found.differs() && !found.versions().equals(confirmed.finding().versions())) {
       LOG.warn("{}", KeyNames.hide(found.describe()));
-    } else if (!found.differs() && held.finding().differs()) {
+    } else if (!found.differs() && confirmed.finding().differs()) {
       LOG.info("the members that answer no longer differ");
-      told.keySet().forEach(Listener::reported);
+      listeners.reportsChanged();
     }
     dispute.note(found);
-    told.forEach(
-        (listener, known) -> {
-          told.replace(listener, found.contradictions());
-          found.contradictions().stream()
-              .filter(each -> !known.contains(each))
-              .forEach(each -> tell(listener, each));
-        });
-    held = next;
-  }
-
-  private static void tell(Listener listener, Contradiction contradiction) {
-    try {
-      listener.confirmed(contradiction).get(LISTENER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn(
-          "the backups of member {} are not marked yet: {}", contradiction.name(), e.toString());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    listeners.tellNew(found.contradictions());
+    confirmed = next;
   }
 
   @Override
@@ -325,7 +307,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     loop.close();
     thread.ifPresent(Thread::interrupt);
     CompletableFuture<Set<Long>> open =
-        wanted.getAndSet(CompletableFuture.completedFuture(Set.of()));
+        requested.getAndSet(CompletableFuture.completedFuture(Set.of()));
     if (open != null) {
       open.complete(Set.of());
     }

@@ -3,6 +3,7 @@ package sh.crit.e2d.vitals.internal.content;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
+import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
  * Decides when this node leads a scan. One scan reads the files of all voters, so a node that has
@@ -14,8 +15,8 @@ final class ScanSchedule {
   /** Anybody can ask over plain gossip, so questions cannot put a scan off for longer. */
   private static final long MAX = Duration.ofHours(1).toNanos();
 
-  private static final long FIRST_RETRY = Duration.ofSeconds(5).toNanos();
-  private static final long LAST_RETRY = Duration.ofSeconds(40).toNanos();
+  private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(5), Duration.ofSeconds(40));
+  private static final long FIRST_RETRY = RETRIES.first().toNanos();
 
   private final LongSupplier clock;
 
@@ -26,7 +27,7 @@ final class ScanSchedule {
   private long ended;
   private long asked;
   private long notBefore;
-  private long retry = FIRST_RETRY;
+  private int failures;
   private boolean urgent = true;
   private boolean suspected;
 
@@ -67,8 +68,12 @@ final class ScanSchedule {
     long now = clock.getAsLong();
     ended = now;
     notBefore =
-        now + (compared ? FIRST_RETRY : Math.max(retry, Math.min(interval, 4 * (now - began))));
-    retry = compared ? FIRST_RETRY : Math.min(2 * retry, LAST_RETRY);
+        now
+            + (compared
+                ? FIRST_RETRY
+                : Math.max(
+                    RETRIES.after(failures + 1).toNanos(), Math.min(interval, 4 * (now - began))));
+    failures = compared ? 0 : failures + 1;
     urgent |= !compared;
   }
 }

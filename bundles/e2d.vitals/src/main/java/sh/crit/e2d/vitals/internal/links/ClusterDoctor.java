@@ -1,6 +1,5 @@
 package sh.crit.e2d.vitals.internal.links;
 
-import com.google.gson.Gson;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +17,7 @@ import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.probes.DiskCheck;
 import sh.crit.e2d.probes.LimitChecks;
 import sh.crit.e2d.probes.LinkChecks;
@@ -28,7 +28,6 @@ import sh.crit.e2d.spi.gossip.Questions;
 public final class ClusterDoctor implements Doctor, AutoCloseable {
   static final String TOPIC = "doctor";
   private static final Duration TIMEOUT = Duration.ofSeconds(25);
-  private static final Gson GSON = new Gson();
 
   private final Gossip gossip;
   private final Questions questions;
@@ -48,7 +47,8 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
     this.settings = settings;
     this.etcdPid = etcdPid;
     this.disk = new DiskCheck(settings.files().home(), settings.timers());
-    this.answering = questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> GSON.toJson(own()));
+    this.answering =
+        questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> Gsons.COMPACT.toJson(own()));
   }
 
   @Override
@@ -83,7 +83,7 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
 
   private static List<Finding> parse(OtherNode other, String answer) {
     try {
-      return List.of(GSON.fromJson(answer, Finding[].class));
+      return List.of(Gsons.COMPACT.fromJson(answer, Finding[].class));
     } catch (RuntimeException e) {
       // The parser also passes on exceptions from the record's constructor.
       return missing(other, Result.UNCHECKED, "gave an unreadable answer", "run e2d doctor there");

@@ -84,7 +84,7 @@ final class ProgressMeter {
     index = now.index();
     served = true;
     if (!connected) {
-      var unused = asker.lastingReaction();
+      asker.lastingReaction();
       connected = true;
     }
     RevisionLag.Behind behind = lag.next(clock.getAsLong(), now, others);

@@ -2,8 +2,6 @@ package sh.crit.e2d.web.internal.alert;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -16,10 +14,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.common.json.Gsons;
 
 /** An alert in the formats of receivers. */
 final class AlertBodies {
-  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
   /** How long Alertmanager keeps an alert that is not repeated, as when all nodes have failed. */
   private static final Duration VALID = Duration.ofHours(1);
@@ -49,7 +47,7 @@ final class AlertBodies {
   }
 
   static String json(Alert alert) {
-    return GSON.toJson(fields(alert));
+    return Gsons.UNESCAPED.toJson(fields(alert));
   }
 
   /** Slack reads {@code <…>} as a link or a mention, even without markup. */
@@ -68,7 +66,7 @@ final class AlertBodies {
             .replace("&", "&amp;")
             .replace("<", "&lt;")
             .replace(">", "&gt;");
-    return GSON.toJson(Map.of("text", text, "mrkdwn", false));
+    return Gsons.UNESCAPED.toJson(Map.of("text", text, "mrkdwn", false));
   }
 
   /** What Alertmanager takes at {@code /api/v2/alerts}. */
@@ -83,7 +81,7 @@ final class AlertBodies {
                   .plus(alert.topic().equals(Alert.TEST) ? VALID_TEST : VALID)
                   .toString()));
     }
-    return GSON.toJson(alerts);
+    return Gsons.UNESCAPED.toJson(alerts);
   }
 
   /** What Alertmanager itself sends to a webhook, in version 4. */
@@ -106,7 +104,7 @@ final class AlertBodies {
     body.put("commonAnnotations", alerts.size() == 1 ? alerts.get(0).get("annotations") : Map.of());
     body.put("externalURL", "");
     body.put("alerts", alerts);
-    return GSON.toJson(body);
+    return Gsons.UNESCAPED.toJson(body);
   }
 
   /**

@@ -1,6 +1,5 @@
 package sh.crit.e2d.web.internal.alert;
 
-import com.google.gson.Gson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.json.Gsons;
 
 /**
  * The last alert of each topic, whichever node sent it. Kept in a file, so a restart repeats none.
@@ -20,7 +20,6 @@ import sh.crit.e2d.common.files.DurableFile;
  */
 public final class SentAlerts {
   private static final Logger LOG = LoggerFactory.getLogger(SentAlerts.class);
-  private static final Gson GSON = new Gson();
 
   /** No cluster counts so far, and counting on from here does not overflow. */
   private static final long HIGHEST = 1L << 40;
@@ -37,7 +36,7 @@ public final class SentAlerts {
     this.file = file;
     try {
       if (Files.exists(file)) {
-        Stream.of(GSON.fromJson(Files.readString(file), SentAlert[].class))
+        Stream.of(Gsons.COMPACT.fromJson(Files.readString(file), SentAlert[].class))
             .filter(SentAlerts::isPlausible)
             .forEach(this::keep);
       }
@@ -75,7 +74,7 @@ public final class SentAlerts {
   /** Takes note of an alert, unless a later one is known. */
   synchronized void add(SentAlert sent) {
     if (keep(sent)) {
-      String json = GSON.toJson(all());
+      String json = Gsons.COMPACT.toJson(all());
       writer.execute(() -> save(json));
     }
   }

@@ -2,8 +2,6 @@ package sh.crit.e2d.web.internal.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,6 +16,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.json.Gsons;
 
 /**
  * Records in a file, one in each line. A full file replaces the one before it, so the two together
@@ -26,7 +25,6 @@ import sh.crit.e2d.common.files.Permissions;
  */
 final class JsonLines<T> {
   private static final Logger LOG = LoggerFactory.getLogger(JsonLines.class);
-  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
   private final Path file;
   private final Path former;
@@ -44,7 +42,7 @@ final class JsonLines<T> {
   }
 
   synchronized void append(T record) {
-    byte[] line = ((maybeTorn ? "\n" : "") + GSON.toJson(record) + "\n").getBytes(UTF_8);
+    byte[] line = ((maybeTorn ? "\n" : "") + Gsons.UNESCAPED.toJson(record) + "\n").getBytes(UTF_8);
     maybeTorn = true;
     try {
       // Not its parents: a data directory that was taken away must not come back as an empty one.
@@ -77,7 +75,7 @@ final class JsonLines<T> {
 
   private Optional<T> parse(String line) {
     try {
-      return Optional.ofNullable(GSON.fromJson(line, type));
+      return Optional.ofNullable(Gsons.UNESCAPED.fromJson(line, type));
     } catch (JsonParseException e) {
       return Optional.empty();
     }

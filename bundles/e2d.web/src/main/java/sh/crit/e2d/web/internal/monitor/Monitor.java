@@ -1,7 +1,5 @@
 package sh.crit.e2d.web.internal.monitor;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +34,7 @@ import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.notice.SideChannel;
@@ -55,7 +54,6 @@ import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
  */
 public final class Monitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
-  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
   private static final Duration WATCHED = Duration.ofMillis(250);
   private static final Duration UNSETTLED = Duration.ofSeconds(1);
   private static final Duration AT_REST = Duration.ofSeconds(5);
@@ -191,7 +189,7 @@ public final class Monitor implements AutoCloseable {
         follow(Headline.STARTING, List.of());
       }
       viewers.publish(
-          GSON.toJson(
+          Gsons.UNESCAPED.toJson(
               new Overview(
                   version,
                   dataDir,
@@ -441,7 +439,7 @@ public final class Monitor implements AutoCloseable {
       last =
           new Rendered(
               changes,
-              GSON.toJson(
+              Gsons.UNESCAPED.toJson(
                   Map.of(
                       "points",
                       timeline.points(now),

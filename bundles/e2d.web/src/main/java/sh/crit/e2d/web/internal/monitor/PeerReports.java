@@ -1,7 +1,5 @@
 package sh.crit.e2d.web.internal.monitor;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
@@ -31,7 +30,6 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
 final class PeerReports implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerReports.class);
   private static final String TOPIC = "report";
-  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** As long as core takes a silent node for present. */
@@ -116,7 +114,7 @@ final class PeerReports implements AutoCloseable {
             .map(cursor -> Math.min(shared, Math.max(first, cursor.next())))
             .orElse(first);
     List<TimelineEvent> some = outbox.stream().skip(from - first).limit(EVENTS_AT_ONCE).toList();
-    return GSON.toJson(new Batch(own, some, new Cursor(run, from + some.size())));
+    return Gsons.UNESCAPED.toJson(new Batch(own, some, new Cursor(run, from + some.size())));
   }
 
   /**
@@ -161,7 +159,8 @@ final class PeerReports implements AutoCloseable {
         () -> {
           try {
             replied(
-                contact, questions.ask(peer, TOPIC, GSON.toJson(contact.cursor), TIMEOUT).join());
+                contact,
+                questions.ask(peer, TOPIC, Gsons.UNESCAPED.toJson(contact.cursor), TIMEOUT).join());
           } finally {
             contact.asking = false;
           }
@@ -188,7 +187,7 @@ final class PeerReports implements AutoCloseable {
 
   private static <T> Optional<T> parse(String text, Class<T> type) {
     try {
-      return Optional.ofNullable(GSON.fromJson(text, type));
+      return Optional.ofNullable(Gsons.UNESCAPED.fromJson(text, type));
     } catch (RuntimeException e) {
       // The parser also passes on exceptions from the records' constructors.
       LOG.debug("a message of another node is unreadable", e);

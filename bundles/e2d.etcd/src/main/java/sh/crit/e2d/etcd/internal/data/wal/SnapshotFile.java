@@ -69,7 +69,7 @@ public final class SnapshotFile {
           in.close();
           return InputStream.nullInputStream();
         }
-        long unusedChecksumOrLength = head.readUInt64();
+        head.readUInt64();
       }
       channel.position(head.getTotalBytesRead());
       return in;

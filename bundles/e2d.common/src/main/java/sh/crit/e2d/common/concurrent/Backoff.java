@@ -1,0 +1,14 @@
+package sh.crit.e2d.common.concurrent;
+
+import java.time.Duration;
+
+/** Pauses between attempts, which double with each failure up to a maximum. */
+public record Backoff(Duration first, Duration max) {
+  private static final int MAX_DOUBLINGS = 20;
+
+  /** The pause after so many failures in a row. */
+  public Duration after(int failures) {
+    Duration pause = first.multipliedBy(1L << Math.min(Math.max(failures - 1, 0), MAX_DOUBLINGS));
+    return pause.compareTo(max) < 0 ? pause : max;
+  }
+}

@@ -1,0 +1,178 @@
+package sh.crit.e2d.common.files;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A temporary file on a disk that etcd may be using. Writing appends to it. An interrupt of the
+ * thread ends its work with an exception. One thread at a time may use it.
+ */
+public final class ScratchFile extends OutputStream {
+  /** After so many bytes, the free space is checked, and a gentle file waits for the disk. */
+  private static final long STEP = 16 << 20;
+
+  private final Disk disk;
+  private final Optional<Path> name;
+  private final RandomAccessFile file;
+  private long size;
+  private long nextCheck = STEP;
+  private long waitedNanos;
+  private boolean closed;
+
+  /**
+   * Where such files are, and how they spare etcd.
+   *
+   * @param reserve the bytes that stay free, because etcd ends if it cannot extend its log
+   * @param gentle whether files grow and shrink in steps, because etcd's writes would wait behind a
+   *     gigabyte at once
+   */
+  public record Disk(Path directory, FreeSpace space, long reserve, boolean gentle) {
+    /** Creates a file without a name. */
+    public ScratchFile unnamed() throws IOException {
+      return new ScratchFile(this, Optional.empty(), openUnnamed(directory));
+    }
+
+    /** Creates a file that only its owner can read, in place of one that was left there. */
+    public ScratchFile named(Path name) throws IOException {
+      Files.deleteIfExists(name);
+      Files.createFile(name, Permissions.OWNER_FILE);
+      return new ScratchFile(this, Optional.of(name), new RandomAccessFile(name.toFile(), "rw"));
+    }
+
+    /** Fails unless so many bytes fit beside the reserve. */
+    public void requireRoom(long bytes) throws IOException {
+      long free = space.at(directory);
+      if (free < bytes + reserve) {
+        throw new IOException(
+            "%s MiB more are needed and %s MiB are free, but %s MiB are kept for etcd"
+                .formatted((bytes >> 20) + 1, free >> 20, reserve >> 20));
+      }
+    }
+  }
+
+  private ScratchFile(Disk disk, Optional<Path> name, RandomAccessFile file) {
+    this.disk = disk;
+    this.name = name;
+    this.file = file;
+  }
+
+  /**
+   * Opens a file without a name, of which not even a killed process leaves anything. It is not a
+   * channel, which the interrupt of one thread would close for all.
+   */
+  public static RandomAccessFile openUnnamed(Path directory) throws IOException {
+    Path name = Files.createTempFile(directory, ".scratch-", ".tmp");
+    try {
+      return new RandomAccessFile(name.toFile(), "rw");
+    } finally {
+      Files.delete(name);
+    }
+  }
+
+  public static void stopIfInterrupted() throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("interrupted");
+    }
+  }
+
+  /** The path of a file that has a name. */
+  public Path path() {
+    return name.orElseThrow();
+  }
+
+  public long size() {
+    return size;
+  }
+
+  /** How long this file has waited for the disk in order to be gentle. */
+  public long waitedNanos() {
+    return waitedNanos;
+  }
+
+  @Override
+  public void write(int value) throws IOException {
+    write(new byte[] {(byte) value}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    stopIfInterrupted();
+    file.seek(size);
+    file.write(bytes, offset, length);
+    size += length;
+    if (size >= nextCheck) {
+      nextCheck = size + STEP;
+      if (disk.gentle()) {
+        sync();
+      }
+      disk.requireRoom(STEP);
+    }
+  }
+
+  private void sync() throws IOException {
+    long before = System.nanoTime();
+    file.getFD().sync();
+    waitedNanos += System.nanoTime() - before;
+  }
+
+  /** Reads exactly so many bytes. */
+  public void read(long position, byte[] bytes, int length) throws IOException {
+    stopIfInterrupted();
+    file.seek(position);
+    file.readFully(bytes, 0, length);
+  }
+
+  /** Reads from a position on. The stream need not be closed, and several may be in use. */
+  public InputStream from(long start) {
+    return new PositionedInput(
+        start,
+        (position, bytes, offset, length) -> {
+          stopIfInterrupted();
+          file.seek(position);
+          return file.read(bytes, offset, length);
+        });
+  }
+
+  /** Maps bytes that were written. They must not be touched after the file is closed. */
+  public ByteBuffer map(long position, long length) throws IOException {
+    return file.getChannel().map(FileChannel.MapMode.READ_WRITE, position, length);
+  }
+
+  /** Replaces the beginning of a named file, and closes it so that it stays. */
+  public void complete(byte[] beginning) throws IOException {
+    file.seek(0);
+    file.write(beginning);
+    closed = true;
+    file.close();
+  }
+
+  /** Deletes the file. It is emptied too, because a mapping holds space until it is collected. */
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try (file) {
+      if (name.isPresent()) {
+        Files.deleteIfExists(name.get());
+      }
+      for (long rest = size - STEP; disk.gentle() && rest > 0; rest -= STEP) {
+        file.setLength(rest);
+        sync();
+      }
+      file.setLength(0);
+    } catch (IOException e) {
+      System.getLogger(ScratchFile.class.getName())
+          .log(System.Logger.Level.DEBUG, "the space of a temporary file is freed later", e);
+    }
+  }
+}

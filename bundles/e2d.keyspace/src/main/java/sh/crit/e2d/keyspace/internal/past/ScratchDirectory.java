@@ -1,0 +1,63 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.files.ScratchFile;
+
+/** The place of the temporary files from which the history is read. It holds nothing else. */
+record ScratchDirectory(Path path, FreeSpace space) {
+  private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);
+  private static final String OPERATION = "past.scratch";
+
+  /** Left free for the next files of etcd's log, and for the growth of its database. */
+  private static final long RESERVE = 256 << 20;
+
+  /** Deletes what a killed process has left. */
+  void clear() {
+    try {
+      FileTree.deleteGradually(path);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be deleted: {}", path, FileErrors.reason(e));
+    }
+  }
+
+  /** Creates a file that only its owner can read, if there is room for so many bytes. */
+  ScratchFile named(long bytes) throws IOException {
+    ScratchFile.Disk disk = disk();
+    disk.requireRoom(bytes);
+    return disk.named(path.resolve(UUID.randomUUID() + ".tmp"));
+  }
+
+  /** Creates a file without a name. A small one is allowed on a disk that is nearly full. */
+  ScratchFile unnamed() throws IOException {
+    return disk().unnamed();
+  }
+
+  private ScratchFile.Disk disk() throws IOException {
+    Files.createDirectories(path, Permissions.OWNER_DIRECTORY);
+    return new ScratchFile.Disk(path, space, RESERVE, true);
+  }
+
+  E2dException failure(IOException e) {
+    return Thread.currentThread().isInterrupted()
+        ? new E2dException(
+            ErrorCode.CANCELLED, OPERATION, "", "the reading of the history was cancelled", e)
+        : new E2dException(
+            ErrorCode.STORAGE_UNUSABLE,
+            OPERATION,
+            path.toString(),
+            "the history cannot be unpacked in %s: %s; free some space, or ask another node"
+                .formatted(path, FileErrors.reason(e)),
+            e);
+  }
+}

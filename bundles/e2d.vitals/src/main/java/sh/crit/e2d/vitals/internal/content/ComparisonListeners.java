@@ -1,0 +1,61 @@
+package sh.crit.e2d.vitals.internal.content;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
+import sh.crit.e2d.spi.vitals.DataComparison.Listener;
+
+/** Tells listeners of members whose data the others contradict. Safe for several threads. */
+final class ComparisonListeners {
+  private static final Logger LOG = LoggerFactory.getLogger(ComparisonListeners.class);
+  private static final Duration LISTENER_PATIENCE = Duration.ofSeconds(10);
+
+  /** What each listener already knows. */
+  private final Map<Listener, List<Contradiction>> told = new ConcurrentHashMap<>();
+
+  void add(Listener listener) {
+    told.put(listener, List.of());
+  }
+
+  void remove(Listener listener) {
+    told.remove(listener);
+  }
+
+  void reportsChanged() {
+    told.keySet().forEach(Listener::reported);
+  }
+
+  /** Tells all listeners of one member, and waits until they have marked its backups. */
+  void tellAll(Contradiction member) {
+    told.keySet().forEach(listener -> tell(listener, member));
+  }
+
+  /** The same for those of the present contradictions that a listener does not know yet. */
+  void tellNew(List<Contradiction> present) {
+    told.forEach(
+        (listener, known) -> {
+          told.replace(listener, present);
+          present.stream()
+              .filter(each -> !known.contains(each))
+              .forEach(each -> tell(listener, each));
+        });
+  }
+
+  private static void tell(Listener listener, Contradiction contradiction) {
+    try {
+      listener.confirmed(contradiction).get(LISTENER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn(
+          "the backups of member {} are not marked yet: {}", contradiction.name(), e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
