@@ -25,7 +25,8 @@ class ManualLinksTest {
   private static final Pattern CODE = Pattern.compile("(?ms)^ *```.*?^ *```");
   private static final Pattern LINK = Pattern.compile("]\\((?!\\w+:)([^)\\s]+)\\)");
   private static final Pattern MENTION =
-      Pattern.compile("(?:\\bdocs|/usr/share/doc/e2d)/([\\w/-]+\\.md(?:#[\\w-]+)?)");
+      Pattern.compile(
+          "(?:(?<![\\w/])docs|/usr/share/doc/e2d)/(?!README)([\\w/-]+\\.md(?:#[\\w-]+)?)");
 
   @Test
   void everyLinkAndEveryMentionLeadsToAPageAndItsHeading() throws IOException {

@@ -133,7 +133,7 @@ final class RootUser implements WarningSource {
 
   private static boolean creates(Supplier<?> call) {
     try {
-      call.get();
+      var unused = call.get();
       return true;
     } catch (StatusRuntimeException e) {
       if (says(e, EXISTS)) {

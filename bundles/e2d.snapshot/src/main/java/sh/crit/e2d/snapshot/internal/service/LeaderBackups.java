@@ -54,14 +54,15 @@ final class LeaderBackups {
                 new Job(
                     "backup", settings.interval(), BEFORE_FIRST, leads, this::turn, status::next)));
     if (settings.auto()) {
-      scheduler.apply(
-          new Job(
-              "check of users and roles",
-              AUTH_CHECK,
-              BEFORE_FIRST,
-              leads,
-              this::checkAuth,
-              time -> {}));
+      var unused =
+          scheduler.apply(
+              new Job(
+                  "check of users and roles",
+                  AUTH_CHECK,
+                  BEFORE_FIRST,
+                  leads,
+                  this::checkAuth,
+                  time -> {}));
     }
   }
 
