@@ -11,6 +11,7 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.PodSet;
 import sh.crit.e2d.api.model.PodSet.Pod;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Decides how the cluster follows its StatefulSet: which outdated pod is replaced next, and which
@@ -166,7 +167,7 @@ public record Rollout(
     Duration time = nodes.containsKey(pod.name()) ? PATIENCE : SETTLING;
     return hasLasted(pod, time)
         ? Optional.empty()
-        : Optional.of("it is not ready, and has " + time.toSeconds() + " s to recover");
+        : Optional.of("it is not ready, and has " + HumanText.duration(time) + " to recover");
   }
 
   /** A template gets a second pod only when it has worked in one. */

@@ -250,7 +250,7 @@ class HealingTest {
   void aCrashLoopNamesLimitAndDatabase() {
     cluster.n3.crashes = new Vitals.Crashes(3, true, "");
     cluster.n3.ram = new Vitals.Ram(400 << 20, 99, 360 << 20);
-    assertOnlyAilment("lack of memory (the limit is 400 MiB, and the database has 360 MiB)");
+    assertOnlyAilment("lack of memory (the limit is 400.0 MiB, and the database has 360.0 MiB)");
   }
 
   @Test

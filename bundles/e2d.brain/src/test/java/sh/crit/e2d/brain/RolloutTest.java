@@ -65,7 +65,7 @@ class RolloutTest {
           old leads, old down, old                  | replace p-1
           old leads, old down fresh, old            | has 10 s to recover
           new leads, new, old down removed          | replace p-2
-          new leads, new, old crashing fresh        | has 120 s to recover
+          new leads, new, old crashing fresh        | has 2 min to recover
           new leads, new, old crashing              | replace p-2
           new leads, old unready, old unready       | replace p-2
           new leads, new down, old unready          | p-1 does not answer

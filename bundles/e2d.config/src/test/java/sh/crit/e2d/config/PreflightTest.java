@@ -352,7 +352,7 @@ class PreflightTest {
     String warnings = String.join("\n", Loading.lines(report.warnings()));
     assertTrue(warnings.contains("clientAddr: 192.0.2.1:" + client + " is a bad"), warnings);
     assertTrue(warnings.contains("initialPeers: no-such-host.invalid does not"), warnings);
-    assertTrue(warnings.contains("quota-backend-bytes is 1.0 MB, and the database"), warnings);
+    assertTrue(warnings.contains("quota-backend-bytes is 976.6 KiB, and the database"), warnings);
 
     record(new NodeFiles(dataDir).appliancePid());
     assertEquals(List.of(), preflight.checkMachine(loaded).warnings());

@@ -10,6 +10,7 @@ import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.machine.ControlGroups;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Checks the limits of memory and of open files.
@@ -19,10 +20,8 @@ import sh.crit.e2d.common.machine.ControlGroups;
  * @param subject what the findings call that process
  */
 public record LimitChecks(String node, Path proc, long pid, String subject) {
-  private static final long MIB = 1 << 20;
-
   /** What the manual advises for e2d itself. */
-  private static final long RESERVE_MIB = 300;
+  private static final long RESERVE = 300L << 20;
 
   private static final long ADVISED_FILES = 8_192;
 
@@ -49,19 +48,18 @@ public record LimitChecks(String node, Path proc, long pid, String subject) {
           "this system does not tell its memory",
           "check that it has more than etcd's quota");
     }
-    long total = limit.limitBytes() / MIB;
-    long needed = quotaBytes / MIB + RESERVE_MIB;
+    long total = limit.limitBytes();
+    long needed = quotaBytes + RESERVE;
     String has =
         (limit.ofGroup() ? "the control group of " + subject : "the machine")
             + " has "
-            + total
-            + " MiB";
+            + HumanText.size(total);
     if (limit.usedBytes() >= NEARLY_ALL * limit.limitBytes()) {
       return new Finding(
           node,
           "memory",
           Result.FAILED,
-          has + ", of which " + limit.usedBytes() / MIB + " MiB are in use",
+          has + ", of which " + HumanText.size(limit.usedBytes()) + " are in use",
           "give it more memory, or move other programs away");
     }
     if (quotaBytes == Long.MAX_VALUE) {
@@ -76,8 +74,9 @@ public record LimitChecks(String node, Path proc, long pid, String subject) {
         node,
         "memory",
         total < needed ? Result.WARNING : Result.PASSED,
-        has + " for a quota of " + quotaBytes / MIB + " MiB",
-        "give it at least %d MiB, or lower %s in etcd.flags".formatted(needed, EtcdQuota.FLAG));
+        has + " for a quota of " + HumanText.size(quotaBytes),
+        "give it at least %s, or lower %s in etcd.flags"
+            .formatted(HumanText.size(needed), EtcdQuota.FLAG));
   }
 
   /** Checks that there are enough file descriptors, of which each client's connection takes one. */

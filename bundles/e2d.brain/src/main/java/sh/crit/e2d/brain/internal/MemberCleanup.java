@@ -1,5 +1,6 @@
 package sh.crit.e2d.brain.internal;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.FailureDetector;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Maintains a cluster that has a quorum. Only the leader's node does this. It removes dead members,
@@ -82,7 +84,7 @@ final class MemberCleanup {
             + label(learner)
             + (gone ? " is gone" : " has not caught up")
             + " since "
-            + seconds(now - (gone ? absent : learning));
+            + HumanText.duration(Duration.ofNanos(now - (gone ? absent : learning)));
     return Optional.of(
         new DecisionBuilder(context, Situation.STALLED_LEARNER)
             .step(NodeStatus.RUNNING, why, new Step.RemoveMember(cluster, learner, gone)));
@@ -101,8 +103,8 @@ final class MemberCleanup {
     if (dead.isEmpty()) {
       return Optional.empty();
     }
-    String since =
-        seconds(now - context.memory().memberFailures().absentSince().get(dead.get().id()));
+    long absent = context.memory().memberFailures().absentSince().get(dead.get().id());
+    String since = HumanText.duration(Duration.ofNanos(now - absent));
     String why = "member " + label(dead.get()) + " has been unreachable for " + since;
     DecisionBuilder builder = new DecisionBuilder(context, Situation.DEAD_VOTER);
     if (cluster.voters() - 1 < ClusterSpec.quorum(context.size())) {
@@ -195,9 +197,5 @@ final class MemberCleanup {
   private static String label(Member member) {
     String id = HexId.format(member.id());
     return member.name().isEmpty() ? id : member.name() + " (" + id + ")";
-  }
-
-  private static String seconds(long nanos) {
-    return nanos / 1_000_000_000L + " s";
   }
 }

@@ -24,6 +24,7 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Relocation;
 import sh.crit.e2d.launcher.internal.cli.Invocation;
@@ -238,8 +239,8 @@ final class BundleRestore {
     if (free.at(disk) < needed) {
       throw refused(
           ErrorCode.STORAGE_UNUSABLE,
-          "no room: %s has %d MiB free, and the restore needs %d; name another --data-dir"
-              .formatted(disk, free.at(disk) >> 20, (needed >> 20) + 1));
+          "no room: %s has %s free, and the restore needs %s; name another --data-dir"
+              .formatted(disk, HumanText.size(free.at(disk)), HumanText.size(needed)));
     }
   }
 

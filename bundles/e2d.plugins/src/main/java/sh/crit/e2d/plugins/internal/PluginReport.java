@@ -1,6 +1,5 @@
 package sh.crit.e2d.plugins.internal;
 
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import sh.crit.e2d.api.service.PluginView;
 import sh.crit.e2d.api.service.PluginView.State;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 import sh.crit.e2d.plugins.internal.deploy.Deployment;
 import sh.crit.e2d.plugins.internal.deploy.ShippedBundles;
@@ -72,7 +72,7 @@ final class PluginReport {
         plugin.identity().map(BundleIdentity::provides).orElse(List.of()),
         stopped ? State.WAITING : plugin.state(),
         deployment.flatMap(Deployment::shipped).map(s -> s.version()).orElse(""),
-        plugin.since().truncatedTo(ChronoUnit.SECONDS).toString(),
+        HumanText.time(plugin.since()),
         stopped ? "is installed but not started yet" : reason(plugin));
   }
 

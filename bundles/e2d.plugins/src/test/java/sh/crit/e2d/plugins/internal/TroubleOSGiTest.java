@@ -79,7 +79,7 @@ class TroubleOSGiTest extends PluginsFixture {
         "b.jar",
         State.REFUSED,
         "1.0.0",
-        "the framework has not installed plugin:b.b within 2.5 s: a bundle that listens to this"
+        "the framework has not installed plugin:b.b within 2 s: a bundle that listens to this"
             + " change hangs; remove the newest plugin");
     assertEquals("1.0.0", running("a.b"));
     drop(Jar.plain(), "c.jar");
@@ -180,7 +180,7 @@ class TroubleOSGiTest extends PluginsFixture {
         "new.jar",
         State.REFUSED,
         "0.2.0",
-        "does not provide sh.crit.e2d.spi.notice.WarningSource within 0.05 s, as the previous"
+        "does not provide sh.crit.e2d.spi.notice.WarningSource within 50 ms, as the previous"
             + " version did; 0.1.0 stays active");
     assertEquals("0.1.0", running("e2d.gossip"));
     assertEquals(1, own.getRegisteredServices().length);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -20,6 +19,7 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.recovery.RecoveryFiles;
 import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
 
@@ -138,7 +138,7 @@ final class BundleMaker implements RecoveryBundles {
     Description description =
         new Description(
             BundleWriter.FORMAT,
-            clock.instant().truncatedTo(ChronoUnit.SECONDS).toString(),
+            HumanText.time(clock.instant()),
             node.name(),
             backup.clusterId(),
             backup.id(),
@@ -164,12 +164,8 @@ final class BundleMaker implements RecoveryBundles {
       throw BundleErrors.of(
           ErrorCode.STORAGE_UNUSABLE,
           work,
-          "no room for a copy of the backup: "
-              + work.getParent()
-              + " needs "
-              + (needed >> 20)
-              + " MiB free, and has "
-              + (free.at(work) >> 20));
+          "no room for a copy of the backup: %s needs %s free, and has %s"
+              .formatted(work.getParent(), HumanText.size(needed), HumanText.size(free.at(work))));
     }
   }
 

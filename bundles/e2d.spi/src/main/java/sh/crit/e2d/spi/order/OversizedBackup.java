@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.order;
 
 import java.util.Optional;
+import sh.crit.e2d.common.text.HumanText;
 
 /** What a plan says about a backup whose file does not fit this node's quota. */
 public final class OversizedBackup {
@@ -18,9 +19,9 @@ public final class OversizedBackup {
       return Optional.empty();
     }
     return Optional.of(
-        ("warning: the backup has %d bytes, and the quota is %d: etcd's database is full until old"
+        ("warning: the backup has %s, and the quota is %s: etcd's database is full until old"
                 + " revisions are dropped and it is defragmented. If the keys themselves do not"
                 + " fit, first raise quota-backend-bytes in etcd.flags")
-            .formatted(bytes, quota));
+            .formatted(HumanText.size(bytes), HumanText.size(quota)));
   }
 }

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Follows one restore through its phases, and estimates how long the rest will take. It also passes
@@ -234,13 +235,11 @@ public final class RestoreMeter implements Consumer<String> {
         .formatted(
             percent,
             last == Phase.CREATING ? "done" : "verified",
-            time(seconds),
-            secondsLeft < 0 ? "time left unknown" : "about " + time(secondsLeft) + " left",
+            HumanText.seconds(seconds),
+            secondsLeft < 0
+                ? "time left unknown"
+                : "about " + HumanText.seconds(secondsLeft) + " left",
             doing,
             ofPhase < 0 ? "" : " (" + ofPhase + " %)");
-  }
-
-  private static String time(long seconds) {
-    return seconds < 120 ? seconds + " s" : Math.round(seconds / 60.0) + " min";
   }
 }

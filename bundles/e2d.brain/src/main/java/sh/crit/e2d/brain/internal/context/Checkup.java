@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Judges the vitals of all present nodes. Each gets one ailment at most: the one that explains its
@@ -152,7 +153,7 @@ public final class Checkup {
             "etcd on "
                 + node.name()
                 + " hangs: it has neither answered nor worked for "
-                + seconds(node.vitals().progress().idleMillis()),
+                + HumanText.millis(node.vitals().progress().idleMillis()),
             remedyForHang(node));
   }
 
@@ -217,7 +218,7 @@ public final class Checkup {
             "the disk of "
                 + node.name()
                 + " stands still: a write has been waiting for "
-                + seconds(disk.stalledMillis()),
+                + HumanText.millis(disk.stalledMillis()),
             "check whether its volume is detached or its file system is frozen");
   }
 
@@ -232,7 +233,7 @@ public final class Checkup {
             Cause.BEHIND,
             node.name()
                 + " is "
-                + seconds(progress.behindMillis())
+                + HumanText.millis(progress.behindMillis())
                 + " behind the other members"
                 + (progress.behindRevisions() > 1
                     ? " and lacks " + progress.behindRevisions() + " revisions"
@@ -247,7 +248,7 @@ public final class Checkup {
         "etcd on "
             + node.name()
             + " has served no client for "
-            + seconds(node.vitals().progress().silentMillis()),
+            + HumanText.millis(node.vitals().progress().silentMillis()),
         "wait if it is being defragmented; e2d restarts it if it does no work");
   }
 
@@ -265,19 +266,11 @@ public final class Checkup {
     Vitals.Ram ram = node.vitals().ram();
     List<String> known = new ArrayList<>();
     if (ram.limitBytes() > 0) {
-      known.add("the limit is " + mebibytes(ram.limitBytes()));
+      known.add("the limit is " + HumanText.size(ram.limitBytes()));
     }
     if (ram.databaseBytes() > 0) {
-      known.add("the database has " + mebibytes(ram.databaseBytes()));
+      known.add("the database has " + HumanText.size(ram.databaseBytes()));
     }
     return known.isEmpty() ? "" : " (" + String.join(", and ", known) + ")";
-  }
-
-  private static String mebibytes(long bytes) {
-    return Math.max(1, bytes >> 20) + " MiB";
-  }
-
-  public static String seconds(long millis) {
-    return millis / 1000 + " s";
   }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Ailment.Cause;
 import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Judges ports and clocks. A broken link or a difference of clocks has two ends, and is blamed on
@@ -100,7 +101,7 @@ public final class Reachability {
         "the clock of "
             + node.name()
             + " is "
-            + Checkup.seconds(Math.abs(ahead))
+            + HumanText.millis(Math.abs(ahead))
             + (ahead > 0 ? " ahead of" : " behind")
             + " that of "
             + apart.get(0).name(),

@@ -13,6 +13,7 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Restarts the local etcd when it hangs (situation 24). An etcd in a deadlock still votes, so its
@@ -73,7 +74,7 @@ final class HungEtcd {
                     .filter(n -> checkup.isHung(n) && TURNS.compare(n, self) < 0)
                     .count();
     return self.vitals().progress().idleMillis() < patience
-        ? "etcd to have hung for " + Checkup.seconds(patience)
+        ? "etcd to have hung for " + HumanText.millis(patience)
         : "";
   }
 

@@ -16,6 +16,7 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.DuplicateMembers;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Nodes whose addresses have changed since their cluster listed them (situation 22).
@@ -75,8 +76,8 @@ public final class AddressChange {
                         NodeStatus.STARTING,
                         "the cluster lists this member at " + String.join(",", m.peerUrls()),
                         List.of(
-                            context.spec().listening().toSeconds()
-                                + " s after the start, in which another node with the same data"
+                            HumanText.duration(context.spec().listening())
+                                + " after the start, in which another node with the same data"
                                 + " would be heard")));
   }
 

@@ -21,6 +21,7 @@ import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * While a cluster was switched off, its backup may have been restored at other addresses. Its own
@@ -194,7 +195,7 @@ public final class Successors {
         Math.max(context.memory().startedNanos(), context.seen().peers().signs().sinceNanos());
     return context.nowNanos() - since >= patience.toNanos()
         ? Optional.empty()
-        : Optional.of(", for up to " + patience.toSeconds() + " s");
+        : Optional.of(", for up to " + HumanText.duration(patience));
   }
 
   private static String nodes(List<HostPort> addresses) {

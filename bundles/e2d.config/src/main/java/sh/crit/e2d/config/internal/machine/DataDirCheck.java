@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 
@@ -136,8 +137,8 @@ public final class DataDirCheck {
   }
 
   private static String tight(Path dataDir, long free, String who, long needed) {
-    return "%s is on a file system with %.1f MB free, but %s needs %d MB; free some space"
-        .formatted(dataDir, (double) free / MEGABYTE, who, needed / MEGABYTE);
+    return "%s is on a file system with %s free, but %s needs %s; free some space"
+        .formatted(dataDir, HumanText.size(free), who, HumanText.size(needed));
   }
 
   private void refuse(ValueOrigin origin, String message) {

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.etcd.EtcdQuota;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 
@@ -13,8 +14,6 @@ import sh.crit.e2d.config.Keys;
  * etcd starts with any quota, and refuses the next write.
  */
 public final class DatabaseQuota {
-  private static final double MEGABYTE = 1_000_000;
-
   private DatabaseQuota() {}
 
   /** Why etcd would accept no writes; empty if the database has room. */
@@ -28,12 +27,12 @@ public final class DatabaseQuota {
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "%s is %.1f MB%s, and the database has %.1f MB already, so etcd would accept no writes;"
+            "%s is %s%s, and the database has %s already, so etcd would accept no writes;"
                 + " write a higher one, for example %dGB",
             EtcdQuota.FLAG,
-            quota / MEGABYTE,
+            HumanText.size(quota),
             configuration.get(Keys.ETCD_FLAGS).containsKey(EtcdQuota.FLAG) ? "" : " by default",
-            size / MEGABYTE,
+            HumanText.size(size),
             Math.max(8, 2 * size / 1_000_000_000)));
   }
 }

@@ -100,7 +100,7 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
     write(data + line);
     await().atMost(PATIENCE).until(() -> !publisher.warnings().isEmpty());
     String warning = publisher.warnings().get(0);
-    assertTrue(warning.contains("the database has 3221.2 MB already"), warning);
+    assertTrue(warning.contains("the database has 3.0 GiB already"), warning);
     assertEquals(before, changes(ETCD));
 
     write(data + "etcd: {flags: {quota-backend-bytes: 4GB}}\n");

@@ -1,12 +1,12 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.etcd.EtcdLock;
 
 /**
@@ -62,7 +62,7 @@ public final class ClusterChangeLock {
   public <T> T whileHeld(
       List<String> endpoints, String node, String what, Duration life, Work<T> work)
       throws E2dException {
-    String since = scheduler.wallClock().truncatedTo(ChronoUnit.SECONDS).toString();
+    String since = HumanText.time(scheduler.wallClock());
     String claim = beginOfClaim(what) + node + " since " + since;
     EtcdLock.Answer answer = lock.take(endpoints, claim, life, DEADLINE);
     if (answer instanceof EtcdLock.Answer.HeldBy other) {

@@ -1,6 +1,7 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Tells a backup store that takes long to read from one that hangs. All nodes wait for the first,
@@ -10,7 +11,7 @@ final class StoreReading {
   /** Generous, because going on without a store may lose the writes that only it has. */
   static final Duration SILENCE = Duration.ofMinutes(30);
 
-  static final String HANGS = "it has not answered for " + SILENCE.toMinutes() + " minutes";
+  static final String HANGS = "it has not answered for " + HumanText.duration(SILENCE);
 
   private boolean begun;
   private long progress;

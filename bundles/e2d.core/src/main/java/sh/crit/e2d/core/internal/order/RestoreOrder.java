@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
@@ -184,13 +185,14 @@ final class RestoreOrder {
     // Of another program's snapshot little is known before it is read.
     boolean isKnown = backup.revision() != 0;
     List<String> effects = new ArrayList<>();
+    String size = HumanText.size(backup.bytes());
     effects.add(
         "the cluster is restored from backup "
             + backup.id()
             + " of "
             + backup.time()
             + (backup.id().contains("@") ? " with the changes after it" : "")
-            + (isKnown ? ", revision " + backup.revision() + ", " + backup.bytes() + " bytes" : "")
+            + (isKnown ? ", revision " + backup.revision() + ", " + size : "")
             + (backup.verified() ? "" : ", not verified"));
     if (!backup.problem().isEmpty()) {
       effects.add("warning: " + backup.id() + ": " + backup.problem());

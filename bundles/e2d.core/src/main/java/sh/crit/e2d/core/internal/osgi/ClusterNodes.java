@@ -18,6 +18,7 @@ import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.MemberNames;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
@@ -111,7 +112,7 @@ public final class ClusterNodes implements Nodes {
           .orElseGet(() -> NodeHealthView.silent(node.name(), "gave an unreadable answer"));
     }
     boolean gone = reply.outcome() == Outcome.SILENT && !node.silent().isZero();
-    String since = gone ? "; last heard " + node.silent().toSeconds() + " s ago" : "";
+    String since = gone ? "; last heard " + HumanText.duration(node.silent()) + " ago" : "";
     return NodeHealthView.silent(node.name(), reply.text() + since);
   }
 

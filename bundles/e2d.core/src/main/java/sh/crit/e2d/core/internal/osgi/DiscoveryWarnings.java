@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.ProviderState;
 import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.Selection;
 
@@ -82,11 +83,9 @@ final class DiscoveryWarnings {
   }
 
   private static String failing(String type, Duration time, E2dException failure) {
-    long seconds = time.toSeconds();
     return ("discovery.type: '%s' has failed for %s: %s; known nodes stay known, and discovery is"
             + " retried")
-        .formatted(
-            type, seconds < 120 ? seconds + " s" : seconds / 60 + " min", failure.getMessage());
+        .formatted(type, HumanText.seconds(time.toSeconds()), failure.getMessage());
   }
 
   static String missing(String type, List<String> available) {

@@ -4,13 +4,12 @@ import java.nio.file.Path;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Checks for room for a database that another node sends, and for the data made from it. */
 final class RestoreSpace {
-  private static final long MEBI = 1L << 20;
-
   /** etcd's first log, the one that it prepares, and some reserve. */
-  private static final long SPARE = 256 * MEBI;
+  private static final long SPARE = 256L << 20;
 
   /** The received file, and twice as much while expired leases are removed from it. */
   private static final int COPIES = 3;
@@ -31,14 +30,8 @@ final class RestoreSpace {
           ErrorCode.STORAGE_UNUSABLE,
           "core.restore",
           to.toString(),
-          "not enough disk space to restore backup "
-              + backup
-              + ": it needs "
-              + needed / MEBI
-              + " MiB, but only "
-              + free / MEBI
-              + " MiB are free at "
-              + to.getParent());
+          "not enough disk space to restore backup %s: it needs %s, but only %s are free at %s"
+              .formatted(backup, HumanText.size(needed), HumanText.size(free), to.getParent()));
     }
   }
 }

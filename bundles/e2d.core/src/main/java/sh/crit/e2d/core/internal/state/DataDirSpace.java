@@ -3,14 +3,14 @@ package sh.crit.e2d.core.internal.state;
 import java.nio.file.Path;
 import java.util.Optional;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Checks for free disk space. etcd reserves its log in pieces of 64 MB and stops if there is no
  * room for the next one. This node cannot keep its promises if it cannot write them down.
  */
 final class DataDirSpace {
-  private static final long MEBI = 1L << 20;
-  private static final long MIN_FREE = 72 * MEBI;
+  private static final long MIN_FREE = 72L << 20;
 
   private final Path directory;
   private final FreeSpace free;
@@ -31,11 +31,7 @@ final class DataDirSpace {
     return free.at(directory) >= MIN_FREE
         ? Optional.empty()
         : Optional.of(
-            "less than "
-                + MIN_FREE / MEBI
-                + " MiB are free on the file system of "
-                + directory
-                + "; etcd stops when it has no room for the next 64 MiB of its log: free some"
-                + " space");
+            "less than %s are free on the file system of %s; etcd stops when it has no room for the next 64 MiB of its log: free some space"
+                .formatted(HumanText.size(MIN_FREE), directory));
   }
 }

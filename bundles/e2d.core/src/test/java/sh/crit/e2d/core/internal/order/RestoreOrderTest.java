@@ -71,7 +71,7 @@ class RestoreOrderTest {
 
     bench.etcds.files.put(1L, new DatabaseFile(1000, 1000, 4000));
     String plan = bench.plan(Kind.RESTORE, "b7").toString();
-    assertTrue(plan.contains("the backup has 4096 bytes, and the quota is 4000"), plan);
+    assertTrue(plan.contains("the backup has 4.0 KiB, and the quota is 3.9 KiB"), plan);
   }
 
   @Test

@@ -73,7 +73,7 @@ class ClusterNodesTest {
     assertTrue(all.get(1).healthy());
     assertEquals("y", all.get(1).checks().get(0).detail());
     assertEquals(
-        NodeHealthView.silent("n3", "cannot be reached; last heard 120 s ago"), all.get(2));
+        NodeHealthView.silent("n3", "cannot be reached; last heard 2 min ago"), all.get(2));
   }
 
   @ParameterizedTest

@@ -52,7 +52,7 @@ class RunningRestoresTest {
   @Test
   void theRealPaceOutweighsTheForecast() throws E2dException {
     assertEquals(
-        "10 % verified after 60 s, about 9 min left: applying the changes (10 %)",
+        "10 % verified after 60 s, about 8 min left: applying the changes (10 %)",
         restores.follow("b", Phase.APPLYING, progress -> work(progress, Phase.APPLYING, 60, 10)));
   }
 

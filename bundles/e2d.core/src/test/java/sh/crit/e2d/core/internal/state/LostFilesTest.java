@@ -57,7 +57,8 @@ class LostFilesTest {
 
     free[0]--;
     assertEquals(1, check().size());
-    assertTrue(check().get(0).startsWith("less than 72 MiB are free on the file system of " + dir));
+    assertTrue(
+        check().get(0).startsWith("less than 72.0 MiB are free on the file system of " + dir));
 
     free[0]++;
     assertEquals(List.of(), check());

@@ -18,6 +18,7 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.common.process.ProcessWork;
 import sh.crit.e2d.common.process.StallDetector;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.etcd.internal.data.DatabaseCopy;
 import sh.crit.e2d.spi.etcd.Defragmenter;
 
@@ -183,7 +184,7 @@ final class OfflineDefragmenter implements Defragmenter {
         throw failure(ErrorCode.CANCELLED, abandoned.get(), null);
       }
       if (watch.isStalled()) {
-        String why = "no progress for " + STALL.toMinutes() + " minutes; check the disk";
+        String why = "no progress for " + HumanText.duration(STALL) + "; check the disk";
         throw failure(ErrorCode.FAILED, why, null);
       }
     }

@@ -3,12 +3,12 @@ package sh.crit.e2d.etcd.internal.process;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
 /**
@@ -26,8 +26,6 @@ final class StartSpace {
 
   /** With less space than this, a write of etcd's usual size fails. */
   private static final long FULL = 1024 * 1024;
-
-  private static final double MEGABYTE = 1_000_000;
 
   private final NodeFiles files;
   private final FreeSpace space;
@@ -75,9 +73,9 @@ final class StartSpace {
             + " on the file system of "
             + place.directory()
             + ": "
-            + megabytes(place.bytes())
+            + HumanText.size(place.bytes())
             + " free, "
-            + megabytes(needed)
+            + HumanText.size(needed)
             + " needed; free some space, and e2d tries again");
   }
 
@@ -109,9 +107,5 @@ final class StartSpace {
       }
     }
     return Optional.ofNullable(found);
-  }
-
-  private static String megabytes(long bytes) {
-    return String.format(Locale.ROOT, "%.1f MB", bytes / MEGABYTE);
   }
 }

@@ -62,7 +62,7 @@ class FullDiskTest {
     assertTrue(exit.detail().contains("no space left on the file system of"), exit.detail());
     assertTrue(exit.detail().contains(": 0 bytes free; last log line: "), exit.detail());
     E2dException refusal = refused(supervisor, Mode.RESTART);
-    assertTrue(refusal.getMessage().contains("0.0 MB free, 8.4 MB needed"), refusal.getMessage());
+    assertTrue(refusal.getMessage().contains("B free, 8.0 MiB needed"), refusal.getMessage());
     assertEquals(1, refusal.getMessage().lines().count());
 
     disk.free();
@@ -140,7 +140,8 @@ class FullDiskTest {
 
     E2dException refusal = refused(node.supervisor(), Mode.FOUND);
 
-    assertTrue(refusal.getMessage().contains("41.9 MB free, 72.4 MB needed"), refusal.getMessage());
+    assertTrue(
+        refusal.getMessage().contains("40.0 MiB free, 69.0 MiB needed"), refusal.getMessage());
     assertFalse(Files.exists(node.files.member()), "nothing was founded");
   }
 
@@ -166,7 +167,7 @@ class FullDiskTest {
     assertEquals(
         "dataDir: no room for etcd on the file system of "
             + node.files.member().resolve("wal")
-            + ": 7.0 MB free, 8.4 MB needed; free some space, and e2d tries again",
+            + ": 6.7 MiB free, 8.0 MiB needed; free some space, and e2d tries again",
         refusal.getMessage());
   }
 

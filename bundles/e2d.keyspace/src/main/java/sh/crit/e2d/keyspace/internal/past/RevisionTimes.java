@@ -2,13 +2,13 @@ package sh.crit.e2d.keyspace.internal.past;
 
 import java.time.Instant;
 import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.ChangesView;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.keyspace.internal.past.Past.WriteTime;
 import sh.crit.e2d.keyspace.internal.past.RevisionSamples.Sample;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
@@ -81,12 +81,8 @@ final class RevisionTimes {
     }
     return new ChangesView.Moment(
         revision,
-        time.earliest().map(RevisionTimes::second).orElse(""),
-        time.latest().map(last -> second(last.plusMillis(999))).orElse(""));
-  }
-
-  private static String second(Instant time) {
-    return time.truncatedTo(ChronoUnit.SECONDS).toString();
+        time.earliest().map(HumanText::time).orElse(""),
+        time.latest().map(last -> HumanText.time(last.plusMillis(999))).orElse(""));
   }
 
   long oldest() throws E2dException {
@@ -121,12 +117,12 @@ final class RevisionTimes {
     Instant time = typed.equals("now") ? now.toInstant() : TypedTime.parse(typed, now);
     // A time that was printed a moment ago may have been rounded up.
     boolean future = time.isAfter(now.toInstant().plusSeconds(1));
-    long revision = requireKnown(future ? Long.MAX_VALUE : knownAt(time), second(time));
+    long revision = requireKnown(future ? Long.MAX_VALUE : knownAt(time), HumanText.time(time));
     if (revision < sources.latest()
         && time(revision + 1).earliest().filter(next -> !next.isBefore(time)).isEmpty()) {
       sources.note(
           "%s is taken as revision %s, although %s may have existed by then"
-              .formatted(second(time), revision, moment(revision + 1).text()));
+              .formatted(HumanText.time(time), revision, moment(revision + 1).text()));
     }
     return revision;
   }

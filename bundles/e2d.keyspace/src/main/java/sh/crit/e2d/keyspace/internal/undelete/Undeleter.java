@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -19,6 +18,7 @@ import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
@@ -103,11 +103,8 @@ final class Undeleter implements Undeletions, AutoCloseable {
   private static void requireRoom(KeptPlan plan, Target target) throws E2dException {
     if (plan.survey().growth() > target.room()) {
       throw Undeletion.refused(
-          String.format(
-              Locale.ROOT,
-              "the keys may take %,d KiB, and the database has %,d KiB to spare below its quota; select fewer keys, or raise quota-backend-bytes in etcd.flags",
-              plan.survey().growth() / 1024 + 1,
-              target.room() / 1024));
+          "the keys may take %s, and the database has %s to spare below its quota; select fewer keys, or raise quota-backend-bytes in etcd.flags"
+              .formatted(HumanText.size(plan.survey().growth()), HumanText.size(target.room())));
     }
   }
 

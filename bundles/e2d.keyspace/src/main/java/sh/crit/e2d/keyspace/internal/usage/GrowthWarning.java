@@ -21,6 +21,7 @@ import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.UsageView;
 import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 
@@ -121,11 +122,11 @@ final class GrowthWarning {
       String facts =
           String.format(
               Locale.ROOT,
-              "%s grows by %s and %,d keys a minute, and at this pace the quota is reached in %d min",
+              "%s grows by %s and %,d keys a minute, and at this pace the quota is reached in %s",
               name(most.get()),
-              size(60 * most.get().growthBytesPerSecond()),
+              HumanText.size(Math.round(60 * most.get().growthBytesPerSecond())),
               Math.max(0, Math.round(60 * most.get().growthKeysPerSecond())),
-              Math.max(1, Math.round(seconds / 60)));
+              HumanText.seconds(60 * Math.max(1, Math.round(seconds / 60))));
       word(facts, most.get(), 0);
     }
   }
@@ -151,10 +152,10 @@ final class GrowthWarning {
             Locale.ROOT,
             "%s has %s in %,d %s and %s in old revisions",
             name(largest),
-            size((double) largest.liveBytes()),
+            HumanText.size(largest.liveBytes()),
             largest.keys(),
             largest.keys() == 1 ? "key" : "keys",
-            size((double) largest.oldBytes()));
+            HumanText.size(largest.oldBytes()));
     word(
         facts + grown(counts.getFirst(), view).or(() -> written(view)).orElse(""),
         largest,
@@ -174,13 +175,11 @@ final class GrowthWarning {
         .filter(part -> minutes > 0 && gain.applyAsLong(part) > Math.max(0, oldGain / 10))
         .map(
             part ->
-                "; "
-                    + name(part)
-                    + " has grown most, by "
-                    + size((double) gain.applyAsLong(part))
-                    + " in "
-                    + minutes
-                    + " min");
+                "; %s has grown most, by %s in %s"
+                    .formatted(
+                        name(part),
+                        HumanText.size(gain.applyAsLong(part)),
+                        HumanText.seconds(60 * minutes)));
   }
 
   private static Optional<String> written(UsageView view) {
@@ -189,13 +188,13 @@ final class GrowthWarning {
         .max(Comparator.comparingDouble(Share::growthBytesPerSecond))
         .map(
             part ->
-                "; most was written to "
-                    + name(part)
-                    + ", "
-                    + size(part.growthBytesPerSecond() * (double) view.watchedSeconds())
-                    + " in "
-                    + view.watchedSeconds()
-                    + " s");
+                "; most was written to %s, %s in %s"
+                    .formatted(
+                        name(part),
+                        HumanText.size(
+                            Math.round(
+                                part.growthBytesPerSecond() * (double) view.watchedSeconds())),
+                        HumanText.seconds(view.watchedSeconds())));
   }
 
   private void word(String facts, Share subject, long inUse) {
@@ -217,11 +216,5 @@ final class GrowthWarning {
     return part.resource().isEmpty()
         ? (part.prefix().endsWith("/") ? "the prefix " : "the key ") + KeyNames.quote(part.prefix())
         : "the resource " + KeyNames.quote(part.resource());
-  }
-
-  private static String size(double bytes) {
-    return bytes < (1 << 20)
-        ? String.format(Locale.ROOT, "%.1f KiB", bytes / (1 << 10))
-        : String.format(Locale.ROOT, "%,.1f MiB", bytes / (1 << 20));
   }
 }

@@ -1,7 +1,6 @@
 package sh.crit.e2d.keyspace.internal.usage;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
@@ -9,6 +8,7 @@ import sh.crit.e2d.api.service.UsageView;
 import sh.crit.e2d.api.service.UsageView.BusyKey;
 import sh.crit.e2d.api.service.UsageView.LargeKey;
 import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 
@@ -62,7 +62,7 @@ final class RecentWrites {
     List<KeyGroup> written = parts.stream().map(part -> sums.parts.get(part.name)).toList();
     return new UsageView(
         revision,
-        time.truncatedTo(ChronoUnit.SECONDS).toString(),
+        HumanText.time(time),
         Math.round(seconds),
         share(count.total(), sums.total),
         parts.stream().map(this::part).toList(),

@@ -193,7 +193,7 @@ class PastTest {
     assertHas("revision 3 is in a gap of the history; an earlier one is at revision 2", refusal(3));
     assertHas("the last one before it is taken, at revision 2", diff(inGap, "").notes());
     bench.free = 256 << 20;
-    assertHas("256 MiB are kept for etcd", refusal(2));
+    assertHas("256.0 MiB are kept for etcd", refusal(2));
   }
 
   @Test

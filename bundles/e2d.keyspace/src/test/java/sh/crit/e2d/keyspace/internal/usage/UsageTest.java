@@ -253,7 +253,7 @@ class UsageTest {
     String largest = KeyUsage.WARNING + "the prefix «/a/» has 10.0 KiB in 10 keys and ";
     assertEquals(
         largest
-            + "0.0 KiB in old revisions; most was written to the prefix «/a/», 10.0 KiB in 60 s;"
+            + "0 B in old revisions; most was written to the prefix «/a/», 10.0 KiB in 60 s;"
             + " see «e2d usage /a/»",
         warning.line().orElseThrow());
 

@@ -29,6 +29,7 @@ import sh.crit.e2d.common.files.NumberedFiles;
 import sh.crit.e2d.common.machine.StartConditions;
 import sh.crit.e2d.common.process.DetachedProcess;
 import sh.crit.e2d.common.process.SearchPath;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartRecord;
@@ -174,7 +175,7 @@ public final class EtcdFirst {
     }
     Duration outage = Duration.between(lastSignOfLife(files), Instant.now());
     if (outage.isNegative() || outage.compareTo(MAX_OUTAGE) > 0) {
-      return Optional.of("it last ran " + outage.toMinutes() + " minutes ago");
+      return Optional.of("it last ran " + HumanText.duration(outage) + " ago");
     }
     boolean closed =
         namesOnly.test(record.permit().others().stream().map(RestartPermit.Other::gossip).toList());

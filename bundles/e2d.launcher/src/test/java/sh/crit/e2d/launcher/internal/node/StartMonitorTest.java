@@ -78,7 +78,7 @@ class StartMonitorTest {
   void waitsForAStoreUntilTheNodeSaysThatItHangs() {
     assertFalse(watch.isOver(waiting("the backup store: it is still being read"), seconds(2000)));
     assertFalse(watch.isOver(waiting("the backup store: it is still being read"), seconds(9000)));
-    Readiness hangs = waiting("the backup store: it has not answered for 30 minutes");
+    Readiness hangs = waiting("the backup store: it has not answered for 30 min");
     assertFalse(watch.isOver(hangs, seconds(9001)));
     assertTrue(watch.isOver(hangs, seconds(9017)));
   }

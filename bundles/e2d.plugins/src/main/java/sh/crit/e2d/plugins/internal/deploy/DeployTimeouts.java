@@ -1,6 +1,5 @@
 package sh.crit.e2d.plugins.internal.deploy;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 
 /**
@@ -13,9 +12,4 @@ public record DeployTimeouts(Duration call, Duration offer) {
   /** The timeouts of the appliance; tests use shorter ones. */
   public static final DeployTimeouts USUAL =
       new DeployTimeouts(Duration.ofSeconds(15), Duration.ofSeconds(10));
-
-  /** A duration for messages. */
-  static String text(Duration time) {
-    return BigDecimal.valueOf(time.toMillis(), 3).stripTrailingZeros().toPlainString() + " s";
-  }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Calls into bundles that may never return. A bundle that does not return is not called again: the
@@ -44,7 +45,7 @@ final class TimeLimitedCalls {
       throw new BundleException(
           bundle.getSymbolicName()
               + " has not returned for "
-              + DeployTimeouts.text(timeout)
+              + HumanText.duration(timeout)
               + REMEDY);
     }
   }
@@ -63,7 +64,7 @@ final class TimeLimitedCalls {
           "the framework has not "
               + what
               + " within "
-              + DeployTimeouts.text(timeout)
+              + HumanText.duration(timeout)
               + ": a bundle that listens to this change hangs; remove the newest plugin and restart"
               + " the node");
     }

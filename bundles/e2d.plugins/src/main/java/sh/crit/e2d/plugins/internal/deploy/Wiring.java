@@ -23,6 +23,7 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.plugins.internal.check.PluginPlatform;
 
 /** Single changes of bundles in the framework. */
@@ -195,7 +196,7 @@ final class Wiring {
             "does not provide "
                 + String.join(", ", missing)
                 + " within "
-                + DeployTimeouts.text(offer)
+                + HumanText.duration(offer)
                 + ", as the previous version did");
   }
 

@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.pipeline;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Observes the writing or reading of a backup, on the thread that does it. It is called every 64
@@ -23,7 +24,7 @@ public interface ByteListener {
     return (bytesIn, bytesOut) -> {
       if (bytesIn >= next.get()) {
         next.set(bytesIn + step);
-        progress.accept(object + ": " + (bytesIn >> 20) + " MiB " + verb);
+        progress.accept(object + ": " + HumanText.size(bytesIn) + " " + verb);
       }
       return !Thread.currentThread().isInterrupted();
     };

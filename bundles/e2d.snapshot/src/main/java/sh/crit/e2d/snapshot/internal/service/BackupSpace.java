@@ -9,6 +9,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
@@ -23,16 +24,15 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
  */
 record BackupSpace(String backup, OptionalLong bytes, Path to, int spare, Disk disk) {
   private static final String OPERATION = "snapshot.fetch";
-  private static final int MEBI = 20;
 
   /**
    * The space that etcd reserves for the log of a new data directory, and for the segment that it
    * prepares.
    */
-  private static final long LOG_BYTES = 128L << MEBI;
+  private static final long LOG_BYTES = 128L << 20;
 
   /** How much is written between two checks. */
-  private static final long STEP = 8L << MEBI;
+  private static final long STEP = 8L << 20;
 
   /** Returns how many bytes can still be written. */
   interface Disk {
@@ -94,7 +94,12 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int spare, Disk d
           OPERATION,
           to.toString(),
           "no room to unpack backup %s to %s: %s are needed and %s are free, which is %s too little"
-              .formatted(backup, to, mebi(needed), mebi(free), mebi(needed - free)));
+              .formatted(
+                  backup,
+                  to,
+                  HumanText.size(needed),
+                  HumanText.size(free),
+                  HumanText.size(needed - free)));
     }
   }
 
@@ -104,10 +109,6 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int spare, Disk d
     } catch (IOException e) {
       throw Fetcher.unusable(to, "cannot be examined", e);
     }
-  }
-
-  private static String mebi(long size) {
-    return ((size >> MEBI) + 1) + " MiB";
   }
 
   /**

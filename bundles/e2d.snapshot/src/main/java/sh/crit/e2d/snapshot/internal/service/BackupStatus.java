@@ -1,5 +1,7 @@
 package sh.crit.e2d.snapshot.internal.service;
 
+import static java.time.temporal.ChronoUnit.MINUTES;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.make.FullBackupRule;
 
 /** The state of backups, without reading the store. Safe for several threads. */
@@ -255,7 +258,8 @@ final class BackupStatus {
     return newest == null
         ? "; no backup is known"
         : "; the newest is "
-            + Math.max(0, Duration.between(Instant.parse(newest.time()), now).toMinutes())
-            + " min old";
+            + HumanText.seconds(
+                60 * Math.max(0, MINUTES.between(Instant.parse(newest.time()), now)))
+            + " old";
   }
 }

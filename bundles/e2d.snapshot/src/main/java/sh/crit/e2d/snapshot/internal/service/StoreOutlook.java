@@ -1,8 +1,6 @@
 package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -10,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -72,10 +71,11 @@ final class StoreOutlook {
       Optional<RestorePace> pace = RestorePace.read(catalog);
       return Optional.of(
           new BackupOutlook.Restorable(
-              second(known.clock().instant()),
+              HumanText.time(known.clock().instant()),
               // A backup or a change counts from the first whole second after it.
-              span.map(found -> second(found.from().plusSeconds(1).minusNanos(1))).orElse(""),
-              span.map(found -> second(found.to().plusSeconds(1).minusNanos(1))).orElse(""),
+              span.map(found -> HumanText.time(found.from().plusSeconds(1).minusNanos(1)))
+                  .orElse(""),
+              span.map(found -> HumanText.time(found.to().plusSeconds(1).minusNanos(1))).orElse(""),
               size.changeBytes(),
               pace.map(tested -> tested.untilServing(size).toMillis()).orElse(0L),
               pace.map(RestorePace::time).orElse("")));
@@ -83,10 +83,6 @@ final class StoreOutlook {
       LOG.debug("the store does not tell what can be restored", e);
       return Optional.empty();
     }
-  }
-
-  private static String second(Instant time) {
-    return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   /** The last answer to a question, of which only one is open at a time. */

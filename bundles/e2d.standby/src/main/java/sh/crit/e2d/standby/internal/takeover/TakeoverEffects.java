@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.standby.internal.follow.StandbyLag;
@@ -59,8 +60,8 @@ final class TakeoverEffects {
     return List.of(
         "no write is lost: the primary of %s stops taking writes, and its last changes are applied here"
             .formatted(role.source()),
-        "this standby is %s behind; the primary stops only when few changes are left, and not at all if that takes more than %d minutes"
-            .formatted(lag.behind(), Handover.CATCH_UP.toMinutes()),
+        "this standby is %s behind; the primary stops only when few changes are left, and not at all if that takes more than %s"
+            .formatted(lag.behind(), HumanText.duration(Handover.CATCH_UP)),
         "if the last changes do not arrive, the primary takes writes again, and this cluster stays its standby");
   }
 

@@ -2,7 +2,6 @@ package sh.crit.e2d.web.internal.alert;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.spi.notice.Loop;
 
@@ -302,7 +302,7 @@ public final class Alerter {
             "This is a test alert of e2d; nothing is wrong.",
             "",
             "",
-            now.truncatedTo(ChronoUnit.SECONDS).toString(),
+            HumanText.time(now),
             cluster,
             node);
     return receivers.stream().map(receiver -> deliver(receiver, test, Optional.empty())).toList();

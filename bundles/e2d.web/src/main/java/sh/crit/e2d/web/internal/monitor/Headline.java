@@ -1,10 +1,10 @@
 package sh.crit.e2d.web.internal.monitor;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
@@ -111,7 +111,7 @@ record Headline(
         text,
         advice,
         command,
-        since.truncatedTo(ChronoUnit.SECONDS).toString(),
+        HumanText.time(since),
         status.clusterId(),
         status.node());
   }

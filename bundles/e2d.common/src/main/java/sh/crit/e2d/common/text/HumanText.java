@@ -1,0 +1,65 @@
+package sh.crit.e2d.common.text;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** The one style in which people see sizes, durations and times. */
+public final class HumanText {
+  private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+
+  /** The first group matches keys and the arguments of commands, which must stay exact. */
+  private static final Pattern FRACTION =
+      Pattern.compile(
+          "(«[^»]*»|(?:--[\\w-]+|key|prefix) \\S+)|([ (][\\d-]{10}T[\\d:]{8})\\.\\d+(Z)");
+
+  private HumanText() {}
+
+  /** For example {@code 512 B} or {@code 20.0 KiB}. */
+  public static String size(long bytes) {
+    int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
+    double amount = Math.scalb((double) bytes, -10 * unit);
+    return bytes < 1024
+        ? bytes + " B"
+        : String.format(Locale.ROOT, "%.1f %s", amount, UNITS.get(unit));
+  }
+
+  /** Rounds down to one unit, such as {@code 42 ms}, {@code 90 s}, {@code 36 h}, {@code 3 days}. */
+  public static String duration(Duration time) {
+    if (time.toHours() >= 2) {
+      return time.toDays() >= 2 ? time.toDays() + " days" : time.toHours() + " h";
+    } else if (time.toMinutes() >= 2) {
+      return time.toMinutes() + " min";
+    }
+    return time.toSeconds() != 0 || time.isZero()
+        ? time.toSeconds() + " s"
+        : time.toMillis() + " ms";
+  }
+
+  public static String seconds(long seconds) {
+    return duration(Duration.ofSeconds(seconds));
+  }
+
+  public static String millis(long millis) {
+    return duration(Duration.ofMillis(millis));
+  }
+
+  /** In UTC and to the second, which is a form that commands accept. */
+  public static String time(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  /** The time with its age, which does not suit a text that is hashed or compared. */
+  public static String time(Instant time, Instant now) {
+    long age = now.getEpochSecond() - time.getEpochSecond();
+    return time(time) + (age < 0 ? " (in " + seconds(-age) + ")" : " (" + seconds(age) + " ago)");
+  }
+
+  /** Removes the fractions of a second from the times in a sentence. */
+  public static String withoutFractions(String text) {
+    return FRACTION.matcher(text).replaceAll("$1$2$3");
+  }
+}
