@@ -47,6 +47,10 @@ public final class SampleViews {
   private SampleViews() {}
 
   public static StatusView running() {
+    return running(new StatusView.SnapshotView(4700, "2026-01-02T03:04:05Z", true));
+  }
+
+  public static StatusView running(StatusView.SnapshotView backup) {
     return new StatusView(
         "alpha",
         NodeStatus.RUNNING,
@@ -64,7 +68,7 @@ public final class SampleViews {
         true,
         List.of("alpha", "beta"),
         List.of("beta"),
-        Optional.of(new StatusView.SnapshotView(4700, "2026-01-02T03:04:05Z", true)),
+        Optional.of(backup),
         List.of(
             new CertificateView(
                 "server",

@@ -235,7 +235,7 @@ class SnapshotCommandsTest {
     assertTrue(one.startsWith("backup         snapshot.tar.gz\n"), one);
     assertEquals("snapshot.tar.gz\n", line("((snapshot list) get 1) id").out());
     String grep = line("snapshot list | grep zstd").out();
-    assertTrue(grep.startsWith("000000000000126c-5f3a  2026-01-02T03:04:05Z  "), grep);
+    assertTrue(grep.startsWith("000000000000126c-5f3a  2026-01-02T03:04:05Z ("), grep);
   }
 
   @Test

@@ -1,6 +1,8 @@
 package sh.crit.e2d.shell.internal.command;
 
+import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.shell.internal.format.Json;
+import sh.crit.e2d.shell.internal.format.StatusText;
 import sh.crit.e2d.shell.internal.format.TextLayout;
 
 /** The answer of a command. */
@@ -26,6 +28,13 @@ public final class CommandResult<T> {
   /** Without a line end after the last line. */
   public String text(TextLayout screen) {
     return handler.display().apply(value, screen);
+  }
+
+  /** The same, with what only the text of {@code status} tells and its view does not hold. */
+  public String text(TextLayout screen, Services services) {
+    return value instanceof StatusView status
+        ? StatusText.of(status, () -> Handlers.storedUntil(services), screen)
+        : text(screen);
   }
 
   /** Without a line end after the last line. */

@@ -30,6 +30,7 @@ import sh.crit.e2d.shell.internal.format.MonitoringText;
 import sh.crit.e2d.shell.internal.format.PlanText;
 import sh.crit.e2d.shell.internal.format.PluginsText;
 import sh.crit.e2d.shell.internal.format.StatusText;
+import sh.crit.e2d.shell.internal.format.TextLayout;
 
 /** The node's implementation of each command of {@link Command#ofNode}. */
 public final class Handlers {
@@ -221,10 +222,19 @@ public final class Handlers {
     List<BackupView> backups = snapshots.list();
     outlook(snapshots)
         .restorable()
-        .flatMap(BackupText::anySecond)
+        .flatMap(stored -> BackupText.anySecond(stored, TextLayout.PLAIN))
         .ifPresent(
             time -> progress.accept("with the stored changes, " + time + " can be restored"));
     return backups;
+  }
+
+  /** The time of the last stored change. A store that hangs must hardly delay {@code status}. */
+  static String storedUntil(Services services) {
+    return services
+        .snapshots()
+        .flatMap(each -> each.outlook(Duration.ofSeconds(10), Duration.ofMillis(500)).restorable())
+        .map(BackupOutlook.Restorable::toTime)
+        .orElse("");
   }
 
   /** People ask for the status when the store hangs, so it is not waited for long. */

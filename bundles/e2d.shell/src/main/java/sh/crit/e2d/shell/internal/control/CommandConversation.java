@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.control;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,6 +10,7 @@ import sh.crit.e2d.commands.Command;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.shell.internal.command.Call;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandResult;
@@ -35,7 +37,7 @@ public final class CommandConversation implements Conversation {
     try {
       return answer();
     } catch (CommandFailure e) {
-      write(Frame.ERROR, e.toString());
+      write(Frame.ERROR, HumanText.withoutFractions(e.toString()));
       return e.exitCode();
     } catch (RuntimeException e) {
       // Logs no arguments, because a password may have been typed by mistake.
@@ -62,15 +64,16 @@ public final class CommandConversation implements Conversation {
     boolean json = call.json();
     TextLayout screen =
         TextLayout.of(request.terminal().type(), request.terminal().columns())
-            .withConfig(call.value(Flag.CONFIG));
-    write(Frame.OUTPUT, json ? answer.json() : answer.text(screen));
+            .withConfig(call.value(Flag.CONFIG))
+            .at(Instant.now());
+    write(Frame.OUTPUT, json ? answer.json() : answer.text(screen, services));
     return answer.exitCode();
   }
 
   /** The thread that reads from the client detects that it has disconnected, and ends the work. */
   private void progress(String line) {
     try {
-      write(Frame.ERROR, TextLayout.clean(line));
+      write(Frame.ERROR, HumanText.withoutFractions(TextLayout.clean(line)));
     } catch (IOException e) {
       LOG.debug("Cannot send progress to the client: {}", e.toString());
     }

@@ -1,31 +1,32 @@
 package sh.crit.e2d.shell.internal.format;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Formats backups for people. No text has a line end after its last line. */
 public final class BackupText {
-  private static final int MILLIS_PER_SECOND = 1000;
   private static final String NOT_HERE = "not known here yet; the leader's node makes them";
 
-  private static final List<TextTable.Column> COLUMNS =
+  private static final List<String> COLUMNS =
       List.of(
-          new TextTable.Column("ID", false),
-          new TextTable.Column("MADE", false),
-          new TextTable.Column("REVISION", true),
-          new TextTable.Column("SIZE", true),
-          new TextTable.Column("STORED", true),
-          new TextTable.Column("COMPRESSION", false),
-          new TextTable.Column("ENCRYPTION", false),
-          new TextTable.Column("VERIFIED", false),
-          new TextTable.Column("RESTORE TEST", false));
+          "ID",
+          "MADE",
+          "REVISION",
+          "SIZE",
+          "STORED",
+          "COMPRESSION",
+          "ENCRYPTION",
+          "VERIFIED",
+          "RESTORE TEST",
+          "CLUSTER");
 
   /**
    * The answer of {@code snapshot status}.
@@ -90,7 +91,7 @@ public final class BackupText {
     if (backups.isEmpty()) {
       return "no backups yet";
     }
-    TextBuilder page = new TextBuilder(screen).table(table(backups)).gap();
+    TextBuilder page = new TextBuilder(screen).table(table(backups, screen)).gap();
     backups.stream()
         .filter(backup -> !backup.problem().isEmpty())
         .forEach(backup -> page.line(TextStyle.BAD, backup.id() + ": " + backup.problem()));
@@ -102,9 +103,9 @@ public final class BackupText {
     TextBuilder page = new TextBuilder(screen);
     page.field("problem", TextStyle.BAD, state.problem());
     page.field("stored at", state.url());
-    page.field("next backup", state.nextTime().isEmpty() ? NOT_HERE : state.nextTime());
-    page.field("deltas", state.reach());
-    state.restorable().ifPresent(restorable -> addRestorable(page, restorable));
+    page.time("next backup", state.nextTime().isEmpty() ? NOT_HERE : state.nextTime());
+    page.field("changes", state.reach());
+    state.restorable().ifPresent(stored -> addRestorable(page, stored, screen));
     state.traffic().ifPresent(traffic -> page.field("last 24 hours", traffic(traffic)));
     if (state.newest().isPresent()) {
       add(page.gap(), state.newest().get());
@@ -114,33 +115,37 @@ public final class BackupText {
     return page.text();
   }
 
-  private static void addRestorable(TextBuilder page, BackupOutlook.Restorable stored) {
-    page.field("restorable", anySecond(stored).orElse(""));
+  private static void addRestorable(
+      TextBuilder page, BackupOutlook.Restorable stored, TextLayout screen) {
+    page.field("restorable", anySecond(stored, screen).orElse(""));
     if (stored.changesSize() > 0) {
       page.field("later changes", size(stored.changesSize()) + " since the last full backup");
     }
-    long seconds = Math.max(1, Math.round((double) stored.restoreMillis() / MILLIS_PER_SECOND));
-    String time = seconds < 120 ? seconds + " s" : Math.round(seconds / 60.0) + " min";
+    String time = HumanText.seconds(Math.max(1, Math.round(stored.restoreMillis() / 1e3)));
     page.field(
         "restore time",
         stored.testTime().isEmpty()
             ? "not measured yet: run e2d snapshot drill, or set snapshot.drillInterval"
-            : "about " + time + ", scaled from the restore test of " + stored.testTime());
+            : "about "
+                + time
+                + ", scaled from the restore test of "
+                + screen.time(stored.testTime()));
   }
 
   /** The time that the stored changes cover; empty without changes. */
-  public static Optional<String> anySecond(BackupOutlook.Restorable stored) {
+  public static Optional<String> anySecond(BackupOutlook.Restorable stored, TextLayout screen) {
     return stored.fromTime().isEmpty()
         ? Optional.empty()
-        : Optional.of("any second from " + stored.fromTime() + " to " + stored.toTime());
+        : Optional.of(
+            "any second from " + stored.fromTime() + " to " + screen.time(stored.toTime()));
   }
 
   private static String traffic(BackupOutlook.Traffic day) {
     return String.format(
             Locale.ROOT,
             "%s uploaded, %s downloaded, %,d requests",
-            Sizes.human(day.uploaded()),
-            Sizes.human(day.downloaded()),
+            HumanText.size(day.uploaded()),
+            HumanText.size(day.downloaded()),
             day.requests())
         + (day.sinceTime().isEmpty() ? "" : "; complete only since " + day.sinceTime())
         + (day.missing().isEmpty() ? "" : "; without " + String.join(", ", day.missing()));
@@ -149,9 +154,7 @@ public final class BackupText {
   /** The result of a restore test. */
   public static String drilled(Snapshots.Drill drilled, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
-    double seconds = (double) drilled.millis() / MILLIS_PER_SECOND;
-    page.line(
-        TextStyle.GOOD, String.format(Locale.ROOT, "restore test passed in %.1f seconds", seconds));
+    page.line(TextStyle.GOOD, "restore test passed in " + HumanText.millis(drilled.millis()));
     page.field("revision", Long.toString(drilled.revision()));
     page.field("keys", Long.toString(drilled.keys()));
     page.field("hash", drilled.hash());
@@ -171,7 +174,7 @@ public final class BackupText {
         pruned.dryRun() ? TextStyle.WARN : TextStyle.GOOD,
         (pruned.dryRun() ? "would be deleted: " : "deleted: ")
             + (count == 1 ? "1 backup" : count + " backups"));
-    return page.table(table(pruned.backups())).text();
+    return page.table(table(pruned.backups(), screen)).text();
   }
 
   /** The new data directory and its use. */
@@ -200,7 +203,7 @@ public final class BackupText {
   private static void add(TextBuilder page, BackupView backup) {
     page.field("backup", TextStyle.STRONG, backup.id());
     page.field("problem", TextStyle.BAD, backup.problem());
-    page.field("made", backup.time());
+    page.time("made", backup.time());
     page.field("revision", number(backup.revision()));
     page.field("size", size(backup.size()));
     page.field("stored size", size(backup.storedSize()));
@@ -210,48 +213,33 @@ public final class BackupText {
         backup.encryption() + (backup.keyId().isEmpty() ? "" : ", key " + backup.keyId()));
     page.field("cluster", backup.clusterId());
     page.field("etcd", backup.etcdVersion());
-    page.field("verified", orElse(backup.verified(), "never"));
-    page.field("restore test", tested(backup));
+    page.time("verified", orElse(backup.verified(), "never"));
+    page.time("restore test", tested(backup));
     page.field("sha256", backup.sha256());
     page.field("url", backup.url());
   }
 
   /** Names the clusters only where several store backups. */
-  private static TextTable table(List<BackupView> backups) {
-    boolean shared =
-        backups.stream()
-                .map(BackupView::clusterId)
-                .filter(id -> !id.isEmpty())
-                .distinct()
-                .limit(2)
-                .count()
-            > 1;
-    List<TextTable.Column> columns = new ArrayList<>(COLUMNS);
-    if (shared) {
-      columns.add(new TextTable.Column("CLUSTER", false));
-    }
-    TextTable table = new TextTable(columns.toArray(TextTable.Column[]::new));
+  private static TextTable table(List<BackupView> backups, TextLayout screen) {
+    Stream<String> clusters = backups.stream().map(BackupView::clusterId);
+    boolean shared = clusters.filter(id -> !id.isEmpty()).distinct().count() > 1;
+    List<String> titles = shared ? COLUMNS : COLUMNS.subList(0, COLUMNS.size() - 1);
+    TextTable table = new TextTable(titles, "REVISION", "SIZE", "STORED");
     for (BackupView backup : backups) {
-      List<String> cells = new ArrayList<>(cells(backup));
-      if (shared) {
-        cells.add(backup.clusterId());
-      }
-      table.row(TextStyle.PLAIN, cells.toArray(String[]::new));
+      table.row(
+          TextStyle.PLAIN,
+          backup.id(),
+          screen.time(backup.time()),
+          number(backup.revision()),
+          size(backup.size()),
+          size(backup.storedSize()),
+          backup.compression(),
+          backup.encryption(),
+          TextLayout.PLAIN.time(orElse(backup.verified(), "never")),
+          TextLayout.PLAIN.time(tested(backup)),
+          backup.clusterId());
     }
     return table;
-  }
-
-  private static List<String> cells(BackupView backup) {
-    return List.of(
-        backup.id(),
-        backup.time(),
-        number(backup.revision()),
-        size(backup.size()),
-        size(backup.storedSize()),
-        backup.compression(),
-        backup.encryption(),
-        orElse(backup.verified(), "never"),
-        tested(backup));
   }
 
   private static String tested(BackupView backup) {
@@ -266,7 +254,7 @@ public final class BackupText {
 
   /** Empty if the size is not known, because no database or object has zero bytes. */
   private static String size(long bytes) {
-    return bytes == 0 ? "" : Sizes.human(bytes);
+    return bytes == 0 ? "" : HumanText.size(bytes);
   }
 
   private static String orElse(String text, String otherwise) {

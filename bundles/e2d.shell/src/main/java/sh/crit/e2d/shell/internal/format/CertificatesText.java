@@ -1,7 +1,6 @@
 package sh.crit.e2d.shell.internal.format;
 
 import java.util.List;
-import java.util.stream.Stream;
 import sh.crit.e2d.api.service.ClientCertificateView;
 
 /** Formats the certificates of clients. */
@@ -11,7 +10,6 @@ public final class CertificatesText {
 
   private CertificatesText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(List<ClientCertificateView> all, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     if (all.isEmpty()) {
@@ -20,17 +18,13 @@ public final class CertificatesText {
               "no client certificate is known; e2d certs issue makes one, and e2d certs remember adds one that you have")
           .text();
     }
-    TextTable table =
-        new TextTable(
-            Stream.of("NAME", "ID", "ENDS", "RENEWED BY", "PROBLEM")
-                .map(title -> new TextTable.Column(title, false))
-                .toArray(TextTable.Column[]::new));
+    TextTable table = new TextTable(List.of("NAME", "ID", "ENDS", "RENEWED BY", "PROBLEM"));
     for (ClientCertificateView each : all) {
       table.row(
           each.problem().isEmpty() ? TextStyle.PLAIN : TextStyle.WARN,
           each.name(),
           each.id(),
-          each.notAfter(),
+          screen.time(each.notAfter()),
           each.file().isEmpty() ? "you" : "this node",
           each.problem());
     }
@@ -43,12 +37,8 @@ public final class CertificatesText {
     return new TextBuilder(screen)
         .line(
             TextStyle.PLAIN,
-            "forgot "
-                + gone.name()
-                + " ("
-                + gone.id()
-                + "), which is not revoked; its end is "
-                + gone.notAfter())
+            "forgot %s (%s), which is not revoked; its end is %s"
+                .formatted(gone.name(), gone.id(), screen.time(gone.notAfter())))
         .text();
   }
 }

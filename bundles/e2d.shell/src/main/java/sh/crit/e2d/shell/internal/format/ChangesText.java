@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import sh.crit.e2d.api.service.ChangesView;
 import sh.crit.e2d.api.service.ChangesView.KeyChange;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Formats the answers of {@code history} and {@code diff}. */
 public final class ChangesText {
@@ -45,19 +46,14 @@ public final class ChangesText {
         .list(
             "changes may be missing (" + screen.caller() + "diff compares the states around a gap)",
             TextStyle.WARN,
-            view.gaps().stream()
-                .map(
-                    gap ->
-                        "after "
-                            + gap.from().text()
-                            + " up to "
-                            + gap.to().text()
-                            + ": "
-                            + gap.reason())
-                .toList())
+            view.gaps().stream().map(ChangesText::gap).toList())
         .gap()
         .list("notes", TextStyle.PLAIN, view.notes())
         .text();
+  }
+
+  private static String gap(ChangesView.Gap gap) {
+    return "after " + gap.from().text() + " up to " + gap.to().text() + ": " + gap.reason();
   }
 
   /** A row stays one line on a narrow screen, because hundreds of blocks could not be surveyed. */
@@ -66,18 +62,14 @@ public final class ChangesText {
       return;
     }
     TextTable table =
-        new TextTable(
-            new TextTable.Column("TIME", false),
-            new TextTable.Column("REVISION", true),
-            new TextTable.Column("CHANGE", false),
-            new TextTable.Column("SIZE", true));
+        new TextTable(List.of("TIME", "REVISION", "CHANGE", "SIZE"), "REVISION", "SIZE");
     for (KeyChange change : changes) {
       table.row(
           TextStyle.PLAIN,
           change.at().map(ChangesView.Moment::time).orElse(""),
           change.at().map(at -> Long.toString(at.revision())).orElse(""),
           EnumNames.of(change.kind()),
-          change.kind() == ChangesView.Kind.DELETED ? "" : Sizes.human(change.bytes()));
+          change.kind() == ChangesView.Kind.DELETED ? "" : HumanText.size(change.bytes()));
     }
     List<String> lines = table.lines(TextLayout.PLAIN);
     page.copyable(TextStyle.STRONG, lines.get(0) + "  KEY");

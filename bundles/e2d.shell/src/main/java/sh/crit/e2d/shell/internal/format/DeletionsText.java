@@ -7,7 +7,6 @@ import sh.crit.e2d.api.service.MassDeletionView;
 public final class DeletionsText {
   private DeletionsText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(List<MassDeletionView> deletions, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     if (deletions.isEmpty()) {

@@ -7,7 +7,6 @@ import sh.crit.e2d.commands.DoctorLine;
 public final class DoctorText {
   private DoctorText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(DoctorView view, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     for (DoctorLine line : DoctorLine.of(view)) {

@@ -7,19 +7,19 @@ import sh.crit.e2d.api.service.ExplanationView;
 public final class ExplainText {
   private ExplainText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(List<ExplanationView> decisions, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     if (decisions.isEmpty()) {
       page.line(TextStyle.PLAIN, "no decision has changed anything yet");
     }
-    decisions.forEach(decision -> add(page.gap(), decision));
+    decisions.forEach(decision -> add(page.gap(), decision, screen));
     return page.text();
   }
 
-  private static void add(TextBuilder page, ExplanationView decision) {
+  private static void add(TextBuilder page, ExplanationView decision, TextLayout screen) {
     String situation = decision.situation() == 0 ? "" : ", situation " + decision.situation();
-    page.line(TextStyle.STRONG, decision.time() + "  round " + decision.round() + situation);
+    page.line(
+        TextStyle.STRONG, screen.time(decision.time()) + "  round " + decision.round() + situation);
     boolean acted = !decision.step().isEmpty();
     page.field("  decided", acted ? decision.step() : "to do nothing");
     page.field("  reason", decision.reason());

@@ -3,40 +3,31 @@ package sh.crit.e2d.shell.internal.format;
 import java.util.List;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Formats the checks of one node or several, the result first. */
 public final class HealthText {
   private HealthText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(HealthView health, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     page.line(
         tone(health.healthy(), health.sickness()), verdict(health.healthy(), health.sickness()));
-    TextTable table =
-        new TextTable(
-            new TextTable.Column("CHECK", false),
-            new TextTable.Column("RESULT", false),
-            new TextTable.Column("DETAIL", false));
-    health
-        .checks()
-        .forEach(check -> table.row(tone(check), check.name(), result(check), check.detail()));
+    TextTable table = new TextTable(List.of("CHECK", "RESULT", "DETAIL"));
+    for (HealthView.Check check : health.checks()) {
+      table.row(tone(check), check.name(), result(check), detail(check));
+    }
     return health.checks().isEmpty() ? page.text() : page.table(table).text();
   }
 
   /** The same for several nodes. Each row has its node's name, so that it can be searched for. */
   public static String of(List<NodeHealthView> nodes, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
-    TextTable table =
-        new TextTable(
-            new TextTable.Column("NODE", false),
-            new TextTable.Column("CHECK", false),
-            new TextTable.Column("RESULT", false),
-            new TextTable.Column("DETAIL", false));
+    TextTable table = new TextTable(List.of("NODE", "CHECK", "RESULT", "DETAIL"));
     for (NodeHealthView node : nodes) {
       page.line(tone(node.healthy(), node.sickness()), node.node() + " " + verdict(node));
       for (HealthView.Check check : node.checks()) {
-        table.row(tone(check), node.node(), check.name(), result(check), check.detail());
+        table.row(tone(check), node.node(), check.name(), result(check), detail(check));
       }
     }
     boolean silence = nodes.stream().allMatch(node -> node.checks().isEmpty());
@@ -66,6 +57,10 @@ public final class HealthText {
 
   private static TextStyle tone(HealthView.Check check) {
     return check.passed() ? TextStyle.PLAIN : TextStyle.BAD;
+  }
+
+  private static String detail(HealthView.Check check) {
+    return HumanText.withoutFractions(check.detail());
   }
 
   private static String result(HealthView.Check check) {

@@ -5,12 +5,12 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.MemberView.Status;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Formats the members as a table, with their ailments below it. */
 public final class MembersText {
   private MembersText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(List<MemberView> members, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen).table(table(members)).gap();
     members.stream()
@@ -24,14 +24,10 @@ public final class MembersText {
   static TextTable table(List<MemberView> members) {
     TextTable table =
         new TextTable(
-            new TextTable.Column("NAME", false),
-            new TextTable.Column("ID", false),
-            new TextTable.Column("ROLE", false),
-            new TextTable.Column("STATUS", false),
-            new TextTable.Column("REVISION", true),
-            new TextTable.Column("DB SIZE", true),
-            new TextTable.Column("PEER URL", false),
-            new TextTable.Column("CLIENT URL", false));
+            List.of(
+                "NAME", "ID", "ROLE", "STATUS", "REVISION", "DB SIZE", "PEER URL", "CLIENT URL"),
+            "REVISION",
+            "DB SIZE");
     members.forEach(member -> add(table, member));
     return table;
   }
@@ -46,7 +42,7 @@ public final class MembersText {
         EnumNames.of(member.role()),
         EnumNames.of(member.status()) + held.map(s -> ", " + EnumNames.of(s)).orElse(""),
         answered ? Long.toString(member.revision()) : "",
-        answered ? Sizes.human(member.dbSize()) : "",
+        answered ? HumanText.size(member.dbSize()) : "",
         member.peerUrl(),
         member.clientUrl());
   }

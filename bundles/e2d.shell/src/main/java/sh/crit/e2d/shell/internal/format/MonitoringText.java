@@ -8,7 +8,6 @@ import sh.crit.e2d.api.service.PageView;
 public final class MonitoringText {
   private MonitoringText() {}
 
-  /** The text, without a line end after the last line. */
   public static String page(PageView view, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     if (!view.url().isEmpty()) {
@@ -19,7 +18,7 @@ public final class MonitoringText {
       page.copyable(TextStyle.STRONG, "  " + view.ssh());
     }
     if (!view.secureUrl().isEmpty()) {
-      String expiry = view.tokenExpiry();
+      String expiry = screen.time(view.tokenExpiry());
       page.line(
           TextStyle.PLAIN,
           expiry.isEmpty()
@@ -30,7 +29,6 @@ public final class MonitoringText {
     return page.text();
   }
 
-  /** The text, without a line end after the last line. */
   public static String deliveries(List<DeliveryView> deliveries, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     for (DeliveryView each : deliveries) {

@@ -6,7 +6,6 @@ import sh.crit.e2d.api.service.OrderView;
 public final class OrderText {
   private OrderText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(OrderView view, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     if (view.done()) {

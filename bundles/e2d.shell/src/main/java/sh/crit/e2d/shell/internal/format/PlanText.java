@@ -6,7 +6,6 @@ import sh.crit.e2d.api.service.PlanView;
 public final class PlanText {
   private PlanText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(PlanView plan, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     page.field(

@@ -8,25 +8,17 @@ import sh.crit.e2d.api.service.PluginView.State;
 public final class PluginsText {
   private PluginsText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(List<PluginView> plugins, TextLayout screen) {
-    TextBuilder page = new TextBuilder(screen).table(table(plugins)).gap();
+    TextBuilder page = new TextBuilder(screen).table(table(plugins, screen)).gap();
     plugins.stream()
         .filter(plugin -> !plugin.reason().isEmpty())
         .forEach(plugin -> page.item(tone(plugin), called(plugin) + " " + plugin.reason()));
     return page.text();
   }
 
-  private static TextTable table(List<PluginView> plugins) {
+  private static TextTable table(List<PluginView> plugins, TextLayout screen) {
     TextTable table =
-        new TextTable(
-            new TextTable.Column("NAME", false),
-            new TextTable.Column("VERSION", false),
-            new TextTable.Column("STATE", false),
-            new TextTable.Column("PROVIDES", false),
-            new TextTable.Column("FILE", false),
-            new TextTable.Column("REPLACES", false),
-            new TextTable.Column("SINCE", false));
+        new TextTable(List.of("NAME", "VERSION", "STATE", "PROVIDES", "FILE", "REPLACES", "SINCE"));
     plugins.forEach(
         p ->
             table.row(
@@ -37,7 +29,7 @@ public final class PluginsText {
                 String.join(", ", p.provides()),
                 p.file(),
                 p.replaces(),
-                p.since()));
+                screen.time(p.since())));
     return table;
   }
 

@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.format;
 
 import java.util.List;
 import sh.crit.e2d.api.service.Reports;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Formats the answer of {@code report}. */
 public final class ReportText {
@@ -10,7 +11,6 @@ public final class ReportText {
 
   private ReportText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(Written report, TextLayout screen) {
     List<String> answered =
         report.nodes().stream()
@@ -23,7 +23,7 @@ public final class ReportText {
             .toList();
     return new TextBuilder(screen)
         .field("report", report.file())
-        .field("size", Sizes.human(report.bytes()))
+        .field("size", HumanText.size(report.bytes()))
         .field("nodes", answered.isEmpty() ? "none" : String.join(", ", answered))
         .list("missing", TextStyle.WARN, missing)
         .gap()

@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.format;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,8 +18,12 @@ public final class StatusText {
 
   private StatusText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(StatusView view, TextLayout screen) {
+    return of(view, () -> "", screen);
+  }
+
+  /** Also tells the time of the last stored change, unless that is empty. */
+  public static String of(StatusView view, Supplier<String> storedUntil, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     view.ailments().stream().findFirst().ifPresent(first -> problem(page, view, first));
     page.field("node", TextStyle.STRONG, view.node());
@@ -40,14 +45,9 @@ public final class StatusText {
     page.field("client URL", view.clientUrl());
     page.field("gossip", gossip(view));
     page.field("present", present(view));
-    page.field("certificates", certificates(view));
-    page.field("last snapshot", view.lastSnapshot().map(StatusText::snapshot).orElse("none known"));
-    view.lastSnapshot()
-        .filter(last -> last.changesRevision() > 0)
-        .ifPresent(
-            last ->
-                page.field(
-                    "later changes", "stored at least up to revision " + last.changesRevision()));
+    page.field("certificates", certificates(view, screen));
+    page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
+    view.lastSnapshot().ifPresent(b -> page.field("safe in store", safe(b, storedUntil, screen)));
     if (!view.members().isEmpty()) {
       page.gap().table(MembersText.table(view.members()));
     }
@@ -95,11 +95,7 @@ public final class StatusText {
   private static String etcd(StatusView view) {
     String version = view.etcdVersion().isEmpty() ? "version unknown" : view.etcdVersion();
     String process = view.etcdPid() == 0 ? "not running" : "pid " + view.etcdPid();
-    return version
-        + ", "
-        + process
-        + (view.etcdAdopted() ? " (adopted)" : "")
-        + (view.etcdPid() == 0 ? "" : support(version));
+    return version + ", " + process + (view.etcdPid() == 0 ? "" : support(version));
   }
 
   private static String support(String version) {
@@ -116,15 +112,26 @@ public final class StatusText {
   }
 
   /** Problems of certificates are among the warnings. */
-  private static String certificates(StatusView view) {
+  private static String certificates(StatusView view, TextLayout screen) {
     return view.certificates().stream()
-        .map(c -> c.use() + (c.notAfter().isEmpty() ? " unreadable" : " until " + c.notAfter()))
+        .map(
+            c ->
+                c.use()
+                    + (c.notAfter().isEmpty()
+                        ? " unreadable"
+                        : " until " + screen.time(c.notAfter())))
         .collect(Collectors.joining(", "));
   }
 
-  private static String snapshot(SnapshotView snapshot) {
-    String proof = snapshot.verified() ? "verified" : "not verified";
-    return "revision " + snapshot.revision() + ", " + snapshot.time() + ", " + proof;
+  private static String backup(SnapshotView last, TextLayout screen) {
+    String proof = last.verified() ? "verified" : "not verified";
+    return "revision " + last.revision() + ", " + screen.time(last.time()) + ", " + proof;
+  }
+
+  private static String safe(SnapshotView last, Supplier<String> storedUntil, TextLayout screen) {
+    long revision = Math.max(last.revision(), last.changesRevision());
+    String time = screen.time(last.changesRevision() > 0 ? storedUntil.get() : last.time());
+    return "writes at least up to revision " + revision + (time.isEmpty() ? "" : " and " + time);
   }
 
   private static String restore(RestoreView restore) {

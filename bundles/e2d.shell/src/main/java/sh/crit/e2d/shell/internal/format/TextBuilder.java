@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.format;
 
 import java.util.ArrayList;
 import java.util.List;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Collects the lines of an answer: labelled fields, lists under a heading, tables. */
 final class TextBuilder {
@@ -27,6 +28,11 @@ final class TextBuilder {
 
   TextBuilder field(String label, String value) {
     return field(label, TextStyle.PLAIN, value);
+  }
+
+  /** A labelled time with its age. */
+  TextBuilder time(String label, String time) {
+    return field(label, screen.time(time));
   }
 
   /** A heading with its items; omitted if there are none. */
@@ -76,7 +82,7 @@ final class TextBuilder {
   private void paragraph(String first, String indent, TextStyle tone, String text) {
     int room = screen.width() == 0 ? 0 : Math.max(1, screen.width() - indent.length());
     String lead = first;
-    for (String part : WordWrap.lines(TextLayout.clean(text), room)) {
+    for (String part : WordWrap.lines(HumanText.withoutFractions(TextLayout.clean(text)), room)) {
       lines.add(lead + screen.paint(tone, part));
       lead = indent;
     }

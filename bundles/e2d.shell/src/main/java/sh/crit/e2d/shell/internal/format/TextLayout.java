@@ -1,6 +1,10 @@
 package sh.crit.e2d.shell.internal.format;
 
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Locale;
+import java.util.Optional;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * The properties of the output.
@@ -8,8 +12,9 @@ import java.util.Locale;
  * @param width columns; 0 if lines may have any length (a file, a pipe)
  * @param colours whether escape sequences are supported
  * @param caller the text before a typed command, for example {@code "e2d "}
+ * @param now the time from which ages are counted; empty to show none
  */
-public record TextLayout(int width, boolean colours, String caller) {
+public record TextLayout(int width, boolean colours, String caller, Optional<Instant> now) {
   private static final int NARROWEST = 20;
 
   private static final String PROGRAM = "e2d ";
@@ -23,12 +28,27 @@ public record TextLayout(int width, boolean colours, String caller) {
 
   /** The terminal of a user of the command line. */
   public TextLayout(int width, boolean colours) {
-    this(width, colours, PROGRAM);
+    this(width, colours, PROGRAM, Optional.empty());
   }
 
   /** The same terminal, with another text before typed commands. */
   public TextLayout calledBy(String prefix) {
-    return new TextLayout(width, colours, prefix);
+    return new TextLayout(width, colours, prefix, now);
+  }
+
+  /** The same terminal, on which times are shown with their age. */
+  public TextLayout at(Instant time) {
+    return new TextLayout(width, colours, caller, Optional.of(time));
+  }
+
+  /** A time of a view to the second, with its age. Text that is no time stays as it is. */
+  String time(String text) {
+    try {
+      Instant time = Instant.parse(text);
+      return now.map(then -> HumanText.time(time, then)).orElse(HumanText.time(time));
+    } catch (DateTimeParseException e) {
+      return text;
+    }
   }
 
   /** The same terminal, for commands that need the configuration file of their node. */

@@ -2,6 +2,9 @@ package sh.crit.e2d.shell.internal.format;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Formats rows in aligned columns. If a row does not fit on the screen, each row becomes a block of
@@ -10,37 +13,29 @@ import java.util.List;
 final class TextTable {
   private static final String GAP = "  ";
 
-  /**
-   * A column.
-   *
-   * @param title in capitals
-   * @param number whether its cells are aligned to the right
-   */
-  record Column(String title, boolean number) {}
-
   private record Row(TextStyle tone, List<String> cells) {}
 
-  private final List<Column> columns;
+  private final List<String> titles;
+  private final Set<String> numbers;
   private final List<Row> rows = new ArrayList<>();
 
-  TextTable(Column... columns) {
-    this.columns = List.of(columns);
+  /** The titles are in capitals. The columns of numbers are aligned to the right. */
+  TextTable(List<String> titles, String... numbers) {
+    this.titles = titles;
+    this.numbers = Set.of(numbers);
   }
 
-  /** Adds a row. An empty cell is shown as a dash. */
+  /** Adds a row. An empty cell is shown as a dash, and a cell without a title is left out. */
   TextTable row(TextStyle tone, String... cells) {
-    List<String> shown = new ArrayList<>();
-    for (String cell : cells) {
-      shown.add(cell.isEmpty() ? "-" : TextLayout.clean(cell));
-    }
-    rows.add(new Row(tone, shown));
+    Stream<String> shown = Stream.of(cells).map(c -> c.isEmpty() ? "-" : TextLayout.clean(c));
+    rows.add(new Row(tone, shown.toList()));
     return this;
   }
 
   /** The lines, without line ends. */
   List<String> lines(TextLayout screen) {
-    int total = GAP.length() * (columns.size() - 1);
-    for (int i = 0; i < columns.size(); i++) {
+    int total = GAP.length() * (titles.size() - 1);
+    for (int i = 0; i < titles.size(); i++) {
       total += width(i);
     }
     return screen.width() > 0 && total > screen.width() ? blocks(screen) : grid(screen);
@@ -48,7 +43,7 @@ final class TextTable {
 
   private List<String> grid(TextLayout screen) {
     List<String> lines = new ArrayList<>();
-    List<String> titles = columns.stream().map(Column::title).toList();
+
     lines.add(screen.paint(TextStyle.STRONG, line(titles)));
     rows.forEach(row -> lines.add(screen.paint(row.tone(), line(row.cells()))));
     return lines;
@@ -56,9 +51,9 @@ final class TextTable {
 
   private String line(List<String> cells) {
     StringBuilder line = new StringBuilder();
-    for (int i = 0; i < columns.size(); i++) {
+    for (int i = 0; i < titles.size(); i++) {
       String padding = " ".repeat(width(i) - cells.get(i).length());
-      boolean number = columns.get(i).number();
+      boolean number = numbers.contains(titles.get(i));
       line.append(i == 0 ? "" : GAP);
       line.append(number ? padding + cells.get(i) : cells.get(i) + padding);
     }
@@ -66,14 +61,14 @@ final class TextTable {
   }
 
   private List<String> blocks(TextLayout screen) {
-    int labels = columns.stream().mapToInt(c -> c.title().length()).max().orElse(0);
+    int labels = titles.stream().mapToInt(String::length).max().orElse(0);
     List<String> lines = new ArrayList<>();
     for (Row row : rows) {
       if (!lines.isEmpty()) {
         lines.add("");
       }
-      for (int i = 0; i < columns.size(); i++) {
-        String title = columns.get(i).title();
+      for (int i = 0; i < titles.size(); i++) {
+        String title = titles.get(i);
         String label = title + " ".repeat(labels - title.length());
         lines.add(label + GAP + screen.paint(row.tone(), row.cells().get(i)));
       }
@@ -82,10 +77,7 @@ final class TextTable {
   }
 
   private int width(int column) {
-    int widest = columns.get(column).title().length();
-    for (Row row : rows) {
-      widest = Math.max(widest, row.cells().get(column).length());
-    }
-    return widest;
+    IntStream widths = rows.stream().mapToInt(row -> row.cells().get(column).length());
+    return widths.reduce(titles.get(column).length(), Math::max);
   }
 }

@@ -2,8 +2,10 @@ package sh.crit.e2d.shell.internal.format;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.service.UsageView;
 import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Formats what fills the database. */
 public final class UsageText {
@@ -11,25 +13,21 @@ public final class UsageText {
 
   private UsageText() {}
 
-  /** The text, without a line end after the last line. */
   public static String of(UsageView view, TextLayout screen) {
     Share total = view.total();
     TextBuilder page =
         new TextBuilder(screen)
-            .field("Prefix", total.prefix())
-            .field("Keys", number(total.keys()) + " at revision " + view.revision())
+            .field("prefix", total.prefix())
+            .field("keys", number(total.keys()) + " at revision " + view.revision())
             .field(
-                "Size",
-                Sizes.human(total.liveBytes())
-                    + " live, "
-                    + Sizes.human(total.oldBytes())
-                    + " in old revisions")
+                "size",
+                "%s live, %s in old revisions"
+                    .formatted(HumanText.size(total.liveBytes()), HumanText.size(total.oldBytes())))
             .field(
-                "Leases",
-                number(view.leases())
-                    + " in the database; keys with a lease: "
-                    + number(total.leasedKeys()))
-            .field("Writes", writes(view));
+                "leases",
+                "%s in the database; keys with a lease: %s"
+                    .formatted(number(view.leases()), number(total.leasedKeys())))
+            .field("writes", writes(view));
     parts(view, page);
     if (!view.namespaces().isEmpty()) {
       TextTable table = shares("NAMESPACE");
@@ -46,13 +44,12 @@ public final class UsageText {
     if (view.watchedSeconds() == 0) {
       return "not known in the first seconds after a start or a compaction of all history";
     }
-    return view.total().writesPerSecond() == 0
-        ? "none in the last " + view.watchedSeconds() + " s"
-        : rate(view.total().writesPerSecond())
-            + " a second in the last "
-            + view.watchedSeconds()
-            + " s, which add "
-            + growth(view.total().growthBytesPerSecond());
+    Share all = view.total();
+    String period = " in the last " + HumanText.seconds(view.watchedSeconds());
+    return all.writesPerSecond() == 0
+        ? "none" + period
+        : "%s a second%s, which add %s"
+            .formatted(rate(all.writesPerSecond()), period, growth(all.growthBytesPerSecond()));
   }
 
   private static void parts(UsageView view, TextBuilder page) {
@@ -73,20 +70,14 @@ public final class UsageText {
   }
 
   private static void keys(UsageView view, TextBuilder page) {
-    page.gap()
-        .list(
-            "Largest keys",
-            TextStyle.PLAIN,
-            view.largestKeys().stream()
-                .map(key -> key.key() + " (" + Sizes.human(key.bytes()) + ")")
-                .toList());
-    page.gap()
-        .list(
-            "Busiest keys",
-            TextStyle.PLAIN,
-            view.busiestKeys().stream()
-                .map(key -> key.key() + " (" + rate(key.writesPerSecond()) + " writes a second)")
-                .toList());
+    Stream<String> largest =
+        view.largestKeys().stream()
+            .map(key -> key.key() + " (" + HumanText.size(key.bytes()) + ")");
+    Stream<String> busiest =
+        view.busiestKeys().stream()
+            .map(key -> key.key() + " (" + rate(key.writesPerSecond()) + " writes a second)");
+    page.gap().list("largest keys", TextStyle.PLAIN, largest.toList());
+    page.gap().list("busiest keys", TextStyle.PLAIN, busiest.toList());
   }
 
   private static String name(Share part) {
@@ -106,20 +97,20 @@ public final class UsageText {
 
   private static TextTable shares(String title) {
     return new TextTable(
-        new TextTable.Column("KEYS", true),
-        new TextTable.Column("LIVE", true),
-        new TextTable.Column("OLD", true),
-        new TextTable.Column("GROWTH", true),
-        new TextTable.Column("WRITES/S", true),
-        new TextTable.Column(title, false));
+        List.of("KEYS", "LIVE", "OLD", "GROWTH", "WRITES/S", title),
+        "KEYS",
+        "LIVE",
+        "OLD",
+        "GROWTH",
+        "WRITES/S");
   }
 
   private static void row(TextTable table, String name, Share share) {
     table.row(
         TextStyle.PLAIN,
         number(share.keys()),
-        Sizes.human(share.liveBytes()),
-        Sizes.human(share.oldBytes()),
+        HumanText.size(share.liveBytes()),
+        HumanText.size(share.oldBytes()),
         growth(share.growthBytesPerSecond()),
         rate(share.writesPerSecond()),
         name);
@@ -130,7 +121,7 @@ public final class UsageText {
   }
 
   private static String growth(double bytesPerSecond) {
-    return bytesPerSecond == 0 ? "" : Sizes.human((long) Math.ceil(bytesPerSecond)) + "/s";
+    return bytesPerSecond == 0 ? "" : HumanText.size((long) Math.ceil(bytesPerSecond)) + "/s";
   }
 
   private static String rate(double perSecond) {

@@ -1,5 +1,6 @@
 package sh.crit.e2d.shell.internal.gogo;
 
+import java.time.Instant;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Process;
@@ -33,10 +34,10 @@ public final class ViewConverter implements Converter {
     Process process = Process.Utils.current();
     boolean piped = process != null && !process.isTty(1);
     if (piped || !(escape instanceof CommandSession session)) {
-      return TextLayout.PLAIN.calledBy(TYPED);
+      return TextLayout.PLAIN.calledBy(TYPED).at(Instant.now());
     }
     String type = session.get("TERM") instanceof String given ? given : "";
     int columns = session.get("COLUMNS") instanceof Number given ? given.intValue() : 0;
-    return TextLayout.of(type, columns).calledBy(TYPED);
+    return TextLayout.of(type, columns).calledBy(TYPED).at(Instant.now());
   }
 }

@@ -126,7 +126,7 @@ class BackupTextTest {
   void formatsARestoreTest() {
     assertEquals(
         """
-        restore test passed in 12.3 seconds
+        restore test passed in 12 s
         revision       4716
         keys           12
         hash           1f2e3d4c

@@ -3,7 +3,9 @@ package sh.crit.e2d.shell.internal.format;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,7 @@ import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.shell.internal.SampleViews;
 
 class TextTest {
@@ -26,13 +29,14 @@ class TextTest {
         warnings
           - backups are not encrypted
         cluster        cdf818194e3a8c32, 2 of 3 members, leader alpha
-        etcd           3.5.30, pid 4242 (adopted); no longer supported, see e2d upgrade 3.6
+        etcd           3.5.30, pid 4242; no longer supported, see e2d upgrade 3.6
         peer URL       https://10.0.0.1:2380
         client URL     https://10.0.0.1:2379
         gossip         10.0.0.1:7980 (encrypted)
         present        alpha beta (paused)
         certificates   server until 2026-03-02T03:04:05Z
-        last snapshot  revision 4700, 2026-01-02T03:04:05Z, verified
+        last backup    revision 4700, 2026-01-02T03:04:05Z, verified
+        safe in store  writes at least up to revision 4700 and 2026-01-02T03:04:05Z
 
         NAME   ID                ROLE     STATUS             REVISION   DB SIZE  PEER URL               CLIENT URL
         alpha  8e9e05c52164694d  leader   healthy                4711  20.0 KiB  https://10.0.0.1:2380  https://10.0.0.1:2379
@@ -55,7 +59,7 @@ class TextTest {
             etcd           3.5.30, not running
             """),
         text);
-    assertTrue(text.endsWith("last snapshot  none known"), text);
+    assertTrue(text.endsWith("last backup    none known"), text);
   }
 
   @Test
@@ -225,11 +229,20 @@ class TextTest {
   }
 
   @Test
-  void formatsSizesForPeople() {
-    assertEquals("1023 B", Sizes.human(1023));
-    assertEquals("1.0 KiB", Sizes.human(1024));
-    assertEquals("1.5 MiB", Sizes.human(1_572_864));
-    assertEquals("2.0 GiB", Sizes.human(2L << 30));
+  void statusSaysUpToWhenWritesAreStored() {
+    TextLayout screen = TextLayout.PLAIN.at(Instant.parse("2026-01-02T03:06:10Z"));
+    String text = StatusText.of(SampleViews.running(), () -> fail("the store is asked"), screen);
+
+    assertTrue(text.contains("server until 2026-03-02T03:04:05Z (in 58 days)\n"), text);
+    assertTrue(text.contains("revision 4700 and 2026-01-02T03:04:05Z (2 min ago)\n"), text);
+
+    StatusView later =
+        SampleViews.running(
+            new StatusView.SnapshotView(4700, "2026-01-02T03:04:05.051227432Z", true, 4711));
+    text = StatusText.of(later, () -> "2026-01-02T03:06:05Z", screen);
+    assertTrue(text.contains("revision 4700, 2026-01-02T03:04:05Z (2 min ago), verified"), text);
+    assertTrue(text.contains("revision 4711 and 2026-01-02T03:06:05Z (5 s ago)\n"), text);
+    assertTrue(StatusText.of(later, screen).contains("at least up to revision 4711\n"));
   }
 
   @Test

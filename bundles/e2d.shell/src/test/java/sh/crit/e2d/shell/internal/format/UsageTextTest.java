@@ -31,19 +31,19 @@ class UsageTextTest {
 
     assertEquals(
         """
-        Keys           1,201 at revision 7
-        Size           4.0 KiB live, 2.0 KiB in old revisions
-        Leases         1 in the database; keys with a lease: 2
-        Writes         1.50 a second in the last 60 s, which add 512 B/s
+        keys           1,201 at revision 7
+        size           4.0 KiB live, 2.0 KiB in old revisions
+        leases         1 in the database; keys with a lease: 2
+        writes         1.50 a second in the last 60 s, which add 512 B/s
 
          KEYS     LIVE      OLD   GROWTH  WRITES/S  PART
         1,200  4.0 KiB  2.0 KiB  512 B/s      1.50  nodes (/registry/minions/)
             1     10 B      0 B        -         -  (all others)
 
-        Largest keys
+        largest keys
           - a (10 B)
 
-        Busiest keys
+        busiest keys
           - b (1.50 writes a second)\
         """,
         UsageText.of(view, TextLayout.PLAIN));
