@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * A temporary file on a disk that etcd may be using. Writing appends to it. An interrupt of the
@@ -52,8 +53,8 @@ public final class ScratchFile extends OutputStream {
       long free = space.at(directory);
       if (free < bytes + reserve) {
         throw new IOException(
-            "%s MiB more are needed and %s MiB are free, but %s MiB are kept for etcd"
-                .formatted((bytes >> 20) + 1, free >> 20, reserve >> 20));
+            "%s more are needed and %s are free, but %s are kept for etcd"
+                .formatted(HumanText.size(bytes), HumanText.size(free), HumanText.size(reserve)));
       }
     }
   }

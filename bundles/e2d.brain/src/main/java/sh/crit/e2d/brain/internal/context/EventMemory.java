@@ -1,5 +1,6 @@
 package sh.crit.e2d.brain.internal.context;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -15,11 +16,11 @@ import sh.crit.e2d.brain.Observation.StepReport;
 import sh.crit.e2d.brain.QuorumLossState;
 import sh.crit.e2d.brain.RestoreProgress;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.common.concurrent.Backoff;
 
 /** Updates the memory with the events since the last decision. */
 public final class EventMemory {
-  private static final long FIRST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-  private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Backoff DELAYS = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30));
   private static final long REFUSAL_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long MAX_REFUSAL_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -29,7 +30,6 @@ public final class EventMemory {
   private static final long REFUSAL_GROWTH = 20;
 
   private static final long SOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final int MAX_DOUBLINGS = 10;
 
   /** Failures that repeating with the same data and the same key cannot solve. */
   private static final List<ErrorCode> UNUSABLE =
@@ -168,12 +168,10 @@ public final class EventMemory {
 
   /** Whether there were so many consecutive failures that the pauses have stopped growing. */
   public static boolean isPersistent(Memory m) {
-    return backOff(m.retries().failures()) == MAX_DELAY_NANOS;
+    return backOff(m.retries().failures()) == DELAYS.max().toNanos();
   }
 
-  /** Doubles from a quarter of a second to half a minute. */
   static long backOff(int failures) {
-    int doublings = Math.min(Math.max(failures - 1, 0), MAX_DOUBLINGS);
-    return Math.min(FIRST_DELAY_NANOS << doublings, MAX_DELAY_NANOS);
+    return DELAYS.after(failures).toNanos();
   }
 }
