@@ -6,6 +6,12 @@ import java.util.concurrent.ThreadFactory;
 public final class DaemonThreads {
   private DaemonThreads() {}
 
+  public static Thread start(String name, Runnable task) {
+    Thread thread = named(name).newThread(task);
+    thread.start();
+    return thread;
+  }
+
   public static ThreadFactory named(String name) {
     return task -> {
       Thread thread = new Thread(task, name);

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
 
 /**
@@ -152,9 +153,7 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   private static void beside(Runnable task) {
-    Thread thread = new Thread(task, "e2d-names");
-    thread.setDaemon(true);
-    thread.start();
+    DaemonThreads.start("e2d-names", task);
   }
 
   private static Optional<InetAddress> lookUp(String host) {

@@ -147,11 +147,6 @@ final class CurrentCluster {
     }
   }
 
-  /** Whether there is still a quorum. */
-  void confirmQuorum() throws E2dException {
-    client.read(endpoints(), READ);
-  }
-
   /**
    * Checks that the members are still the same.
    *

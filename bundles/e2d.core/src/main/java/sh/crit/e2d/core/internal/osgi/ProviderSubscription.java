@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
 
 /**
@@ -65,9 +66,7 @@ final class ProviderSubscription implements Watching {
     if (begun == null) {
       return;
     }
-    Thread thread = new Thread(() -> end(begun), "e2d-unwatch-" + type);
-    thread.setDaemon(true);
-    thread.start();
+    Thread thread = DaemonThreads.start("e2d-unwatch-" + type, () -> end(begun));
     try {
       thread.join(CLOSE_TIMEOUT.toMillis());
     } catch (InterruptedException e) {

@@ -142,9 +142,4 @@ public record TableModel(
     indexes.stream().filter(IndexModel::unique).forEach(i -> fields.removeAll(i.fields()));
     return fields.stream().filter(field -> field.fill(document)).count() > 0;
   }
-
-  /** Returns the index with that name. */
-  public Optional<IndexModel> index(String index) {
-    return indexes.stream().filter(one -> one.name().equals(index)).findFirst();
-  }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
  * Keeps leases alive: each is renewed after a third of its time to live. If there are too many,
@@ -60,11 +61,7 @@ final class LeaseKeeper implements AutoCloseable {
     thread =
         new ScheduledThreadPoolExecutor(
             1,
-            task -> {
-              Thread daemon = new Thread(task, "e2d-lease-keeper");
-              daemon.setDaemon(true);
-              return daemon;
-            },
+            DaemonThreads.named("e2d-lease-keeper"),
             // Answers may arrive after close.
             new ThreadPoolExecutor.DiscardPolicy());
     calls = Stream.generate(() -> new Call(channel)).limit(CALLS).toList();

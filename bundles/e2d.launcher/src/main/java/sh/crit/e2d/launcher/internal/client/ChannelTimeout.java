@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
  * Closes a channel after a timeout, which ends blocking connects and reads; these have no deadline
@@ -25,9 +26,7 @@ final class ChannelTimeout {
   static ChannelTimeout over(SocketChannel channel, Duration time) {
     ChannelTimeout watch = new ChannelTimeout(channel);
     watch.allow(time);
-    Thread thread = new Thread(watch::run, "control-deadline");
-    thread.setDaemon(true);
-    thread.start();
+    DaemonThreads.start("control-deadline", watch::run);
     return watch;
   }
 

@@ -18,6 +18,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.TerminalInfo;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
@@ -65,9 +66,7 @@ public final class ShellClient {
             new TerminalInfo(ControlClient.terminal(), terminal.getWidth(), terminal.getHeight());
         connection.send(new Request(Request.Mode.SHELL, screen, false, List.of()));
         terminal.handle(Terminal.Signal.WINCH, signal -> sendSize(connection, terminal));
-        Thread keyboard = new Thread(() -> sendKeys(connection, terminal.input()), "keyboard");
-        keyboard.setDaemon(true);
-        keyboard.start();
+        DaemonThreads.start("keyboard", () -> sendKeys(connection, terminal.input()));
         return show(connection, terminal.output());
       } finally {
         terminal.setAttributes(before);

@@ -6,6 +6,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 
 /**
@@ -50,9 +51,7 @@ final class OrderlyStop {
       requested = true;
       requestedAt = now;
       LOG.info("{}: stopping etcd, then the appliance", why);
-      Thread thread = new Thread(this::stop, "orderly-stop");
-      thread.setDaemon(true);
-      thread.start();
+      DaemonThreads.start("orderly-stop", this::stop);
     } else if (now - requestedAt > SAME_REQUEST.toNanos()) {
       LOG.warn("{} again: not waiting for {} any longer{}", why, awaited, etcdThatStays());
       LaunchLogging.halt(ErrorCode.FAILED.exitCode());
@@ -69,9 +68,7 @@ final class OrderlyStop {
     }
     detaching = true;
     LOG.info("{}: stopping the appliance; etcd keeps serving", why);
-    Thread thread = new Thread(this::stopBundles, "detach");
-    thread.setDaemon(true);
-    thread.start();
+    DaemonThreads.start("detach", this::stopBundles);
   }
 
   private String etcdThatStays() {
@@ -114,9 +111,7 @@ final class OrderlyStop {
 
   private void stop() {
     try {
-      Thread thread = new Thread(this::stopEtcd, "stop-etcd");
-      thread.setDaemon(true);
-      thread.start();
+      Thread thread = DaemonThreads.start("stop-etcd", this::stopEtcd);
       thread.join(FOR_ETCD.toMillis());
       if (thread.isAlive()) {
         LOG.warn("etcd has not stopped within {} s; stopping the appliance", FOR_ETCD.toSeconds());

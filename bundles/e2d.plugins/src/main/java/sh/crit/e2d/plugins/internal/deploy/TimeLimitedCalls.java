@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
@@ -77,9 +78,7 @@ final class TimeLimitedCalls {
               call.run();
               return null;
             });
-    Thread thread = new Thread(task, "e2d-plugin-" + name);
-    thread.setDaemon(true);
-    thread.start();
+    DaemonThreads.start("e2d-plugin-" + name, task);
     try {
       task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
