@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Part of fetch-etcd: etcd out of Debian's packages, without installing them.
 #
 # apt does the work, in directories of its own, with this machine's own sources whose suite alone is replaced. So the
@@ -148,6 +149,7 @@ stand_in_from_debian() {
 
 # Downloads and unpacks version $1 into the cache, and hands it over.
 take() {
+  # shellcheck disable=SC2046 # several words
   set -- $(offer_of "$1")
   upstream=$1 server=$2 client=$3 place=$4
   say "etcd $upstream comes from Debian's packages, version $server (kept in $cache/$upstream)"

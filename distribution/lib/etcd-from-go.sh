@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Part of fetch-etcd: etcd built from its own Go modules, which hold the main packages of all three programs.
 #
 # The go on PATH does the work with the machine's own settings: its module proxy, checksum database and caches.
