@@ -48,7 +48,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- For itests/check-chart. -->
+            <!-- For itests/checks/chart. -->
             <id>test-class-path</id>
             <phase>package</phase>
             <goals><goal>build-classpath</goal></goals>

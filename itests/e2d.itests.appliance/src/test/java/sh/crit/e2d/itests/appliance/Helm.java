@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.yaml.snakeyaml.Yaml;
 
-/** A helm from {@code .ci/fetch-helm}, which knows no cluster but that of the test. */
+/** A helm from {@code .ci/fetch helm}, which knows no cluster but that of the test. */
 final class Helm {
   private final Path program;
   private final Path home;
@@ -21,7 +21,7 @@ final class Helm {
         System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
     this.program = Path.of(cache, "e2d", "helm-" + major, "bin", "helm");
     this.home = home;
-    assumeTrue(Files.isExecutable(program), "SKIPPED: no helm; run .ci/fetch-helm " + major);
+    assumeTrue(Files.isExecutable(program), "SKIPPED: no helm; run .ci/fetch helm " + major);
   }
 
   /** Returns the chart as the build has packed it. */

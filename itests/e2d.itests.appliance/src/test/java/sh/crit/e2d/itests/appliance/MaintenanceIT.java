@@ -15,7 +15,7 @@ import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * Clients keep their locks and lose no write to a defragmentation. {@code
- * itests/benchmark-maintenance} shows the same with a large database, and measures times.
+ * itests/benchmarks/maintenance} shows the same with a large database, and measures times.
  */
 @Tag("long")
 @Seats(Seats.PROCESSOR)

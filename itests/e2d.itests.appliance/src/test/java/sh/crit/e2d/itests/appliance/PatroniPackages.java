@@ -32,7 +32,8 @@ final class PatroniPackages {
    */
   static PatroniPackages orSkip(Path shared) throws IOException {
     Commands.Result said =
-        Commands.run(List.of(Distribution.sources().resolve("itests/fetch-patroni").toString()));
+        Commands.run(
+            List.of(Distribution.sources().resolve("itests/tools/fetch-patroni").toString()));
     boolean required =
         System.getenv("E2D_BUILD_RUN") != null && said.exit() != NOT_FOR_THIS_MACHINE;
     assumeTrue(said.exit() == 0 || required, said.err().strip());

@@ -18,7 +18,7 @@ import sh.crit.e2d.testkit.cloud.RealS3;
 
 /**
  * Makes the pictures of the manual from a real cluster. No build runs it; {@code
- * itests/screenshots} does.
+ * itests/tools/screenshots} does.
  */
 class Screenshots {
   @TempDir Path dir;

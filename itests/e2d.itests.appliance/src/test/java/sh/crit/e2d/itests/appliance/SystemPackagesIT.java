@@ -35,7 +35,7 @@ class SystemPackagesIT {
     }
     Path told = dir.resolve("told");
     Process check =
-        new ProcessBuilder(TOP.resolve("itests/check-packages").toString())
+        new ProcessBuilder(TOP.resolve("itests/checks/packages").toString())
             .redirectErrorStream(true)
             .redirectOutput(told.toFile())
             .start();

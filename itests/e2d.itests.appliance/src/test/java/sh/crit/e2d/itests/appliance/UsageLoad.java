@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The writer of {@code itests/benchmark-usage}. Each line of its input has a prefix, the number of
+ * The writer of {@code itests/benchmarks/usage}. Each line of its input has a prefix, the number of
  * the first key, the number of keys, and the size of a key with its value. The keys are spread over
  * 5,000 namespaces.
  */

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.itests.chaos.pods.ChartCases;
 import sh.crit.e2d.testkit.room.Seats;
 
-/** One case of {@code itests/check-chart}, with a tenth of the waits of DNS and the kubelet. */
+/** One case of {@code itests/checks/chart}, with a tenth of the waits of DNS and the kubelet. */
 @Tag("long")
 @Seats(Seats.CLUSTER)
 class PodsIT {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The week at a small scale. The command {@code itests/check-week} plays it at full size. */
+/** The week at a small scale. The command {@code itests/checks/week} plays it at full size. */
 @ExtendWith(Quiet.class)
 class SimulatedWeekTest {
   @TempDir(factory = MemoryDir.class)

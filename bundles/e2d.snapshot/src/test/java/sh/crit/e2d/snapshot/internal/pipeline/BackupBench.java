@@ -42,7 +42,7 @@ import sh.crit.e2d.spi.storage.Upload;
 import sh.crit.e2d.storage.file.internal.FileStorage;
 
 /**
- * What {@code itests/benchmark-backup} and {@code itests/check-backup-memory} run, with the jars
+ * What {@code itests/benchmarks/backup} and {@code itests/checks/backup-memory} run, with the jars
  * and the JVM's flags of the packaged appliance: fills an etcd, makes one backup, reads one.
  */
 final class BackupBench {

@@ -20,7 +20,7 @@ import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.client.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 
-/** The client of {@code itests/benchmark-restore}. */
+/** The client of {@code itests/benchmarks/restore}. */
 final class RestoreLoad {
   private static final int VALUE_BYTES = 1000;
   private static final int PUTS = 100;

@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import sh.crit.e2d.itests.chaos.Trees;
 import sh.crit.e2d.itests.chaos.Waits;
 
-/** The program behind {@code itests/check-chart}. It must run in namespaces of its own. */
+/** The program behind {@code itests/checks/chart}. It must run in namespaces of its own. */
 public final class ChartCases {
   private final Map<String, Callable<String>> cases = new LinkedHashMap<>();
   private final Set<String> sharing = new HashSet<>();
