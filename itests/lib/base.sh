@@ -117,7 +117,7 @@ start_writer() { # seconds between two writes, command that takes "put KEY VALUE
 stop_writers() {
   [ ${#writers[@]} -gt 0 ] || return 0
   touch "$work/stop-writing"
-  wait "${writers[@]}"
+  wait "${writers[@]}" || true # A signal that ends the script ends them too.
   writers=()
 }
 
