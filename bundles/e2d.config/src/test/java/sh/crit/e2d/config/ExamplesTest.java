@@ -70,7 +70,12 @@ class ExamplesTest {
   void loadsTheExamplesOfTheManual() throws IOException {
     int found = 0;
     for (String page :
-        List.of("README.md", "docs/reference/configuration.md", "docs/start/examples.md")) {
+        List.of(
+            "README.md",
+            "docs/reference/configuration.md",
+            "docs/start/examples.md",
+            "docs/start/production.md",
+            "docs/start/adopt.md")) {
       String text = Files.readString(CONFIG.resolveSibling(page));
       for (MatchResult block : BLOCK.matcher(text).results().toList()) {
         found++;

@@ -131,7 +131,7 @@ public final class StatusText {
   private static String safe(SnapshotView last, Supplier<String> storedUntil, TextLayout screen) {
     long revision = Math.max(last.revision(), last.changesRevision());
     String time = screen.time(last.changesRevision() > 0 ? storedUntil.get() : last.time());
-    return "writes at least up to revision " + revision + (time.isEmpty() ? "" : " and " + time);
+    return "writes at least up to revision " + revision + (time.isEmpty() ? "" : ", as of " + time);
   }
 
   private static String restore(RestoreView restore) {

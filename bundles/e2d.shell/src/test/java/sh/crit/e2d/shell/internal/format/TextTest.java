@@ -36,7 +36,7 @@ class TextTest {
         present        alpha beta (paused)
         certificates   server until 2026-03-02T03:04:05Z
         last backup    revision 4700, 2026-01-02T03:04:05Z, verified
-        safe in store  writes at least up to revision 4700 and 2026-01-02T03:04:05Z
+        safe in store  writes at least up to revision 4700, as of 2026-01-02T03:04:05Z
 
         NAME   ID                ROLE     STATUS             REVISION   DB SIZE  PEER URL               CLIENT URL
         alpha  8e9e05c52164694d  leader   healthy                4711  20.0 KiB  https://10.0.0.1:2380  https://10.0.0.1:2379
@@ -234,7 +234,7 @@ class TextTest {
     String text = StatusText.of(SampleViews.running(), () -> fail("the store is asked"), screen);
 
     assertTrue(text.contains("server until 2026-03-02T03:04:05Z (in 58 days)\n"), text);
-    assertTrue(text.contains("revision 4700 and 2026-01-02T03:04:05Z (2 min ago)\n"), text);
+    assertTrue(text.contains("revision 4700, as of 2026-01-02T03:04:05Z (2 min ago)\n"), text);
 
     StatusView later =
         SampleViews.running(
