@@ -61,8 +61,8 @@ class MetricsPageTest {
 
   @Test
   void thePageListsEveryMetricWithItsLabels() throws IOException {
-    String page = Files.readString(DOCS.resolve("operate/monitoring.md"));
-    String table = page.substring(page.indexOf("\n| metric |"), page.indexOf("\n## Prometheus"));
+    String page = Files.readString(DOCS.resolve("reference/metrics.md"));
+    String table = page.substring(page.indexOf("\n| metric |"), page.indexOf("\n## Alerts"));
     assertEquals(shapes(SAMPLE.matcher(metrics).results()), shapes(TOLD.matcher(table).results()));
   }
 

@@ -23,9 +23,9 @@ class ChecksPageTest {
     bench.certificates =
         List.of(
             new CertificateView("ca", "/ca.crt", "CN=ca", "2030-01-01T00:00:00Z", "", "", true));
-    String page = Files.readString(Path.of("../../docs/operate/monitoring.md"));
+    String page = Files.readString(Path.of("../../docs/reference/metrics.md"));
 
-    String checks = page.substring(page.indexOf("\n### Checks"), page.indexOf("\n### Metrics"));
+    String checks = page.substring(page.indexOf("\n## Checks"), page.indexOf("\n## Metrics"));
     assertEquals(
         bench.service().health().checks().stream().map(HealthView.Check::name).toList(),
         CHECK.matcher(checks).results().map(row -> row.group(1)).toList());

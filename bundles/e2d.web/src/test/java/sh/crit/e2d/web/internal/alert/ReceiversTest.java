@@ -77,7 +77,7 @@ class ReceiversTest {
     assertEquals(HOSTILE, json.get("summary").getAsString());
     assertEquals("firing", json.get("status").getAsString());
     assertEquals("Basic b3BzOnBAc3M=", authorization);
-    String manual = Files.readString(Path.of("../../docs/operate/monitoring.md"));
+    String manual = Files.readString(Path.of("../../docs/reference/metrics.md"));
     json.keySet().forEach(field -> assertTrue(manual.contains("\"" + field + "\":"), field));
   }
 
