@@ -35,7 +35,7 @@ import sh.crit.e2d.config.internal.values.Syntax;
  * <p>A key is declared here. Its default, its variable, its properties in Config Admin, the effect
  * of a change and its row in {@code docs/reference/configuration.md} follow from the declaration.
  * {@code ManualTest} rewrites the rows if it is run with {@code -De2d.manual.write}. A key with
- * {@link Syntax#dependent} also needs a line in {@code KeyReaders}.
+ * {@link Syntax#dependent} also needs a line in {@code DependentKeys}.
  */
 public final class Keys {
   private static final List<Key<?>> ALL = new ArrayList<>();
@@ -130,7 +130,7 @@ public final class Keys {
           .means(
               "With `automatic`, the nodes recover by themselves after a majority has lost"
                   + " its data. With `manual`, they wait for [`e2d"
-                  + " recover`](../repair/recovery.md#quorum-lost). If one node says `manual`, no node"
+                  + " recover`](../repair/quorum-lost.md). If one node says `manual`, no node"
                   + " recovers by itself.");
 
   public static final Key<String> HEALING =
@@ -176,7 +176,7 @@ public final class Keys {
           .defaultInWords("closed")
           .property("secureAddress", Pid.WEB)
           .means(
-              "The node serves the [status page](../operate/monitoring.md#who-sees-it) here with TLS."
+              "The node serves the [status page](../operate/status-page.md#who-sees-it) here with TLS."
                   + " An address without a port gets port 7982.");
 
   public static final Key<Optional<Path>> CA_CERT =
@@ -253,13 +253,13 @@ public final class Keys {
           .effect(Effect.RESTART)
           .means(
               "With `true`, etcd also serves [clients without"
-                  + " TLS](../operate/security.md#clients-without-tls). Members and gossip keep it.");
+                  + " TLS](../operate/tls.md#clients-without-tls). Members and gossip keep it.");
 
   public static final Key<Map<String, String>> CLIENTS =
       key("tls.clients", "E2D_CLIENTS", Syntax.<Map<String, String>>dependent(PAIRS))
           .property("clients", Pid.CERTIFICATES)
           .means(
-              "The node makes these [certificates for clients](../operate/security.md#clients-on-a-node) and"
+              "The node makes these [certificates for clients](../operate/clients.md#clients-on-a-node) and"
                   + " keeps them renewed. Each entry is a common name with the certificate's file.");
 
   public static final Key<Boolean> ALLOW_PLAINTEXT =
@@ -270,7 +270,7 @@ public final class Keys {
           .means(
               "With `true`, the node also accepts nodes and clients without certificates."
                   + " Use it while a cluster [changes to"
-                  + " TLS](../operate/security.md#change-a-running-cluster-to-tls).");
+                  + " TLS](../operate/tls.md#change-a-running-cluster-to-tls).");
 
   public static final Key<Optional<Path>> ETCD_BINARY =
       key("etcd.binary", "E2D_ETCD_BINARY", Syntax.<Optional<Path>>dependent(TEXT))
@@ -302,7 +302,7 @@ public final class Keys {
           .property("user", Pid.ETCD, Pid.DB)
           .means(
               "The node logs in as this user if [etcd's"
-                  + " authentication](../operate/security.md#users-and-roles-of-etcd) is enabled.");
+                  + " authentication](../operate/users.md) is enabled.");
 
   public static final Key<String> ETCD_PASSWORD =
       key("etcd.password", "E2D_ETCD_PASSWORD", Syntax.parsed(SECRET, String::toString))
@@ -317,7 +317,7 @@ public final class Keys {
               Syntax.<Optional<Path>>dependent(TEXT))
           .property("rootPasswordFile", Pid.ETCD, Pid.DB)
           .means(
-              "This file holds the [password of etcd's user `root`](../operate/security.md#a-root-password)."
+              "This file holds the [password of etcd's user `root`](../operate/users.md#a-root-password)."
                   + " The node enables authentication with it, and logs in as `root`.");
 
   public static final Key<String> DISCOVERY_TYPE =

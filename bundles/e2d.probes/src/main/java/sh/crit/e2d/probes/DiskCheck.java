@@ -27,6 +27,9 @@ import sh.crit.e2d.common.machine.SyncTime;
 /**
  * Measures how long the disk of the data needs to sync. It leaves no file or directory behind.
  * Thread-safe.
+ *
+ * <p>A file system in memory is a warning. The check fails if the median is half of etcd's
+ * heartbeat interval or more, or if the disk is not mounted, cannot be written, or stands still.
  */
 public final class DiskCheck {
   private static final int SYNCS = 200;

@@ -22,6 +22,9 @@ import sh.crit.e2d.api.service.DoctorView.Result;
 /**
  * Checks the way from one node to another. Each method blocks for some seconds at most.
  *
+ * <p>The shortest of five round trips is a warning from half of the heartbeat interval on, and a
+ * failure above a tenth of the election timeout.
+ *
  * @param node the name of this node
  * @param other the name of the other one; empty if it is not known
  * @param ports the other's ports, at least one

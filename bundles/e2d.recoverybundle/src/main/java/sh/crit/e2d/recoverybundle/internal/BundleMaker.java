@@ -23,7 +23,12 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.recovery.RecoveryFiles;
 import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
 
-/** Makes bundles, one at a time, from a copy of the backup below the data directory. */
+/**
+ * Makes bundles, one at a time, from a copy of the backup below the data directory.
+ *
+ * <p>If the store lacks writes that were acknowledged before the command, a backup is made first,
+ * and if that fails, no bundle is made.
+ */
 final class BundleMaker implements RecoveryBundles {
   private static final Logger LOG = LoggerFactory.getLogger(BundleMaker.class);
 

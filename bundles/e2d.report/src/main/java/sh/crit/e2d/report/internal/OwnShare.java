@@ -37,6 +37,10 @@ import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
 /**
  * The files that this node gives to a report. They are redacted here, so nothing else leaves the
  * node, and nothing is kept between two questions. Any thread.
+ *
+ * <p>A node gives the last 256 KiB that it has logged, its own entries in the last 4 MiB of its log
+ * files, the last 2 MiB of etcd's log, and the last 1 MiB of the two logs before that and of the
+ * newest stack dump.
  */
 final class OwnShare implements AutoCloseable {
   /** The name under which a node lists its files, so that later versions can add some. */

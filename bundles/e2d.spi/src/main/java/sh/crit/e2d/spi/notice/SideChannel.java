@@ -19,6 +19,9 @@ import java.util.function.LongConsumer;
  * <p><b>Threading.</b> Any thread.
  *
  * <p><b>Errors.</b> None are passed on; they become warnings.
+ *
+ * <p>The log holds up to 2 MiB of lines in memory. etcd's lines are dropped first, because they are
+ * also in etcd.log.
  */
 public final class SideChannel implements WarningSource {
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -13,7 +13,14 @@ import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 
-/** The local etcd, started read-only where the role of its cluster says so. */
+/**
+ * The local etcd, started read-only where the role of its cluster says so.
+ *
+ * <p>A primary that was switched off reads its store before it starts etcd. It waits ten seconds
+ * for a store that does not answer, and a minute more if the bundle for backups fails to start.
+ * cipher-suites, tls-min-version and tls-max-version apply to the read-only port as they do to
+ * etcd's.
+ */
 final class GuardedProcess implements EtcdProcess {
 
   private static final Logger LOG = LoggerFactory.getLogger(GuardedProcess.class);

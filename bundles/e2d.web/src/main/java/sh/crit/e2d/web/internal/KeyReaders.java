@@ -15,6 +15,9 @@ import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
  * Knows which certificates may read all keys in etcd. Any thread; may block while etcd is asked.
+ *
+ * <p>A certificate may read all keys if its user has the role root, or a role that may read the
+ * empty prefix. While etcd has no quorum to tell, none may.
  */
 final class KeyReaders {
   private static final Logger LOG = LoggerFactory.getLogger(KeyReaders.class);

@@ -24,6 +24,8 @@ import sh.crit.e2d.spi.crypto.ClusterKeys;
 /**
  * Tokens that open the page of every node for some hours: their end, signed with a key that is
  * derived from the CA's. Nothing is stored. Any thread.
+ *
+ * <p>A program can send the token as Authorization: Bearer TOKEN.
  */
 final class PageTokens {
   private static final Logger LOG = LoggerFactory.getLogger(PageTokens.class);

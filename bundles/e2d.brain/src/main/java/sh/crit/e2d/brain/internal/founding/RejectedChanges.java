@@ -12,6 +12,10 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
  * so the nodes restore none until one of them offers an earlier state of the same backup. A node
  * does that when the operator has ordered it, or when the backup itself may be what is damaged;
  * until then it announces its store as unknown.
+ *
+ * <p>Changes count as rejected if one does not fit the version or the creation revision of its key,
+ * or if a scratch etcd has failed three times. A scratch etcd or etcdutl fails when it has done no
+ * work for five to ten minutes.
  */
 public final class RejectedChanges {
   private RejectedChanges() {}

@@ -19,6 +19,11 @@ import sh.crit.e2d.common.text.HumanText;
  * Restarts the local etcd when it hangs (situation 24). An etcd in a deadlock still votes, so its
  * restart may cost the quorum. If all members hang, they have a common cause that e2d does not
  * know.
+ *
+ * <p>While the quorum needs its vote, etcd is restarted only if waiting does not help: nobody has
+ * been served for 10 seconds, it could not give up the leadership, or it has hung for the timeout
+ * while a node waits to join. Nobody can join while the quorum rests on a hung member. Several hung
+ * members are restarted one after the other.
  */
 final class HungEtcd {
   private static final long PATIENCE_MILLIS = 30_000;

@@ -21,6 +21,11 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
  * Takes the leadership from a sick leader (situation 23). The successor's node decides, because the
  * leader's may be too sick for that. It needs no reading of the cluster, which a slow leader may
  * not deliver in time. Raft itself keeps a hand-over safe.
+ *
+ * <p>Writes that are under way during a hand-over may time out, so there are as few as possible.
+ * There is none when the other voters are not a quorum by themselves, and the leadership does not
+ * move back when the former leader recovers. The probation grows from 2 minutes to eight and a half
+ * hours, and a quiet day or a restart of e2d resets it.
  */
 final class SickLeader {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);

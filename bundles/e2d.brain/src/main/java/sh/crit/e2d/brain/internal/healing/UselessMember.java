@@ -19,6 +19,10 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
 /**
  * Makes room for a spare by removing a voter that is present but serves nobody (situation 25). Only
  * the leader's node does this.
+ *
+ * <p>A voter is removed only if a healthy spare waits and a read through the voter fails. One that
+ * is behind for no known cause may be receiving a snapshot, so it gets the bootstrap timeout
+ * instead of the timeout of the health check.
  */
 public final class UselessMember {
   /** A restart gets its chance first. */

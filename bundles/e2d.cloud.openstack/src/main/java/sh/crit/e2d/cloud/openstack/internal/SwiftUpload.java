@@ -25,7 +25,12 @@ import sh.crit.e2d.spi.storage.ChunkedUpload;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Writes a small object in one request, and a large one as segments and then their manifest. */
+/**
+ * Writes a small object in one request, and a large one as segments and then their manifest.
+ *
+ * <p>An object over 12 MiB is stored as a static large object, with its parts under .segments/. A
+ * later backup deletes the parts of an interrupted upload once they are a day old.
+ */
 final class SwiftUpload implements ChunkedUpload.Chunks {
   private static final Logger LOG = LoggerFactory.getLogger(SwiftUpload.class);
   private static final String MANIFEST = "?multipart-manifest=put";

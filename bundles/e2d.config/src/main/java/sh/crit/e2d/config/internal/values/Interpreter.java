@@ -48,7 +48,7 @@ public final class Interpreter {
           "plugins.",
           "");
 
-  private final KeyReaders readers;
+  private final DependentKeys readers;
   private final ValueParser values;
 
   /**
@@ -60,7 +60,7 @@ public final class Interpreter {
       HostAddresses hosts,
       Map<String, String> environment,
       ProvidedTypes provided) {
-    this.readers = new KeyReaders(hosts);
+    this.readers = new DependentKeys(hosts);
     this.values = new ValueParser(draft, problems, readers::read, environment, provided);
   }
 

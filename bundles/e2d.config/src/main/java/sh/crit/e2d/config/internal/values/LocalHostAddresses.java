@@ -28,6 +28,9 @@ import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
 /**
  * Asks this machine and keeps the answers, so that a network interface that comes up later does not
  * look like a change of the configuration.
+ *
+ * <p>A machine with only loopback fails the start, which the service repeats every 5 seconds. With
+ * a configured host, the node waits for the network instead.
  */
 public final class LocalHostAddresses implements HostAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(LocalHostAddresses.class);

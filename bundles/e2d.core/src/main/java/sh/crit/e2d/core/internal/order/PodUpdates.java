@@ -21,6 +21,9 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
  * Carries out what {@link Rollout} decides. A move is decided again under the cluster's lock, which
  * excludes restarts, defragmentations and the moves of other nodes. From the eviction on, those are
  * held back by the terminating pod, and drains by the disruption budget.
+ *
+ * <p>Each node reads the set and its pods about every 10 seconds, and every 2 seconds during an
+ * update.
  */
 public final class PodUpdates {
   private static final Logger LOG = LoggerFactory.getLogger(PodUpdates.class);

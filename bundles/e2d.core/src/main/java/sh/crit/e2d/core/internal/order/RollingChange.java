@@ -17,6 +17,7 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.common.process.StallDetector;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -28,6 +29,12 @@ import sh.crit.e2d.spi.etcd.Lineage;
  * Changes how the local etcd runs, on one node at a time: takes the cluster's lock, moves
  * leadership away, makes the change, restarts etcd, and holds the lock until etcd serves again.
  * This requires that all other voters answer and have a quorum without this one.
+ *
+ * <p>The leader restarts last, and a paused node restarts nothing. With members before 3.5.26, etcd
+ * 3.6 may treat voters that once joined as learners as if they had never been promoted, or bring
+ * back members that an old restore left behind. A program that has failed to start is tried again
+ * when its file changes. If a package manager has overwritten the old program, the node uses its
+ * own copy until e2d upgrade.
  */
 final class RollingChange {
   private static final Duration MOVE_LEADER = Duration.ofSeconds(10);
@@ -297,8 +304,7 @@ final class RollingChange {
             + " was restarted as process "
             + process.state().pid()
             + " and serves again after "
-            + away.toMillis()
-            + " ms");
+            + HumanText.duration(away));
   }
 
   private void awaitServing(Runnable renewal) throws E2dException {

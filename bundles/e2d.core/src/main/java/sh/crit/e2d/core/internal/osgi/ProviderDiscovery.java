@@ -26,7 +26,13 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
-/** Asks the configured discovery provider, if it is available, and lets it watch for changes. */
+/**
+ * Asks the configured discovery provider, if it is available, and lets it watch for changes.
+ *
+ * <p>A node asks every few seconds while it looks for a cluster, and every minute once the cluster
+ * runs. It observes Retry-After for up to ten minutes. If only a part of a cloud fails, it founds
+ * no cluster, but still contacts the peers that were found, and can join theirs.
+ */
 final class ProviderDiscovery implements Discovery {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
   private static final int CONNECT_MILLIS = 1_000;

@@ -27,6 +27,9 @@ import sh.crit.e2d.spi.gossip.Questions.Reply;
 /**
  * Asks nodes whether they could restore a backup, before any of them moves its data aside for it.
  * Each has its own access to the store, its own key and its own disk.
+ *
+ * <p>Each node must have room for at least four times the backup, because it does not know the
+ * unpacked size of the changes yet.
  */
 public final class RestoreReadiness implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreReadiness.class);

@@ -65,7 +65,7 @@ class RollingChangeTest {
 
     String done = bench.order(Kind.RESTART, "").effects().toString();
 
-    assertTrue(done.contains("serves again after 300000 ms"), done);
+    assertTrue(done.contains("serves again after 5 min"), done);
     assertEquals(60, bench.lock.renewals);
   }
 

@@ -17,6 +17,9 @@ import sh.crit.e2d.api.service.CertificateView;
 /**
  * Issues and renews the certificates of a node, if they are its own, and reports the state of all.
  * One update at a time; any thread may read the state.
+ *
+ * <p>A certificate is also renewed if it lacks an address of the node, if the authority has
+ * changed, or if it was issued while the clock was ahead.
  */
 final class CertificateKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateKeeper.class);

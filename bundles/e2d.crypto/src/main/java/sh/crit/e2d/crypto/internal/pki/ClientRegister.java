@@ -35,6 +35,9 @@ import sh.crit.e2d.spi.etcd.EtcdKeys;
  *
  * <p>etcd brings the list to new nodes, backups and standbys. The file keeps what a restore to an
  * earlier time would drop, and what was issued while etcd took no writes.
+ *
+ * <p>A renewed certificate replaces the former one in the list, whereas one that is issued under
+ * the same name is listed beside it. Other nodes learn of a change within a minute.
  */
 final class ClientRegister implements ClientCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ClientRegister.class);

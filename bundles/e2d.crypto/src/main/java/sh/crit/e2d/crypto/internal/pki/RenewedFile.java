@@ -23,6 +23,9 @@ import sh.crit.e2d.common.files.Permissions;
 /**
  * Replaces the certificate in a file that another program reads. Readers find the old content or
  * the new one. Owner, group, mode, extended attributes and symbolic links stay.
+ *
+ * <p>Keys, further certificates and comments in a PEM file stay, and DER stays DER. Other forms,
+ * such as UTF-16, become plain PEM.
  */
 final class RenewedFile {
   private static final String OWNERS = "unix:uid,gid";

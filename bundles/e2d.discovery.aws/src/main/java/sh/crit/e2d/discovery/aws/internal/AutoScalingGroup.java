@@ -19,6 +19,10 @@ import sh.crit.e2d.spi.discovery.PartialAnswer;
  *
  * <p>An instance that the group holds back, replaces or calls unhealthy may be the one that has the
  * data. If it were left out, its replacements could found a second cluster beside it.
+ *
+ * <p>Instances in standby, behind a lifecycle hook or unhealthy count as peers, because they may
+ * hold data. In tags of EC2, \* is a literal asterisk, an empty value matches only empty values,
+ * and * matches any value. A machine whose state Azure does not report counts as a peer.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=aws/autoscaling-group")
 public final class AutoScalingGroup implements DiscoveryProvider {

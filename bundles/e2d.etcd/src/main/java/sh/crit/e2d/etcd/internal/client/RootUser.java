@@ -31,6 +31,9 @@ import sh.crit.e2d.spi.notice.WarningSource;
  *
  * <p>Once authentication is enabled, the file never changes the password in etcd: a secret that was
  * generated anew by mistake would lock out every client that logs in as root.
+ *
+ * <p>If only the file has changed, or it is gone, the node goes on with the former password until
+ * it restarts, and warns. If the file is missing or empty at the start, the node refuses to start.
  */
 final class RootUser implements WarningSource {
   private static final Logger LOGGER = LoggerFactory.getLogger(RootUser.class);

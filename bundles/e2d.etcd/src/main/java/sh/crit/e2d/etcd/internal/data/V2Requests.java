@@ -16,6 +16,9 @@ import sh.crit.e2d.etcd.internal.data.wal.Segment;
  * Finds requests of the v2 API in the part of a log that etcd reads at a start. From 3.6 on it
  * refuses them, unless they only tell about a member or the cluster's version. 3.4 writes one each
  * time that somebody asks for its /health.
+ *
+ * <p>etcd 3.6 refuses a log with requests of the v2 API, which etcd 3.4 writes whenever /health is
+ * called. So before an upgrade to 3.6, the old etcd is made to write a Raft snapshot.
  */
 public final class V2Requests {
   private static final Pattern METHOD = Pattern.compile("[A-Z]{3,8}");

@@ -16,6 +16,8 @@ import sh.crit.e2d.spi.etcd.EtcdLaunch;
  * out by itself.
  *
  * <p>On a full disk etcd cannot even log why it ends, so the appliance checks.
+ *
+ * <p>A start needs at least 8 MB, or 72 MB on a node that has no data yet.
  */
 final class StartSpace {
   /** etcd reserves this much for the first file of a new log, and ends if it cannot. */

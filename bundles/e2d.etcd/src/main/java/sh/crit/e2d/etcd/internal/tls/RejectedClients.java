@@ -18,6 +18,9 @@ import sh.crit.e2d.spi.notice.WarningSource;
  * Warns of the clients whose certificates were rejected lately, with one line for each reason.
  * Anybody who reaches the port can cause a rejection, so only a few addresses are kept, and a
  * warning repeats nothing but addresses and dates. Safe for several threads.
+ *
+ * <p>The warnings fail no health check and send no alert. A probe that only opens the port causes
+ * none. A standby gives the same warnings, without the dates.
  */
 public final class RejectedClients implements WarningSource {
   /** Well above the two minutes that gRPC waits at most before it tries again. */

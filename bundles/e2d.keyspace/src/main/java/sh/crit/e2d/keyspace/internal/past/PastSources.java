@@ -27,6 +27,10 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
  * What one reading has open: the member's file, the store once it is needed, and at most one
  * unpacked backup. A standby's file has other revisions than its primary's store, so the two are
  * never used together.
+ *
+ * <p>If etcd has compacted changes that are still on their way to the store, a reading waits up to
+ * 12 seconds for them. If the store cannot be opened, the member's file answers alone, and a note
+ * says so.
  */
 final class PastSources implements AutoCloseable {
   private final Node node;

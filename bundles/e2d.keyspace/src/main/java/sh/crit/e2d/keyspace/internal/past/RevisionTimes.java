@@ -17,6 +17,11 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
 /**
  * Converts between revisions and times. Recorded changes have their times. Other revisions lie
  * between two samples of this node, or between two backups.
+ *
+ * <p>A typed time stands for the last revision that is known to have existed by then, and a note
+ * says if a later one may have existed too. Samples are 5 seconds apart, and older ones up to a
+ * hundredth of their age. A recorder that catches up, or a member that was cut off, got its changes
+ * late, so their times are late too.
  */
 final class RevisionTimes {
   /** The member's file is so much behind what etcd serves. */

@@ -14,7 +14,12 @@ import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.files.ScratchFile;
 
-/** The place of the temporary files from which the history is read. It holds nothing else. */
+/**
+ * The place of the temporary files from which the history is read. It holds nothing else.
+ *
+ * <p>Only its owner can read it. It is emptied when the command ends, or at the next start if the
+ * node was killed.
+ */
 record ScratchDirectory(Path path, FreeSpace space) {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);
   private static final String OPERATION = "past.scratch";

@@ -13,6 +13,9 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
 /**
  * Finds the state of some keys: in the member's file, in a backup with the changes after it, or in
  * etcd's history within the next backup. Only those keys are kept, and no database is written.
+ *
+ * <p>A time within a gap stands for the last state before the gap, and a note says so. A revision
+ * within a gap is refused, with the states around it.
  */
 record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> keys) {
   private static final int MAX_EARLIER_BACKUPS = 3;

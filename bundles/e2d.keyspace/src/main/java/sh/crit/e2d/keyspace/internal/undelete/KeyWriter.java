@@ -18,7 +18,14 @@ import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
 
-/** Carries out one plan, in transactions that keep families together where etcd's limits allow. */
+/**
+ * Carries out one plan, in transactions that keep families together where etcd's limits allow.
+ *
+ * <p>The garbage collector remembers up to 500 deleted owners, also after they have come back. If
+ * it sees a pod before its ReplicaSet, it judges that ReplicaSet by this memory and deletes it.
+ * That is the reason for the pauses between generations, and for writing collected objects again
+ * before a deleted namespace returns.
+ */
 final class KeyWriter {
   private static final int MAX_CONFLICTS = 20;
   private static final int CONFLICTS_BEFORE_SPLIT = 3;

@@ -20,6 +20,12 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
  * <p>If something that exists would be deleted, the order is refused. An absent object that
  * Kubernetes would delete again is left out if that could take anything else along. Other harm is
  * named. The objects stay on disk, so that their number does not matter.
+ *
+ * <p>A CRD does not return without an object of it that owns others, because what that object owns
+ * would be collected. An absent object is left out if it has a finalizer and its owner is gone, or
+ * if it is a pod that would oust its successor. A volume keeps the policy Retain. If nothing else
+ * is left to write, the order is refused. The plan also names workloads whose pods are replaced,
+ * and webhooks, network policies, quotas and role bindings that apply again.
  */
 final class Review {
   private final Survey survey;

@@ -19,7 +19,13 @@ import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.config.Configuration;
 
-/** Checks the network together with the runs of {@code e2d doctor} on the other machines. */
+/**
+ * Checks the network together with the runs of {@code e2d doctor} on the other machines.
+ *
+ * <p>A machine without a run of the doctor is tried at this node's port numbers, if its gossip port
+ * is the same. A refused connection then counts as unchecked, and a timeout as failed. This also
+ * covers the way from a new machine to a running cluster.
+ */
 public final class Rendezvous {
   /** For a run that was met at the last moment, and whose probes have to time out. */
   private static final Duration GRACE = Duration.ofSeconds(15);

@@ -26,7 +26,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import sh.crit.e2d.client.tls.PemFile;
 
-/** The signers whose plugins are accepted. */
+/**
+ * The signers whose plugins are accepted.
+ *
+ * <p>After the signer's certificate has expired, a signature is accepted only if it has a timestamp
+ * from before the expiry. The plugins that come with e2d need no signature, but one whose file was
+ * modified is not loaded. A plugin in plugins/ with the same type or scheme is preferred to them.
+ */
 public final class Signers {
   private final List<X509Certificate> trusted;
   private final Timestamps timestamps;

@@ -33,7 +33,8 @@ public final class CommandResult<T> {
   /** The same, with what only the text of {@code status} tells and its view does not hold. */
   public String text(TextLayout screen, Services services) {
     return value instanceof StatusView status
-        ? StatusText.of(status, () -> Handlers.storedUntil(services), screen)
+        ? StatusText.of(
+            status, Handlers.backupCluster(services), () -> Handlers.storedUntil(services), screen)
         : text(screen);
   }
 

@@ -228,6 +228,14 @@ public final class Handlers {
     return backups;
   }
 
+  static String backupCluster(Services services) {
+    return services
+        .snapshots()
+        .map(each -> each.state().newest())
+        .map(BackupView::clusterId)
+        .orElse("");
+  }
+
   /** The time of the last stored change. A store that hangs must hardly delay {@code status}. */
   static String storedUntil(Services services) {
     return services

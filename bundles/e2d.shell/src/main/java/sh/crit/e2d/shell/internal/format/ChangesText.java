@@ -66,7 +66,7 @@ public final class ChangesText {
     for (KeyChange change : changes) {
       table.row(
           TextStyle.PLAIN,
-          change.at().map(ChangesView.Moment::time).orElse(""),
+          change.at().map(at -> at.time().replaceAll("\\.\\d+Z", "Z")).orElse(""),
           change.at().map(at -> Long.toString(at.revision())).orElse(""),
           EnumNames.of(change.kind()),
           change.kind() == ChangesView.Kind.DELETED ? "" : HumanText.size(change.bytes()));

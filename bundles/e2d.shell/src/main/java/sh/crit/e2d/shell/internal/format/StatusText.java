@@ -19,11 +19,16 @@ public final class StatusText {
   private StatusText() {}
 
   public static String of(StatusView view, TextLayout screen) {
-    return of(view, () -> "", screen);
+    return of(view, "", () -> "", screen);
   }
 
-  /** Also tells the time of the last stored change, unless that is empty. */
-  public static String of(StatusView view, Supplier<String> storedUntil, TextLayout screen) {
+  /**
+   * Also tells the time of the last stored change, unless that is empty.
+   *
+   * @param backupCluster the ID of the cluster that made the last backup; empty if unknown
+   */
+  public static String of(
+      StatusView view, String backupCluster, Supplier<String> storedUntil, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     view.ailments().stream().findFirst().ifPresent(first -> problem(page, view, first));
     page.field("node", TextStyle.STRONG, view.node());
@@ -47,7 +52,13 @@ public final class StatusText {
     page.field("present", present(view));
     page.field("certificates", certificates(view, screen));
     page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
-    view.lastSnapshot().ifPresent(b -> page.field("safe in store", safe(b, storedUntil, screen)));
+    if (backupCluster.isEmpty()
+        || view.clusterId().isEmpty()
+        || backupCluster.equals(view.clusterId())) {
+      view.lastSnapshot().ifPresent(b -> page.field("safe in store", safe(b, storedUntil, screen)));
+    } else {
+      page.field("safe in store", "not known yet, because that backup is of a former cluster");
+    }
     if (!view.members().isEmpty()) {
       page.gap().table(MembersText.table(view.members()));
     }
@@ -86,7 +97,8 @@ public final class StatusText {
     int listed = view.members().size();
     parts.add(
         listed == 0
-            ? view.requiredClusterSize() + " members required"
+            ? view.requiredClusterSize()
+                + (view.requiredClusterSize() == 1 ? " member required" : " members required")
             : listed + " of " + view.requiredClusterSize() + " members");
     parts.add(view.leader().isEmpty() ? "leader unknown" : "leader " + view.leader());
     return String.join(", ", parts);

@@ -22,6 +22,13 @@ import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
  * The members whose backups still have to be marked as contradicted. They are kept in a file,
  * because the store may be down until the member is gone or this node has crashed. Safe for several
  * threads.
+ *
+ * <p>When a member turns out to differ, the backups taken from it since the last one at which it
+ * agreed are marked. So are the backups of a version without a majority when its last member
+ * leaves. A marked backup no longer counts as verified, also for retention, and neither verifying
+ * nor testing it removes the mark. The newest good backup is published again, and the next leader's
+ * node makes a backup at once, or the other nodes do after 30 seconds. A known difference begins no
+ * timeline.
  */
 public final class PendingMarks {
   private static final Logger LOG = LoggerFactory.getLogger(PendingMarks.class);

@@ -11,6 +11,10 @@ import java.util.Set;
 /**
  * Which backups are kept. Each period ends now; of an hour or a day the last backup is kept.
  *
+ * <p>keep.changes keeps the last good backup before its period, and each later one that changes
+ * follow. Backups from the future are kept as recent ones, and do not count among the latest
+ * verified ones.
+ *
  * @param all how long every backup is kept
  * @param hourly how long one an hour is kept
  * @param daily how long one a day is kept

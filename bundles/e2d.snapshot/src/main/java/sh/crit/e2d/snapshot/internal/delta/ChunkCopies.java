@@ -12,6 +12,10 @@ import sh.crit.e2d.spi.storage.Store;
  * Keeps the chunks that are checked to find the state for a restore, so that the restore need not
  * download, unpack and hash them again. Nothing depends on a copy: one that is missing is
  * downloaded. Safe for several threads.
+ *
+ * <p>A node that looks for a state to restore keeps the changes that it has checked, so that it
+ * downloads them only once. They take at most a quarter of the free space, in a file without a
+ * name. If no restore follows, they are freed within about ten minutes.
  */
 public final class ChunkCopies {
   /** They take at most this part of the free space, because the node may join a cluster instead. */

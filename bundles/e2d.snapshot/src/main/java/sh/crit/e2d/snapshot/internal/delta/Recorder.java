@@ -21,6 +21,15 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
  * Stores every change of the cluster soon after it was made. The leader's node does this, in
  * regular turns. All state is in the store: after a failure, the next turn finds the end of the
  * chain there. One thread at a time.
+ *
+ * <p>Recording costs one upload for each interval in which something changed, one more for every 4
+ * MiB of changes, and up to 8 MiB of memory. At 5,000 chunks after one backup, of which a merged
+ * one counts once, or after 100,000 uploads, the next full backup is made ahead of time. If the
+ * recording falls more than 100,000 revisions behind, a full backup is made instead of catching up,
+ * because sending so many changes would hold up etcd's writes; a standby then starts over from that
+ * backup. A node that is stopped cleanly first stores what it has recorded. Each new chunk is read
+ * back before it counts as stored, and the chunks after the newest backup are checked by the
+ * listing every minute while keys are written, and otherwise at least every 15 minutes.
  */
 public final class Recorder {
   private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);

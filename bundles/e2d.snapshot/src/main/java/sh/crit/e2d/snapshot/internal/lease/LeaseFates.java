@@ -17,6 +17,9 @@ import sh.crit.e2d.spi.storage.Store;
  * Tells from a cluster's record which of its leases a restored state still has. Times are
  * milliseconds since 1970.
  *
+ * <p>A lock must not return to a former holder. So if a lease has gained or lost keys in the writes
+ * that are lost, it counts as not renewed since the restored state, and for at least a minute.
+ *
  * @param revision of the state
  * @param asOf the time of the state's last write, or of its backup
  * @param now the time of the restore

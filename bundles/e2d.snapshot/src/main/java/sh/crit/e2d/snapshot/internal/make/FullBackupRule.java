@@ -18,6 +18,9 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
  * Decides with {@code snapshot.interval: auto} whether a backup and its changes still do. It goes
  * by the store, so a restart or a new leader neither causes a backup nor puts one off. One call at
  * a time.
+ *
+ * <p>The sizes of the backup and its changes are both measured before compression and encryption.
+ * The check runs every 5 minutes, or at twice deltaInterval if that is 5 minutes or more.
  */
 public final class FullBackupRule {
   /** Fewer changes are restored in a moment, however small the database is. */

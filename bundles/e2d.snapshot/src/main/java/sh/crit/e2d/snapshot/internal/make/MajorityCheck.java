@@ -23,6 +23,11 @@ import sh.crit.e2d.spi.vitals.DataComparison;
  * Keeps data that the majority of the members contradicts out of new backups. Without a comparison,
  * backups go on. Safe for several threads.
  *
+ * <p>A backup that a majority contradicts is deleted before a restore or a standby can see it. If
+ * no version has a majority, or there is no result in time, it is verified without an agreement,
+ * and commands and the log say that it may hold wrong data. The first backup of a cluster does not
+ * wait. While its member differs, a node makes no backups and records no changes.
+ *
  * @param comparison empty while no bundle compares
  * @param background runs work that no backup waits for
  */

@@ -16,6 +16,11 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 /**
  * Decides the timeline of the next backup, and so whether restores use it. The backups of a cluster
  * without a claim on the store are kept beside the others.
+ *
+ * <p>A cluster's timeline also becomes current if the cluster was restored from this store, or if
+ * its data was rolled back to a state before its last backup. While two clusters share a store,
+ * each makes a backup at least every 12 hours, unless its interval is longer, so that neither seems
+ * silent.
  */
 final class NextTimeline {
   /** A cluster without a backup for this time is assumed to be gone. */

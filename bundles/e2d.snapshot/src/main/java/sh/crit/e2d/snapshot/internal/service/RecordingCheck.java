@@ -32,6 +32,11 @@ import sh.crit.e2d.spi.notice.Loop;
  * be as late. Only recorded changes do, or a recorder that has nothing left to record.
  *
  * <p>Safe for several threads. Questions run apart from the timer, because they may hang.
+ *
+ * <p>While changes are overdue, full backups follow after a minute and then at growing intervals up
+ * to snapshot.interval, or 5 minutes with auto. There is no warning without writes or a quorum, on
+ * another node than the leader's that cannot read the store or has a folder of its own, while a
+ * first backup is not yet late, or after a single lost connection to etcd.
  */
 final class RecordingCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RecordingCheck.class);

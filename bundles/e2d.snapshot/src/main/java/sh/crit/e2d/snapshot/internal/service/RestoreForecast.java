@@ -19,6 +19,10 @@ import sh.crit.e2d.spi.storage.StoredObject;
 /**
  * Reports the check of the changes for one restore, and tells how long its phases will take. Used
  * by one thread.
+ *
+ * <p>The time left comes from the pace of the current phase, and from the last restore test or
+ * fixed rates for the later ones. It ends where etcd can start. etcd's tool reports nothing while
+ * it makes the data directory, so the time left is unknown once that exceeds the forecast.
  */
 final class RestoreForecast implements Catalog.CheckListener {
   /** A request takes about as long as this many bytes. */

@@ -20,6 +20,11 @@ import sh.crit.e2d.spi.storage.Store;
 /**
  * Counts what this node has asked of its store in the last day, and keeps that in a file. Safe for
  * several threads.
+ *
+ * <p>For a cloud's store each HTTP request counts, including parts, pages and repetitions, and for
+ * a directory each operation. The bytes are the contents of objects, without headers, listings,
+ * repeated uploads and the copy to snapshot.file. A standby's requests to its primary's store are
+ * not counted. The counts are saved every 5 minutes, and when the node stops.
  */
 final class StoreTraffic {
   private static final Logger LOG = LoggerFactory.getLogger(StoreTraffic.class);

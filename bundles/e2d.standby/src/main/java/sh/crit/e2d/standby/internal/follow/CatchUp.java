@@ -18,6 +18,10 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
  * Lets a standby that is far behind restore its primary's newest state, where that is clearly
  * quicker than applying the changes. A restore interrupts the standby's readers, so in any doubt
  * the changes are applied. One thread at a time, except for {@link #rest}.
+ *
+ * <p>There is no restore after an unplanned takeover was confirmed, or while a member is missing or
+ * paused, or a node has no room. A planned takeover that still waits for the standby ends without a
+ * change when the members stop.
  */
 public final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

@@ -19,7 +19,14 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.StandbyStore;
 
-/** Brings the changes of one primary from its store into this cluster. One thread at a time. */
+/**
+ * Brings the changes of one primary from its store into this cluster. One thread at a time.
+ *
+ * <p>The standby starts over if changes could not be applied for a minute. If a lease has expired
+ * while no e2d ran, it does so at most once in 10 minutes. Each lease gets a lifetime of at least
+ * 10 seconds, so that a busy standby can renew it in time. This minimum grows by a second for every
+ * 500 leases and for every 128 MiB of the database, up to a minute.
+ */
 public final class ChangeApplier {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChangeApplier.class);

@@ -12,6 +12,9 @@ import sh.crit.e2d.api.model.HexId;
 /**
  * The record in a cluster's store that says whether it may take writes.
  *
+ * <p>If a takeover is forced on two standbys, the one that reaches the former primary's store later
+ * is fenced.
+ *
  * @param serial grows with each write
  * @param id of the takeover, and of the fence that it causes; 0 for none
  * @param successor the store of the cluster that takes over, or is followed

@@ -16,6 +16,10 @@ import sh.crit.e2d.standby.internal.state.StandbySpace;
 /**
  * What the order for a planned takeover waits for: first for the standby to catch up while the
  * primary takes writes, then for the last changes. The loops of the nodes do the work.
+ *
+ * <p>Once the primary has stopped, the standby has 20 seconds to apply the last changes, or up to a
+ * minute if they keep arriving. Both limits are extended by twice the primary's deltaInterval. If
+ * the standby misses the limit, the primary accepts writes again.
  */
 record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
 

@@ -18,7 +18,11 @@ import sh.crit.e2d.standby.internal.state.StandbyStore;
 import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
-/** Plans and carries out the operator's decision that a fenced cluster is the one that counts. */
+/**
+ * Plans and carries out the operator's decision that a fenced cluster is the one that counts.
+ *
+ * <p>The order is refused for 90 seconds after e2d follow, and while the database is at its quota.
+ */
 public final class TakeBackOrder {
 
   private static final int ATTEMPTS = 5;

@@ -30,6 +30,10 @@ import sh.crit.e2d.spi.vitals.DataComparison;
  * <p>A scan of the whole database finds a difference. It runs on a schedule, on request, after a
  * start of etcd, and when another node reports a difference. From then on, the keys that differ are
  * read again every few seconds, and only that ends the difference.
+ *
+ * <p>A difference also counts when a node cannot parse a record that the others have intact. The
+ * alarm CORRUPT starts a scan at once. It is disarmed only if etcd's hashes of the remaining voters
+ * are equal, and a voter that is down is compared when it returns.
  */
 public final class ConsistencyMonitor implements DataComparison, WarningSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyMonitor.class);

@@ -24,7 +24,13 @@ import sh.crit.e2d.probes.LinkChecks;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 
-/** Checks this running node when it is asked to, and gathers the findings of the others. */
+/**
+ * Checks this running node when it is asked to, and gathers the findings of the others.
+ *
+ * <p>A node that does not answer in time counts as failed. The peer and client ports of a node
+ * whose etcd does not run are unchecked. An address from discovery at which no node is heard is a
+ * warning while the cluster serves, and otherwise a failure.
+ */
 public final class ClusterDoctor implements Doctor, AutoCloseable {
   static final String TOPIC = "doctor";
   private static final Duration TIMEOUT = Duration.ofSeconds(25);

@@ -22,6 +22,9 @@ import sh.crit.e2d.spi.gossip.Gossip;
 /**
  * A node whose ports are probed.
  *
+ * <p>A silent member is probed for an hour. Addresses of nodes that were never heard are probed
+ * only while this node waits, and come from discovery and from the member list in its data.
+ *
  * @param name empty if only its address is known
  * @param ports those at which it should listen now
  * @param info what it said last; empty if it was never heard

@@ -7,7 +7,11 @@ import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.Vitals.Crashes;
 import sh.crit.e2d.api.model.Vitals.Progress;
 
-/** Counts and explains the exits of etcd that nobody asked for. One thread at a time. */
+/**
+ * Counts and explains the exits of etcd that nobody asked for. One thread at a time.
+ *
+ * <p>The count begins anew when e2d restarts.
+ */
 final class CrashCounter {
   private static final long WELL_MILLIS = 60_000;
 

@@ -25,6 +25,11 @@ import sh.crit.e2d.spi.notice.Loop;
  * Decides when an alert is sent. Every node follows the state; the one whose turn it is sends what
  * has differed from the last alert for long enough. An alert counts as sent when one receiver has
  * taken it, and the others get it again until a newer one replaces it. Any thread.
+ *
+ * <p>The leader's node has the turn, or else the node whose name sorts first. Without tls.caKey,
+ * anybody can pose as a node, so a node puts no text from other nodes into its alerts, and does not
+ * believe that another has sent one. A new leader's node then repeats unresolved alerts, and after
+ * 10 more minutes every node that sees the problem sends it too.
  */
 public final class Alerter {
   private static final Logger LOG = LoggerFactory.getLogger(Alerter.class);

@@ -10,12 +10,12 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 
 /** Reads the keys whose value depends on other keys or on the machine. For one load. */
-final class KeyReaders {
+final class DependentKeys {
   private final Map<Key<?>, BiFunction<ValueParser, Key<?>, ?>> readers = new HashMap<>();
   private final HostAddresses hosts;
   private NetworkValues network;
 
-  KeyReaders(HostAddresses hosts) {
+  DependentKeys(HostAddresses hosts) {
     this.hosts = hosts;
     put(Keys.DATA_DIR, PathValues::dataDir);
     put(Keys.HOST, (values, key) -> network(values).host());
