@@ -13,7 +13,11 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
-/** The machines of a resource group that have all the tags, and those of scale sets that have. */
+/**
+ * The machines of a resource group that have all the tags, and those of scale sets that have.
+ *
+ * <p>A machine whose state Azure does not report counts as a peer.
+ */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=azure/tags")
 public final class AzureTags implements DiscoveryProvider {
   /** Azure tells a machine's state 12 times a minute, to all nodes together. */

@@ -21,8 +21,7 @@ import sh.crit.e2d.spi.discovery.PartialAnswer;
  * data. If it were left out, its replacements could found a second cluster beside it.
  *
  * <p>Instances in standby, behind a lifecycle hook or unhealthy count as peers, because they may
- * hold data. In tags of EC2, \* is a literal asterisk, an empty value matches only empty values,
- * and * matches any value. A machine whose state Azure does not report counts as a peer.
+ * hold data.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=aws/autoscaling-group")
 public final class AutoScalingGroup implements DiscoveryProvider {

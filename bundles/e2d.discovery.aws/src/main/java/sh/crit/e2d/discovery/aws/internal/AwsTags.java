@@ -13,6 +13,9 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 /**
  * The running instances with all the tags. EC2 compares keys and values: they are case-sensitive,
  * and in values {@code *} matches any characters, and {@code ?} any single one.
+ *
+ * <p>In a tag, \* is a literal asterisk, an empty value matches only empty values, and * matches
+ * any value.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=aws/tags")
 public final class AwsTags implements DiscoveryProvider {
