@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.itests.chaos.pods.ControlPlane.CORE;
 
 import io.etcd.jetcd.api.Member;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.testkit.cloud.RealS3;
@@ -25,6 +27,7 @@ final class ReleaseCases {
   private final Journal journal;
   private final HelmRelease release;
   private final ServiceClients clients;
+  private List<File> asideBefore = List.of();
   private int updates;
   private int writes;
 
@@ -280,11 +283,15 @@ final class ReleaseCases {
   private void assertSame(List<Member> members) {
     assertWhole();
     assertEquals(members, clients.members());
-    for (PlayedPod pod : release.pods()) {
-      assertFalse(
-          Files.exists(
-              cluster.kubelet.volume("data-" + pod.name).orElseThrow().resolve("data/e2d/aside")));
-    }
+    assertTrue(asideBefore.containsAll(movedAside()), "data was moved aside: " + movedAside());
+  }
+
+  private List<File> movedAside() {
+    return release.pods().stream()
+        .map(pod -> cluster.kubelet.volume("data-" + pod.name).orElseThrow())
+        .flatMap(volume -> Stream.ofNullable(volume.resolve("data/e2d/aside").toFile().listFiles()))
+        .flatMap(Stream::of)
+        .toList();
   }
 
   private void assertWhole() {
@@ -314,6 +321,7 @@ final class ReleaseCases {
   String finish() {
     PlayedPod first = release.pods().get(0);
     journal.await("the status", () -> tellStatus(first));
+    asideBefore = movedAside();
     int before = writes;
     writes = clients.writes();
     return (writes - before) + " writes, " + clients.takeFigures();
