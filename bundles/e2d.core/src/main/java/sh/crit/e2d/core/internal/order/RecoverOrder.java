@@ -133,12 +133,19 @@ final class RecoverOrder {
   private List<NodeInfo> silentHolders(DataDescriptor own) throws E2dException {
     Map<HostPort, NodeInfo> last = new LinkedHashMap<>();
     for (NodeInfo peer : control.silent()) {
-      if (peer.data().isOf(own.clusterId())) {
+      if (peer.data().isOf(own.clusterId()) && !wasRemoved(peer.data(), own)) {
         last.put(peer.gossip(), peer);
       }
     }
     control.present().forEach(p -> last.remove(p.gossip()));
     last.remove(control.config().gossip());
     return List.copyOf(last.values());
+  }
+
+  /** A member that this node has not heard of yet would have later entries than this node. */
+  private static boolean wasRemoved(DataDescriptor other, DataDescriptor own) {
+    return !own.members().isEmpty()
+        && other.index() < own.index()
+        && own.members().stream().noneMatch(member -> member.id() == other.memberId());
   }
 }

@@ -182,6 +182,13 @@ class RecoverOrderTest {
   }
 
   @Test
+  void planLeavesOutAMemberThatWasRemovedLongAgo() throws Exception {
+    bench.heard("n9", 9, LONG_AGO, true, data(9, 0, 17));
+
+    assertTrue(bench.plan(Order.Kind.RECOVER, "n1").get(0).startsWith("cluster "));
+  }
+
+  @Test
   void planStartsWithUnreachableCopies() throws Exception {
     bench.heard("n3", 3, LONG_AGO, true, data(3, 0, 99));
     bench.heard("n2", 2, LONG_AGO, false, data(2, 3, 90));

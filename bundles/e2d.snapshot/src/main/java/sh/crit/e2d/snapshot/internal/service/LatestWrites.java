@@ -1,12 +1,14 @@
 package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -80,6 +82,25 @@ record LatestWrites(
             "the store ends at revision %s, and the cluster is at %s; to include the latest writes, run e2d snapshot first"
                 .formatted(stored, now.get().revision()));
       }
+    }
+  }
+
+  /**
+   * Refuses a state that was found for a time only because the recorded changes end there. The
+   * writes that the store still lacks may have come before that time.
+   */
+  void requireNotAtEnd(Snapshots.Target found, Instant at) throws E2dException {
+    Optional<MemberStatus> now = recorder.isPresent() ? acknowledged() : Optional.empty();
+    if (now.isPresent()
+        && found.revision() < now.get().revision()
+        && found.revision() == stored(now.get())) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          OPERATION,
+          known.url(),
+          ("the state at %s is not known yet, because the store ends at revision %s and the cluster is at %s;"
+                  + " try again in some seconds, or name %s instead of the time")
+              .formatted(at, found.revision(), now.get().revision(), found.id()));
     }
   }
 

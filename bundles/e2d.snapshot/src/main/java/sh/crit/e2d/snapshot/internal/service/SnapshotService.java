@@ -412,6 +412,9 @@ public final class SnapshotService implements Snapshots {
     }
     try (Catalog catalog = known.open()) {
       Target target = tools.unpacker().find(catalog, id, at);
+      if (at != null) {
+        tools.copier().latest().requireNotAtEnd(target, at);
+      }
       return new Target(target.id(), target.revision(), warned(target.base()));
     }
   }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +41,20 @@ class LatestWritesTest {
     service.catchUp(told::add);
 
     assertEquals(world.etcd.revision, service.find("", null).revision());
+  }
+
+  @Test
+  void aTimeAfterTheEndOfTheStoreIsRefusedUntilTheStoreHasCaughtUp() throws Exception {
+    world.deltaInterval = Duration.ofSeconds(10);
+    Snapshots follower = world.node().service();
+    world.change();
+    Instant time = world.timing.instant();
+
+    String why = assertThrows(E2dException.class, () -> follower.find("", time)).getMessage();
+    assertTrue(why.contains("is not known yet, because the store ends at revision"), why);
+
+    world.record(1);
+    assertTrue(follower.find("", time).revision() < world.etcd.revision);
   }
 
   @Test
