@@ -49,12 +49,13 @@ class LatestWritesTest {
     Snapshots follower = world.node().service();
     world.change();
     Instant time = world.timing.instant();
+    long written = world.etcd.revision;
 
     String why = assertThrows(E2dException.class, () -> follower.find("", time)).getMessage();
     assertTrue(why.contains("is not known yet, because the store ends at revision"), why);
 
     world.record(1);
-    assertTrue(follower.find("", time).revision() < world.etcd.revision);
+    assertTrue(follower.find("", time).revision() >= written);
   }
 
   @Test
