@@ -12,6 +12,7 @@ const isUnusable = (backup) => backup.problem && !hasSuspectChanges(backup);
 
 /** Newest first. */
 let backups = [];
+let companion;
 let summary;
 let restorable;
 let traffic;
@@ -204,13 +205,17 @@ function commands(at, base) {
   if (Number.isNaN(at)) return el("p", {}, "Pick a day, or type a date and a time.");
   if (at > now() + 1000) return el("p", { class: "bad" }, "That time is in the future.");
   if (!base) return el("p", { class: "bad" }, "No usable backup is as old as that.");
-  const line = `e2d restore --at ${dateTime(at).replace(" ", "T")}Z`;
+  const time = `--at ${dateTime(at).replace(" ", "T")}Z`;
+  const source = `From the backup of ${dateTime(base.time)}, with any stored changes up to that time.`;
+  if (companion) {
+    return [
+      el("p", {}, `${source} This writes a snapshot file, and changes nothing in the cluster:`),
+      command("copy-restore", `e2d snapshot export ${time} --file snapshot.db`),
+    ];
+  }
+  const line = `e2d restore ${time}`;
   return [
-    el(
-      "p",
-      {},
-      `From the backup of ${dateTime(base.time)}, with any stored changes up to that time. This shows the plan for the whole cluster, and changes nothing yet:`,
-    ),
+    el("p", {}, `${source} This shows the plan for the whole cluster, and changes nothing yet:`),
     command("copy-restore", line),
     el("p", {}, "This only unpacks it, beside the cluster:"),
     command("copy-unpack", `${line} --to ${shellWord(`${dataDir}/alone`)}`),
@@ -250,6 +255,7 @@ function showRestore() {
 
 export function showBackups(details, directory) {
   dataDir = directory;
+  companion = details.companion;
   summary = details.backups;
   restorable = details.restorable;
   traffic = details.traffic;

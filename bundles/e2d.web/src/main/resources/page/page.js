@@ -93,7 +93,7 @@ function showCertificates(nodes, clients) {
   );
 }
 
-function showVersions(version, { nodes, etcdProgram, upgrade }) {
+function showVersions(version, { nodes, etcdProgram, upgrade, companion }) {
   const running = nodes.filter((node) => node.etcd).map((node) => [node.name, node.etcd.version]);
   const versions = [...new Set(running.map(([, each]) => each))];
   const names = (wanted) =>
@@ -101,10 +101,11 @@ function showVersions(version, { nodes, etcdProgram, upgrade }) {
       .filter(([, each]) => each === wanted)
       .map(([name]) => name)
       .join(", ");
+  const upgrades = versions.length > 0 && !companion;
   render("versions", [version, running, etcdProgram, upgrade], () =>
     terms([
       ["etcd", versions.map((each) => `${each} on ${names(each)}`).join("; ") || "no member answers"],
-      ["Next upgrade", versions.length > 0 && (upgrade ? sentence(upgrade) : "None is known to be due.")],
+      ["Next upgrade", upgrades && (upgrade ? sentence(upgrade) : "None is known to be due.")],
       ["This node", `e2d ${version}${etcdProgram && `, with etcd ${etcdProgram}`}`],
     ]),
   );

@@ -65,7 +65,8 @@ public enum Command {
       Group.QUESTION,
       "usage",
       "shows what fills the database, and what is written to it",
-      "[PREFIX]"),
+      "[PREFIX]",
+      Flag.FILE),
   HISTORY(
       Group.BACKUP,
       "history",
@@ -78,11 +79,12 @@ public enum Command {
       Flag.FROM_TIME,
       Flag.TO_TIME,
       Flag.VALUES,
-      Flag.LIMIT),
+      Flag.LIMIT,
+      Flag.FILE),
   DIFF(
       Group.BACKUP,
       "diff",
-      "lists the keys that differ between two times; needs --from",
+      "lists the keys that differ between two times or two files; needs --from or --to-file",
       "[KEY]",
       Flag.PREFIX,
       Flag.NAMESPACE,
@@ -91,7 +93,9 @@ public enum Command {
       Flag.FROM_TIME,
       Flag.TO_TIME,
       Flag.VALUES,
-      Flag.LIMIT),
+      Flag.LIMIT,
+      Flag.FILE,
+      Flag.TO_FILE),
   DELETIONS(
       Group.QUESTION,
       "deletions",
@@ -125,6 +129,15 @@ public enum Command {
       "copies a backup and the later changes to another store; without BACKUP the newest",
       "[BACKUP]",
       Flag.URL),
+  SNAPSHOT_EXPORT(
+      Group.BACKUP,
+      "snapshot export",
+      "writes any stored state as a snapshot file for etcd's tools; needs no running node",
+      "[BACKUP]",
+      Flag.NEW_FILE,
+      Flag.AT,
+      Flag.STORE,
+      Flag.KEY),
   SNAPSHOT_PRUNE(
       Group.BACKUP,
       "snapshot prune",
@@ -233,6 +246,7 @@ public enum Command {
       Flag.RESOURCE,
       Flag.ALL,
       Flag.AT,
+      Flag.FILE,
       Flag.OVERWRITE,
       Flag.CONFIRM),
   /** The command that {@link #STOP} sends. */
@@ -401,6 +415,7 @@ public enum Command {
     return flags.stream()
         .filter(flag -> flag != Flag.TIMEOUT && (flag != Flag.CONFIG || confirmed))
         .filter(flag -> this != RESTORE || !flag.ofBundleRestore())
+        .filter(flag -> flag != Flag.STORE && flag != Flag.KEY)
         .filter(flag -> this != DOCTOR || (flag != Flag.PEERS && flag != Flag.WAIT))
         .toList();
   }
@@ -408,11 +423,18 @@ public enum Command {
   /** Whether it may take hours. The node reports its progress meanwhile. */
   public boolean lasting() {
     return switch (this) {
-      case HISTORY, DIFF -> true;
+      case HISTORY, DIFF, SNAPSHOT_EXPORT -> true;
       case SNAPSHOT, SNAPSHOT_VERIFY, SNAPSHOT_DRILL, SNAPSHOT_COPY, BUNDLE, REPORT -> true;
       case RESTORE, RESTART, UPGRADE, DEFRAG, TAKEOVER, FOLLOW, UNDELETE -> true;
       default -> false;
     };
+  }
+
+  /** Whether it is about a cluster that e2d runs, so that a companion refuses it. */
+  public boolean needsOwnCluster() {
+    return (group == Group.ORDER && this != UNDELETE)
+        || fullName.startsWith(CERTS.fullName)
+        || List.of(DOCTOR, DISCOVER, BUNDLE).contains(this);
   }
 
   /** Its subcommands; usually none. */

@@ -26,11 +26,16 @@ public enum Flag {
       "",
       "--at",
       "TIME",
-      "restores the state at this time, for example 2026-01-02T03:04:05Z; for undelete also 10m or a revision"),
+      "restores the state at this time, for example 2026-01-02T03:04:05Z; except for restore also 10m or a revision"),
   TO("", "--to", "DIR", "the data directory to create"),
   FROM_TIME(
       "", "--from", "TIME", "the beginning: an age like 10m, a time like 14:05, or a revision"),
   TO_TIME("", "--to", "TIME", "the end, in the same forms (now)"),
+  FILE("", "--file", "FILE", "reads this snapshot file, or the data directory of a stopped etcd"),
+  TO_FILE("", "--to-file", "FILE", "with --file: the later file to compare it with"),
+  NEW_FILE("", "--file", "FILE", "the snapshot file to create"),
+  STORE("", "--url", "URL", "the store to read (snapshot.file)"),
+  KEY("", "--key", "FILE", "the key of encrypted backups (tls.caKey)"),
   VALUES("", "--values", "", "also shows the values, which may be secrets"),
   BUNDLE(
       "", "--bundle", "FILE", "sets an empty machine up from this recovery bundle; -c is created"),
@@ -118,12 +123,17 @@ public enum Flag {
 
   /** Whether a command that has this flag requires it. */
   public boolean required() {
-    return this == NEW || this == FROM || this == URL;
+    return this == NEW || this == FROM || this == URL || this == NEW_FILE;
   }
 
   /** Whether {@code restore} takes it only for a recovery bundle, which needs no running node. */
   public boolean ofBundleRestore() {
     return List.of(BUNDLE, PASSPHRASE_FILE, HOST, PEERS, DATA_DIR, KEEP_STORE).contains(this);
+  }
+
+  /** Whether its value is a path that the node opens. */
+  public boolean isPath() {
+    return List.of(TO, PASSPHRASE_FILE, FILE, TO_FILE, NEW_FILE).contains(this);
   }
 
   /** Whether the text can be the flag's value. */

@@ -45,6 +45,11 @@ public record Configuration(Map<Key<?>, Object> values) {
     return get(Keys.DATA_DIR);
   }
 
+  /** Whether the node only looks after an etcd that somebody else runs. */
+  public boolean isCompanion() {
+    return !get(Keys.COMPANION_ENDPOINTS).isEmpty();
+  }
+
   public String host() {
     return get(Keys.HOST);
   }

@@ -46,10 +46,10 @@ public final class Keys {
           .inAlpha()
           .formerly("overrideName")
           .effect(Effect.RESTART)
-          .property("name", Pid.CORE)
+          .property("name", Pid.CORE, Pid.COMPANION)
           .means(
               "This is the name of the etcd member. If it is not set, the node invents a"
-                  + " name once and keeps it. A copy of a machine invents a name of its own.");
+                  + " name once and keeps it. A copy of a machine invents a name of its own. A companion has the name of its machine.");
 
   public static final Key<Path> DATA_DIR =
       key("dataDir", "E2D_DATA_DIR", Syntax.<Path>dependent(TEXT))
@@ -69,7 +69,7 @@ public final class Keys {
               Pid.WEB)
           .means(
               "This directory holds etcd's data and all other files of the node. The"
-                  + " packages set it to `/var/lib/e2d`.");
+                  + " packages set it to `/var/lib/e2d`. For a companion the default is `/var/lib/e2d-companion`.");
 
   public static final Key<String> HOST =
       key("host", "E2D_HOST", Syntax.<String>dependent(TEXT))
@@ -347,6 +347,38 @@ public final class Keys {
           .means(
               "These names and values tell the discovery what to look for, such as the"
                   + " tags of machines.");
+
+  public static final Key<String> COMPANION_OF =
+      key("companion.of", "E2D_COMPANION_OF", Syntax.<String>dependent(TEXT))
+          .means(
+              "With `kubeadm`, `k3s`, `rke2` or the path of etcd's static pod manifest, the node is a [companion](../start/companion.md) of the etcd on this machine. The next five keys then have their defaults from there.");
+
+  public static final Key<List<String>> COMPANION_ENDPOINTS =
+      key("companion.endpoints", "E2D_COMPANION_ENDPOINTS", Syntax.<List<String>>dependent(LIST))
+          .property("endpoints", Pid.COMPANION)
+          .means(
+              "The node is a companion of the etcd with these client URLs, and reads the first that serves. Name members, and no load balancer.");
+
+  public static final Key<Optional<Path>> COMPANION_CA_CERT =
+      key("companion.caCert", "E2D_COMPANION_CA_CERT", Syntax.<Optional<Path>>dependent(TEXT))
+          .means("This file holds the certificate of that etcd's certificate authority.");
+
+  public static final Key<Optional<Path>> COMPANION_CERT =
+      key("companion.cert", "E2D_COMPANION_CERT", Syntax.<Optional<Path>>dependent(TEXT))
+          .property("cert", Pid.COMPANION)
+          .means("The companion shows this client certificate to etcd.");
+
+  public static final Key<Optional<Path>> COMPANION_KEY =
+      key("companion.key", "E2D_COMPANION_KEY", Syntax.<Optional<Path>>dependent(TEXT))
+          .means("This file holds the private key of `companion.cert`.");
+
+  public static final Key<Optional<Path>> COMPANION_ETCD_DATA_DIR =
+      key(
+              "companion.etcdDataDir",
+              "E2D_COMPANION_ETCD_DATA_DIR",
+              Syntax.<Optional<Path>>dependent(LITERAL))
+          .means(
+              "The companion reads this data directory of a member, and never writes to it. Without it, or with `off`, it answers from its backups and changes.");
 
   public static final Key<Optional<String>> FOLLOW =
       key("follow", "E2D_FOLLOW", Syntax.<Optional<String>>dependent(TEXT))

@@ -21,6 +21,7 @@ import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.machine.AddressCheck;
 import sh.crit.e2d.config.internal.machine.BackupFolderCheck;
 import sh.crit.e2d.config.internal.machine.CertificateCheck;
+import sh.crit.e2d.config.internal.machine.CompanionCheck;
 import sh.crit.e2d.config.internal.machine.DataDirCheck;
 import sh.crit.e2d.config.internal.machine.DatabaseQuota;
 import sh.crit.e2d.config.internal.machine.EtcdBinaryCheck;
@@ -74,6 +75,7 @@ public final class Preflight {
       etcd(loaded, problems);
     }
     quota(loaded, problems);
+    new CompanionCheck(loaded, problems).check();
     boolean etcdRuns =
         records && alive(files.etcdPid(), files.database(), dataDir, problems).isPresent();
     if (usable) {
@@ -113,6 +115,7 @@ public final class Preflight {
   public Report checkFiles(LoadResult.Loaded loaded) {
     Problems problems = new Problems(loaded.version());
     new CertificateCheck(loaded, Instant.now(), false, problems).check();
+    new CompanionCheck(loaded, problems).check();
     chosenByOthers(loaded)
         .ifPresentOrElse(
             path ->
@@ -199,12 +202,14 @@ public final class Preflight {
             ? new ValueOrigin("default", 0, Keys.HOST.fullName())
             : loaded.origin(Keys.HOST);
     check.own(loaded.configuration().host(), host);
-    if (!etcdRuns) {
-      check.free(network.client(), loaded.origin(Keys.LISTEN_CLIENT));
-      check.free(network.peer(), loaded.origin(Keys.LISTEN_PEER));
-    }
-    check.free(network.gossip(), loaded.origin(Keys.LISTEN_GOSSIP));
     Configuration all = loaded.configuration();
+    if (!all.isCompanion()) {
+      if (!etcdRuns) {
+        check.free(network.client(), loaded.origin(Keys.LISTEN_CLIENT));
+        check.free(network.peer(), loaded.origin(Keys.LISTEN_PEER));
+      }
+      check.free(network.gossip(), loaded.origin(Keys.LISTEN_GOSSIP));
+    }
     all.get(Keys.LISTEN_WEB)
         .configured()
         .ifPresent(at -> web(at, Keys.LISTEN_WEB, loaded, problems));

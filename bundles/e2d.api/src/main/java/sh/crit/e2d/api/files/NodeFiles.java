@@ -168,6 +168,16 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("past");
   }
 
+  /** The IDs of the cluster that a companion looks after, and of the one before; may be lost. */
+  public Path companionClusters() {
+    return home().resolve("clusters");
+  }
+
+  /** A companion's unpacked backup, if it reads no data directory; may be lost at any time. */
+  public Path storedCopy() {
+    return home().resolve("copy");
+  }
+
   /** The OSGi framework's storage; may be lost at any time. */
   public Path cache() {
     return home().resolve("cache");

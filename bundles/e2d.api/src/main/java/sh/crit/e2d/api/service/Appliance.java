@@ -50,6 +50,11 @@ public interface Appliance {
   /** Checks this node and its view of the cluster now. */
   HealthView health();
 
+  /** Whether somebody else runs the cluster, and this node only looks after it. Never blocks. */
+  default boolean isCompanion() {
+    return false;
+  }
+
   /** The ailments as in {@link #status}, from what is known already. Never blocks. */
   default List<Ailment> ailments() {
     return List.of();

@@ -283,6 +283,8 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   /**
    * Brings deleted keys back. The texts are as the operator has typed them, and empty if they were
    * not given.
+   *
+   * @param file the absolute path of a snapshot file that has the keys, instead of the history
    */
   public record Undelete(
       String key,
@@ -291,11 +293,24 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
       String resource,
       boolean all,
       String at,
-      boolean overwrite)
+      boolean overwrite,
+      String file)
       implements Intent {
     private static final Pattern WORD =
         Pattern.compile(
-            "--(all|overwrite)|--(key|prefix|namespace|resource|at)=(.*)", Pattern.DOTALL);
+            "--(all|overwrite)|--(key|prefix|namespace|resource|at|file)=(.*)", Pattern.DOTALL);
+
+    /** From the history. */
+    public Undelete(
+        String key,
+        String prefix,
+        String namespace,
+        String resource,
+        boolean all,
+        String at,
+        boolean overwrite) {
+      this(key, prefix, namespace, resource, all, at, overwrite, "");
+    }
 
     @Override
     public Order order() {
@@ -306,6 +321,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
               + word("resource", resource)
               + (all ? " --all" : "")
               + word("at", at)
+              + word("file", file)
               + (overwrite ? " --overwrite" : "");
       return new Order(Kind.UNDELETE, subject.stripLeading(), "");
     }
@@ -336,7 +352,8 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
           flags.getOrDefault("resource", ""),
           flags.containsKey(ALL),
           flags.getOrDefault("at", ""),
-          flags.containsKey("overwrite"));
+          flags.containsKey("overwrite"),
+          flags.getOrDefault("file", ""));
     }
   }
 }

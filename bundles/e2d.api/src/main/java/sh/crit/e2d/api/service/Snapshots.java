@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * Backups, for commands and monitoring. An OSGi service, registered while {@code snapshot.file} is
@@ -47,6 +48,11 @@ public interface Snapshots {
    * to stop. Returns within a few seconds, also if that fails.
    */
   default void storeChanges() {}
+
+  /** Which companion makes the backups and records the changes. Never blocks. */
+  default CompanionView recorder() {
+    return CompanionView.NO_RECORDER;
+  }
 
   /** All backups, newest first. */
   List<BackupView> list() throws E2dException;
@@ -112,6 +118,21 @@ public interface Snapshots {
    * @param to a directory that does not exist yet
    */
   BackupView unpack(String id, Instant at, Path to, Consumer<String> progress) throws E2dException;
+
+  /**
+   * Writes a state as a snapshot file that etcd's tools restore. Its revision is raised and marked
+   * as compacted, and the leases that have run out since are gone. Does not affect this node.
+   *
+   * @param id as for {@link #unpack}
+   * @param at a time, an age like {@code 10m} or a revision, as typed; empty for the state of the
+   *     id
+   * @param to a file that does not exist yet
+   */
+  default ExportView export(String id, String at, Path to, Consumer<String> progress)
+      throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.export", id, "these backups cannot be exported");
+  }
 
   /**
    * Returns what {@link #unpack} would restore, without reading it.

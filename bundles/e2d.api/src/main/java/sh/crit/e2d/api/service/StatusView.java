@@ -32,6 +32,8 @@ import sh.crit.e2d.api.model.NodeStatus;
  * @param standby the cluster's part beside a standby; empty if it has none and is none
  * @param ailments what is wrong with members that are alive, the most urgent first
  * @param restores those that are under way on this node
+ * @param companion empty unless somebody else runs the cluster. The URLs are then those of the
+ *     member that this node reads, and the client URL is empty while there is none
  */
 public record StatusView(
     String node,
@@ -57,7 +59,8 @@ public record StatusView(
     List<String> alarms,
     Optional<StandbyView> standby,
     List<Ailment> ailments,
-    List<RestoreView> restores) {
+    List<RestoreView> restores,
+    Optional<CompanionView> companion) {
 
   /**
    * The newest backup.
@@ -85,6 +88,60 @@ public record StatusView(
     alarms = List.copyOf(alarms);
     ailments = List.copyOf(ailments);
     restores = List.copyOf(restores);
+  }
+
+  /** Of a node that runs its etcd. */
+  public StatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms,
+      Optional<StandbyView> standby,
+      List<Ailment> ailments,
+      List<RestoreView> restores) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        standby,
+        ailments,
+        restores,
+        Optional.empty());
   }
 
   /** Without restores. */
@@ -268,7 +325,8 @@ public record StatusView(
         alarms,
         part,
         found,
-        running);
+        running,
+        companion);
   }
 
   /** The same with these ailments. */

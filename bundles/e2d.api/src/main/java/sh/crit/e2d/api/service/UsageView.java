@@ -15,6 +15,7 @@ import java.util.List;
  *     empty unless all of Kubernetes' keys were asked for
  * @param busiestParts the parts with the most writes, whatever their size
  * @param leases the leases of the whole database
+ * @param notes what else the reader must know, such as the age of the answer
  */
 public record UsageView(
     long revision,
@@ -27,7 +28,8 @@ public record UsageView(
     List<Share> busiestParts,
     List<LargeKey> largestKeys,
     List<BusyKey> busiestKeys,
-    long leases) {
+    long leases,
+    List<String> notes) {
 
   public UsageView {
     parts = List.copyOf(parts);
@@ -35,6 +37,35 @@ public record UsageView(
     busiestParts = List.copyOf(busiestParts);
     largestKeys = List.copyOf(largestKeys);
     busiestKeys = List.copyOf(busiestKeys);
+    notes = List.copyOf(notes);
+  }
+
+  /** Without notes. */
+  public UsageView(
+      long revision,
+      String time,
+      long watchedSeconds,
+      Share total,
+      List<Share> parts,
+      Share rest,
+      List<Share> namespaces,
+      List<Share> busiestParts,
+      List<LargeKey> largestKeys,
+      List<BusyKey> busiestKeys,
+      long leases) {
+    this(
+        revision,
+        time,
+        watchedSeconds,
+        total,
+        parts,
+        rest,
+        namespaces,
+        busiestParts,
+        largestKeys,
+        busiestKeys,
+        leases,
+        List.of());
   }
 
   /**

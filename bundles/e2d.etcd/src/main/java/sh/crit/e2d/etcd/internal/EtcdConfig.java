@@ -58,4 +58,8 @@ public @interface EtcdConfig {
 
   @AttributeDefinition(description = "Whether the node creates these files; etcd waits for them")
   boolean certificatesIssued() default false;
+
+  @AttributeDefinition(
+      description = "whether somebody else runs etcd, so that this node is only its client")
+  boolean companion() default false;
 }

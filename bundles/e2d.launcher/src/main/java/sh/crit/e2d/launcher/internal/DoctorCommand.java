@@ -14,6 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
@@ -62,7 +63,7 @@ final class DoctorCommand {
 
   private DoctorView examine(Invocation call, ConfigurationChecker.Checked checked)
       throws E2dException, InterruptedException {
-    Configuration configuration = checked.configuration();
+    Configuration configuration = ofOwnCluster(checked);
     List<HostPort> peers = peers(call, configuration);
     String name = configuration.get(Keys.NAME);
     String node = name.isEmpty() ? configuration.network().gossip().advertised().toString() : name;
@@ -96,6 +97,19 @@ final class DoctorCommand {
     }
     findings.addAll(new Rendezvous(node, configuration).run(peers, wait));
     return new DoctorView(false, findings);
+  }
+
+  /** The checks listen on etcd's ports, which somebody else's etcd needs for its next start. */
+  private static Configuration ofOwnCluster(ConfigurationChecker.Checked checked)
+      throws E2dException {
+    if (checked.configuration().isCompanion()) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "cli.doctor",
+          "",
+          CompanionView.REFUSAL + "; use e2d config validate");
+    }
+    return checked.configuration();
   }
 
   /** A member may be restarted by its service at any moment, and must then find its ports free. */

@@ -143,7 +143,7 @@ final class LibraryChecker implements ConfigurationChecker {
     return data != null && data.length > 0;
   }
 
-  private static ConfigurationSource source(ConfigurationChoice choice) {
+  static ConfigurationSource source(ConfigurationChoice choice) {
     if (choice.file().isPresent()) {
       return new ConfigurationSource.File(choice.file().get());
     }

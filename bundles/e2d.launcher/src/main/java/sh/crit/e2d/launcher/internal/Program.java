@@ -86,7 +86,8 @@ public final class Program {
       case DOCTOR -> new DoctorCommand(checker, context, remote).run(call);
       case REPORT -> remote.report(call);
       case TRAIN -> lifecycle.train();
-      default -> remote.ask(call);
+      default ->
+          call.needsNoNode() ? new StandaloneCommands(around, context).run(call) : remote.ask(call);
     };
   }
 

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.etcd;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.LongConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
@@ -26,6 +27,11 @@ import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
 public interface DatabaseRecords {
   /** Returns a reader of another file, such as an unpacked backup. */
   DatabaseRecords of(Path database);
+
+  /** Returns what the reader of an answer must know about its source, such as its age. */
+  default List<String> notes() {
+    return List.of();
+  }
 
   /** Returns which revisions the file has. This reads only a few pages. */
   Extent extent() throws E2dException;

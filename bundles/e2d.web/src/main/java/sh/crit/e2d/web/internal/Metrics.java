@@ -95,6 +95,14 @@ final class Metrics {
     etcd(metrics, status);
     RestoreMetrics.progress(metrics, status.restores());
     status.standby().ifPresent(part -> standby(metrics, part));
+    status
+        .companion()
+        .ifPresent(
+            part ->
+                metrics.gauge(
+                    "e2d_recorder",
+                    "Whether this companion makes the backups and records the changes",
+                    flag(part.records())));
     core.space().ifPresent(space -> space(metrics, space));
     certificates(metrics, status.certificates());
     health(metrics, core.health());
@@ -172,7 +180,9 @@ final class Metrics {
   }
 
   private static void etcd(MetricsText metrics, StatusView status) {
-    metrics.gauge("e2d_etcd_up", "Whether this node's etcd runs", flag(status.etcdPid() > 0));
+    boolean up =
+        status.companion().isPresent() ? !status.clientUrl().isEmpty() : status.etcdPid() > 0;
+    metrics.gauge("e2d_etcd_up", "Whether this node's etcd runs", flag(up));
     metrics.gauge(
         "e2d_etcd_adopted",
         "Whether an earlier appliance has started this node's etcd",

@@ -1,5 +1,6 @@
 package sh.crit.e2d.config.internal.model;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.config.Configuration;
@@ -35,6 +37,12 @@ public final class ConfigAdminProperties {
           Pid.RECOVERY,
           Keys.SNAPSHOT_FILE);
 
+  /**
+   * A companion lacks these PIDs, so nothing that manages etcd or writes to it ever starts there.
+   */
+  private static final Set<Pid> OF_OWN_ETCD =
+      Set.of(Pid.CORE, Pid.GOSSIP, Pid.STATIC_DISCOVERY, Pid.VITALS, Pid.DB, Pid.RECOVERY);
+
   /** The names of the PIDs that a configuration may lack. */
   public static final Set<String> OPTIONAL =
       NEEDS.keySet().stream().map(Pid::id).collect(Collectors.toUnmodifiableSet());
@@ -43,7 +51,7 @@ public final class ConfigAdminProperties {
 
   private ConfigAdminProperties(Configuration from) {
     for (Pid pid : Pid.values()) {
-      if (!NEEDS.containsKey(pid) || from.get(NEEDS.get(pid)).isPresent()) {
+      if (exists(pid, from)) {
         all.put(pid.id(), new LinkedHashMap<>());
       }
     }
@@ -63,6 +71,52 @@ public final class ConfigAdminProperties {
     // The endpoint is only for the service of snapshot.file: a copy may go to the other one.
     put(Pid.S3, "endpoint", from.inSpaces() ? "" : from.get(Keys.S3_ENDPOINT));
     put(Pid.S3, "spacesEndpoint", from.inSpaces() ? from.get(Keys.S3_ENDPOINT) : "");
+    if (from.isCompanion()) {
+      putCompanion(from);
+    }
+  }
+
+  private static boolean exists(Pid pid, Configuration from) {
+    if (from.isCompanion() ? OF_OWN_ETCD.contains(pid) : pid == Pid.COMPANION) {
+      return false;
+    }
+    // A companion needs a certificate of its own only for the page.
+    if (from.isCompanion() && pid == Pid.CERTIFICATES) {
+      return from.get(Keys.LISTEN_PAGE).isPresent();
+    }
+    return !NEEDS.containsKey(pid) || from.get(NEEDS.get(pid)).isPresent();
+  }
+
+  /** Only a companion has the properties {@code companion} and {@code database}. */
+  private void putCompanion(Configuration from) {
+    Optional<Path> database =
+        from.get(Keys.COMPANION_ETCD_DATA_DIR).map(dir -> new NodeFiles(dir).database());
+    for (Pid pid : List.of(Pid.SNAPSHOT, Pid.KEYSPACE)) {
+      put(pid, "companion", true);
+      put(pid, "database", database);
+    }
+    put(Pid.ETCD, "companion", true);
+    put(Pid.ETCD, "caCert", from.get(Keys.COMPANION_CA_CERT));
+    put(Pid.ETCD, "serverCert", from.get(Keys.COMPANION_CERT));
+    put(Pid.ETCD, "serverKey", from.get(Keys.COMPANION_KEY));
+    // The node has no etcd of its own, and must not take another one at these addresses for that.
+    put(Pid.ETCD, "advertiseClientUrl", "");
+    put(Pid.SNAPSHOT, "clientUrl", "");
+    put(Pid.CERTIFICATES, "clientUrl", "");
+  }
+
+  /** The properties for a process that only reads the store, like a companion without a cluster. */
+  public static Map<String, Map<String, Object>> ofStore(Configuration from) {
+    ConfigAdminProperties properties = new ConfigAdminProperties(from);
+    properties.putCompanion(from);
+    properties
+        .all
+        .keySet()
+        .retainAll(
+            Stream.of(Pid.SHELL, Pid.ETCD, Pid.SNAPSHOT, Pid.S3, Pid.PLUGINS)
+                .map(Pid::id)
+                .toList());
+    return properties.all;
   }
 
   /**

@@ -28,12 +28,14 @@ import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.StorageOffers;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 import sh.crit.e2d.config.internal.model.Discloser;
 import sh.crit.e2d.config.internal.model.Exporter;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
+import sh.crit.e2d.config.internal.values.CompanionDefaults;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
@@ -67,6 +69,7 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
   private final BundleContext context;
   private final BundleListener bundles = this::changed;
 
+  private volatile Optional<ConfigFilePoller> manifest = Optional.empty();
   private Configuration inForce;
   private LoadResult.Loaded applied;
   private volatile boolean rejected;
@@ -101,6 +104,7 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
     context.addBundleListener(bundles);
     List<Runnable> checks = new ArrayList<>(List.of(address::poll));
     watch.ifPresent(file -> checks.add(file::poll));
+    checks.add(() -> manifest.ifPresent(ConfigFilePoller::poll));
     this.poller = new Poller(interval, checks);
   }
 
@@ -199,6 +203,9 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
       }
       inForce = update.inForce();
       applied = loaded;
+      manifest =
+          CompanionDefaults.manifest(inForce.get(Keys.COMPANION_OF))
+              .map(file -> new ConfigFilePoller(file, this::reload));
       address.follow(loaded.isHostDetected() ? inForce.host() : null);
       successor.leave(inForce);
     } catch (IOException e) {

@@ -21,6 +21,13 @@ final class HarmfulChanges {
   }
 
   List<ConfigurationProblem> in(LoadResult.Loaded loaded) {
+    if (inForce.isCompanion() != loaded.configuration().isCompanion()) {
+      return List.of(
+          new ConfigurationProblem(
+              ErrorCode.BAD_CONFIGURATION,
+              loaded.origin("companion"),
+              "cannot be added or removed while the node runs; stop the node first"));
+    }
     return Stream.of(lostSize(loaded), lowQuota(loaded), badCertificates(loaded))
         .flatMap(List::stream)
         .toList();

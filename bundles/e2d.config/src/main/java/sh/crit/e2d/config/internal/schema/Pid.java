@@ -15,6 +15,7 @@ public enum Pid {
   WEB("sh.crit.e2d.web"),
   VITALS("sh.crit.e2d.vitals"),
   KEYSPACE("sh.crit.e2d.keyspace"),
+  COMPANION("sh.crit.e2d.companion"),
   CORE("sh.crit.e2d.core");
 
   private final String id;

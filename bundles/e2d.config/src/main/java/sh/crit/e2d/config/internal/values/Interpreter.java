@@ -66,6 +66,10 @@ public final class Interpreter {
 
   /** The configuration. Only valid if no problems were reported. */
   public Configuration interpret() {
+    boolean companion = CompanionValues.isCompanion(values);
+    if (companion) {
+      new CompanionDefaults(values).offer();
+    }
     for (String prefix : ORDER) {
       Keys.all().stream().filter(key -> key.fullName().startsWith(prefix)).forEach(values::get);
     }
@@ -73,11 +77,22 @@ public final class Interpreter {
     new RequiredKeys(values).check();
     new TlsContradictions(values).check(read);
     new BackupContradictions(values).check(read);
+    if (companion) {
+      CompanionValues.check(values);
+      return read;
+    }
     NetworkContradictions network = new NetworkContradictions(values, readers.network(values));
     network.checkPeers(read);
     fitHealthChecks();
     network.checkListeners(read);
     return Configuration.of(values::get);
+  }
+
+  /** The same for a command that only reads a store, so that the rules for a node do not apply. */
+  public Configuration interpretStore() {
+    Configuration read = Configuration.of(values::get);
+    new BackupContradictions(values).check(read);
+    return read;
   }
 
   /** Where each value was given, and why this machine's address was chosen when none was. */

@@ -22,6 +22,8 @@ final class RequiredKeys {
     needs(Keys.CA_KEY, Keys.CA_CERT, "the certificate of this key");
     needs(Keys.SERVER_CERT, Keys.CA_CERT, "the CA that signed this certificate");
     needs(Keys.PEER_CERT, Keys.CA_CERT, "the CA that signed this certificate");
+    needs(Keys.COMPANION_CERT, Keys.COMPANION_KEY, "the key of this certificate");
+    needs(Keys.COMPANION_KEY, Keys.COMPANION_CERT, "the certificate of this key");
     needs(Keys.ETCD_USER, Keys.ETCD_PASSWORD, "the password of this user");
     needs(Keys.ETCD_PASSWORD, Keys.ETCD_USER, "the user of this password");
     if (values.given(Keys.ROOT_PASSWORD_FILE) && values.given(Keys.ETCD_USER)) {

@@ -1,18 +1,11 @@
 package sh.crit.e2d.core.internal.order;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
@@ -27,9 +20,8 @@ import sh.crit.e2d.spi.standby.StandbyOrders;
  * that the operator confirmed. Keeps no plan between two calls.
  */
 public final class OrderService {
-  private static final Logger LOG = LoggerFactory.getLogger(OrderService.class);
 
-  private final OrderLog log;
+  private final Confirmations confirmations;
   private final PreOrderBackup backup;
   private final NodeOrders node;
   private final MemberOrders members;
@@ -73,7 +65,7 @@ public final class OrderService {
       PodSetReader pods) {
     this.standby = standby;
     NodeControl control = new NodeControl(parts, engine, wait);
-    this.log = new OrderLog(parts.scheduler()::wallClock);
+    this.confirmations = new Confirmations(parts.scheduler()::wallClock);
     this.backup = new PreOrderBackup(parts.preChangeBackup(), control);
     this.node = new NodeOrders(control);
     this.members = new MemberOrders(control);
@@ -150,28 +142,12 @@ public final class OrderService {
   /** Like {@link sh.crit.e2d.api.service.Appliance#order}. */
   public OrderView order(Order order, Consumer<String> progress) throws E2dException {
     PreparedOrder prepared = prepare(order, progress);
-    String commandLine = commandLine(order);
-    String id = id(commandLine, prepared);
-    boolean grave = order.kind().needsConfirmation() || prepared.grave();
-    if (grave && order.confirmation().isEmpty()) {
-      return new OrderView(commandLine, false, id, prepared.effects());
-    }
-    if (!order.confirmation().isEmpty() && !order.confirmation().equals(id)) {
-      throw changed(
-          commandLine,
-          "this is not the plan of confirmation '"
-              + order.confirmation()
-              + "': the situation has changed since, or it was another command. Nothing was done;"
-              + " check the plan again");
-    }
-    LOG.info("ordered: {}", KeyNames.hide(commandLine));
-    List<String> effects = log.record(commandLine, () -> carriedOut(order, prepared, progress));
-    return new OrderView(commandLine, true, "", effects);
+    return confirmations.decide(order, prepared, () -> carriedOut(order, prepared, progress));
   }
 
   /** Like {@link sh.crit.e2d.api.service.Appliance#pastOrders}. */
   public List<PastOrderView> past() {
-    return log.newestFirst();
+    return confirmations.past();
   }
 
   /**
@@ -194,17 +170,13 @@ public final class OrderService {
     done.add(backup.make(order, progress));
     PreparedOrder now = prepare(order, progress);
     if (!now.basis().equals(prepared.basis())) {
-      throw changed(
-          commandLine(order),
+      throw Confirmations.changed(
+          order,
           "the situation changed while the backup was made. Nothing else was done; check the plan"
               + " again");
     }
     done.addAll(now.action().run());
     return done;
-  }
-
-  private static E2dException changed(String commandLine, String why) {
-    return new E2dException(ErrorCode.PRECONDITION_FAILED, "order", commandLine, why);
   }
 
   private PreparedOrder prepare(Order order, Consumer<String> progress) throws E2dException {
@@ -230,19 +202,5 @@ public final class OrderService {
       case UNDELETE ->
           undelete.prepare((Order.Undelete) intent, !order.confirmation().isEmpty(), progress);
     };
-  }
-
-  private static String commandLine(Order order) {
-    String verb = order.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
-    if (order.kind() == Order.Kind.UNDELETE) {
-      return verb + " " + KeyNames.quote(order.subject());
-    }
-    return order.subject().isEmpty() ? verb : verb + " " + order.subject();
-  }
-
-  private static String id(String commandLine, PreparedOrder prepared) {
-    CRC32C sum = new CRC32C();
-    sum.update((commandLine + "\n" + prepared.basis()).getBytes(StandardCharsets.UTF_8));
-    return String.format(Locale.ROOT, "%08x", sum.getValue());
   }
 }

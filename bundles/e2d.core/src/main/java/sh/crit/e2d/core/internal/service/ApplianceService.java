@@ -87,7 +87,8 @@ public final class ApplianceService implements Appliance {
       Supplier<DiscoveryView> discovery,
       Supplier<Optional<Snapshots>> snapshots,
       Supplier<List<CertificateView>> certificates) {
-    BackupReport backups = new BackupReport(engine, snapshots);
+    BackupReport backups =
+        new BackupReport(() -> !engine.config().backupUrl().isEmpty(), snapshots);
     this.parts = parts;
     this.engine = engine;
     this.orders = orders;

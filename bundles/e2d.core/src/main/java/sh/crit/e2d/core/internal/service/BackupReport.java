@@ -1,27 +1,27 @@
 package sh.crit.e2d.core.internal.service;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.core.internal.engine.Engine;
 
 /** Describes the state of the backups for status and health. */
-final class BackupReport {
-  private final Engine engine;
+public final class BackupReport {
+  private final BooleanSupplier configured;
   private final Supplier<Optional<Snapshots>> snapshots;
 
   /**
    * @param snapshots the current service; empty while no bundle makes backups
    */
-  BackupReport(Engine engine, Supplier<Optional<Snapshots>> snapshots) {
-    this.engine = engine;
+  public BackupReport(BooleanSupplier configured, Supplier<Optional<Snapshots>> snapshots) {
+    this.configured = configured;
     this.snapshots = snapshots;
   }
 
-  Optional<StatusView.SnapshotView> newest() {
+  public Optional<StatusView.SnapshotView> newest() {
     return snapshots
         .get()
         .map(Snapshots::state)
@@ -41,8 +41,8 @@ final class BackupReport {
   }
 
   /** Empty where no backups are configured, because then there is nothing to check. */
-  Optional<HealthView.Check> health() {
-    if (engine.config().backupUrl().isEmpty()) {
+  public Optional<HealthView.Check> health() {
+    if (!configured.getAsBoolean()) {
       return Optional.empty();
     }
     Optional<Snapshots.State> state = snapshots.get().map(Snapshots::state);

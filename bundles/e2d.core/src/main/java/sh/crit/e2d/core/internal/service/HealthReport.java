@@ -20,7 +20,7 @@ import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.notice.Loop;
 
 /** Checks the node now instead of reporting the last observation. */
-final class HealthReport {
+public final class HealthReport {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /** The ailments with which a member is not merely slow. */
@@ -80,7 +80,7 @@ final class HealthReport {
    * Names all ailments of the cluster. Supervisors restart a node that fails a check, so slowness,
    * warnings and the ailments of other members pass.
    */
-  static HealthView.Check ailments(StatusView status) {
+  public static HealthView.Check ailments(StatusView status) {
     List<String> all = status.ailments().stream().map(Ailment::summary).toList();
     return new HealthView.Check(
         "ailments",
@@ -136,7 +136,7 @@ final class HealthReport {
         "files", lost.isEmpty(), lost.isEmpty() ? "in place" : String.join("; ", lost));
   }
 
-  private static HealthView.Check loops() {
+  public static HealthView.Check loops() {
     List<String> problems = Loop.problems();
     return new HealthView.Check(
         "loops",
@@ -144,7 +144,7 @@ final class HealthReport {
         problems.isEmpty() ? "all go on" : String.join("; ", problems));
   }
 
-  private static HealthView.Check alarms(List<String> raised) {
+  public static HealthView.Check alarms(List<String> raised) {
     return new HealthView.Check(
         "alarms", raised.isEmpty(), raised.isEmpty() ? "none" : String.join("; ", raised));
   }
@@ -153,7 +153,7 @@ final class HealthReport {
    * Certificates that must be renewed soon are warnings in the status. Only unusable ones make the
    * node unhealthy.
    */
-  private static Optional<HealthView.Check> certificates(List<CertificateView> all) {
+  public static Optional<HealthView.Check> certificates(List<CertificateView> all) {
     if (all.isEmpty()) {
       return Optional.empty();
     }

@@ -14,7 +14,7 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
  * A question to etcd that an operator waits for. Each has a thread of its own and is given up at
  * its deadline, because a login or the resolution of a name may outlast the call.
  */
-final class Inquiry {
+public final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);
   private static final Duration GRACE = Duration.ofMillis(250);
   private static final ThreadFactory THREADS = DaemonThreads.named("e2d-inquiry");
@@ -22,12 +22,12 @@ final class Inquiry {
   private Inquiry() {}
 
   /** A call that ends at about its deadline. */
-  interface Call<T> {
+  public interface Call<T> {
     T until(Duration deadline) throws E2dException;
   }
 
   /** Returns at once. The answer is empty if the call fails or is late. */
-  static <T> CompletableFuture<Optional<T>> start(Duration deadline, Call<T> call) {
+  public static <T> CompletableFuture<Optional<T>> start(Duration deadline, Call<T> call) {
     return CompletableFuture.supplyAsync(
             () -> answer(deadline, call), task -> THREADS.newThread(task).start())
         .completeOnTimeout(Optional.empty(), deadline.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.HexId;
@@ -16,14 +17,14 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /** Asks each member for its own status. */
-final class MemberReport {
+public final class MemberReport {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private final EtcdCluster cluster;
   private final Stragglers stragglers;
   private final LongSupplier nanos;
 
-  MemberReport(EtcdCluster cluster, Stragglers stragglers, LongSupplier nanos) {
+  public MemberReport(EtcdCluster cluster, Stragglers stragglers, LongSupplier nanos) {
     this.stragglers = stragglers;
     this.nanos = nanos;
     this.cluster = cluster;
@@ -35,7 +36,8 @@ final class MemberReport {
    *
    * @param adminStates the operator's orders for each member's node, where known
    */
-  List<MemberView> of(ClusterReading reading, Function<Member, Optional<Stance>> adminStates) {
+  public List<MemberView> of(
+      ClusterReading reading, Function<Member, Optional<Stance>> adminStates) {
     long asked = nanos.getAsLong();
     List<CompletableFuture<MemberView>> answers =
         reading.members().stream()
@@ -47,7 +49,7 @@ final class MemberReport {
   }
 
   /** Gives each member its own ailment, or else one that names nobody. */
-  static List<MemberView> withAilments(List<MemberView> members, List<Ailment> ailments) {
+  public static List<MemberView> withAilments(List<MemberView> members, List<Ailment> ailments) {
     return members.stream()
         .map(
             member ->
@@ -121,5 +123,34 @@ final class MemberReport {
 
   private static String first(List<String> urls) {
     return urls.isEmpty() ? "" : urls.get(0);
+  }
+
+  /** Members that do not answer still count for the quorum. */
+  public static Optional<String> unreachable(List<MemberView> members, boolean cutOff) {
+    List<MemberView> voters =
+        members.stream().filter(m -> m.role() != MemberView.Role.LEARNER).toList();
+    List<MemberView> silent = voters.stream().filter(m -> !m.answers()).toList();
+    long answering = (long) voters.size() - silent.size();
+    return silent.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "not answering: "
+                + silent.stream()
+                    .map(
+                        m ->
+                            (m.name().isEmpty() ? "a new member" : m.name())
+                                + " ("
+                                + m.peerUrl()
+                                + ")")
+                    .collect(Collectors.joining(", "))
+                + "; "
+                + answering
+                + " of "
+                + voters.size()
+                + " voters answer; "
+                + (cutOff
+                    ? "the cluster has a quorum, but this machine does not reach them: check how"
+                        + " it resolves their names, and firewalls"
+                    : ClusterSpec.tolerance(answering, voters.size())));
   }
 }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
@@ -101,7 +100,7 @@ final class StatusReport {
         backups.newest(),
         certificates.get(),
         waitingFor,
-        warnings(snapshot, adminStates, unreachable(members, cutOff), alarms),
+        warnings(snapshot, adminStates, MemberReport.unreachable(members, cutOff), alarms),
         alarms);
   }
 
@@ -249,35 +248,6 @@ final class StatusReport {
                 + " voters; "
                 + ClusterSpec.tolerance(voters, voters)
                 + "; it waits for a node to join");
-  }
-
-  /** Members that do not answer still count for the quorum. */
-  private static Optional<String> unreachable(List<MemberView> members, boolean cutOff) {
-    List<MemberView> voters =
-        members.stream().filter(m -> m.role() != MemberView.Role.LEARNER).toList();
-    List<MemberView> silent = voters.stream().filter(m -> !m.answers()).toList();
-    long answering = (long) voters.size() - silent.size();
-    return silent.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "not answering: "
-                + silent.stream()
-                    .map(
-                        m ->
-                            (m.name().isEmpty() ? "a new member" : m.name())
-                                + " ("
-                                + m.peerUrl()
-                                + ")")
-                    .collect(Collectors.joining(", "))
-                + "; "
-                + answering
-                + " of "
-                + voters.size()
-                + " voters answer; "
-                + (cutOff
-                    ? "the cluster has a quorum, but this machine does not reach them: check how"
-                        + " it resolves their names, and firewalls"
-                    : ClusterSpec.tolerance(answering, voters.size())));
   }
 
   private List<String> alarms() {

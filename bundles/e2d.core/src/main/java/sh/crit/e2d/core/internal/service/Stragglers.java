@@ -18,15 +18,28 @@ import sh.crit.e2d.api.service.MemberView;
  * nothing or is down. The measure is time, because under load a healthy member trails by many
  * revisions for a moment. Any thread.
  */
-final class Stragglers {
+public final class Stragglers {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final long RESOLUTION_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Revisions by the time at which some member was known to have them. */
   private final NavigableMap<Long, Long> reached = new TreeMap<>();
 
+  private final String remedy;
   private long clusterId;
   private List<Ailment> found = List.of();
+
+  /** For members that nodes of e2d run. */
+  Stragglers() {
+    this(", and that e2d runs there");
+  }
+
+  /**
+   * @param remedy continues the advice to check a member's disk and network
+   */
+  public Stragglers(String remedy) {
+    this.remedy = remedy;
+  }
 
   /** Takes note that a member of the cluster has this revision by now. */
   synchronized void note(long cluster, long revision, long now) {
@@ -62,7 +75,7 @@ final class Stragglers {
             .toList();
   }
 
-  private static Ailment behind(String name, long revisions) {
+  private Ailment behind(String name, long revisions) {
     return new Ailment(
         name,
         Ailment.Cause.BEHIND,
@@ -72,11 +85,11 @@ final class Stragglers {
             + " s behind the others, and lacks "
             + revisions
             + (revisions == 1 ? " revision" : " revisions"),
-        "check the disk and the network of " + name + ", and that e2d runs there");
+        "check the disk and the network of " + name + remedy);
   }
 
   /** Adds the last findings to other ailments, and keeps the most urgent one of each member. */
-  synchronized List<Ailment> addTo(List<Ailment> others) {
+  public synchronized List<Ailment> addTo(List<Ailment> others) {
     if (found.isEmpty()) {
       return others;
     }

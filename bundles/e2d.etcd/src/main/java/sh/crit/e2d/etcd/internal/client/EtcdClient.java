@@ -46,7 +46,7 @@ public final class EtcdClient implements AutoCloseable {
         new PemFiles(text(config.caCert()), text(config.serverCert()), text(config.serverKey())),
         root.map(RootUser::user)
             .orElseGet(() -> new EtcdUser(text(config.user()), config::password, true)),
-        text(config.serverCert()).isEmpty()
+        text(config.serverCert()).isEmpty() || config.companion()
             ? List.of()
             : List.of(otherScheme(text(config.advertiseClientUrl()))),
         OwnListener.of(text(config.advertiseClientUrl()), text(config.listenClientUrl())),

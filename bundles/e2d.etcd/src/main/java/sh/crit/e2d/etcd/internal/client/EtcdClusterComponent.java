@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.internal.client;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -28,28 +29,30 @@ import sh.crit.e2d.spi.notice.WarningSource;
 @Component(configurationPid = "sh.crit.e2d.etcd", configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class EtcdClusterComponent {
   private final EtcdClient client;
-  private final List<ServiceRegistration<?>> services;
+  private final List<ServiceRegistration<?>> services = new ArrayList<>();
 
   /** Connects to nobody yet. */
   @Activate
   public EtcdClusterComponent(BundleContext context, EtcdConfig config) {
     client = new EtcdClient(config);
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
-    WarningSource warnings = client::warnings;
-    services =
-        List.of(
-            context.registerService(EtcdContent.class, client.content(), null),
-            context.registerService(EtcdChanges.class, client.changes(files.home()), null),
-            context.registerService(EtcdRecords.class, client.records(files.database()), null),
-            context.registerService(
-                DatabaseRecords.class, new RecordReader(files.database()), null),
-            context.registerService(EtcdStatistics.class, client.statistics(), null),
-            context.registerService(EtcdStandby.class, client.standby(Duration.ofSeconds(3)), null),
-            context.registerService(EtcdKeys.class, client.keys(config.flags()), null),
-            context.registerService(EtcdUsers.class, client.users(config.flags()), null),
-            context.registerService(WarningSource.class, warnings, null),
-            context.registerService(EtcdLock.class, client.lock(), null),
-            context.registerService(EtcdCluster.class, client.cluster(), null));
+    register(context, EtcdContent.class, client.content());
+    register(context, EtcdChanges.class, client.changes(files.home()));
+    register(context, EtcdStatistics.class, client.statistics());
+    register(context, EtcdKeys.class, client.keys(config.flags()));
+    register(context, EtcdUsers.class, client.users(config.flags()));
+    if (!config.companion()) {
+      register(context, EtcdRecords.class, client.records(files.database()));
+      register(context, DatabaseRecords.class, new RecordReader(files.database()));
+      register(context, EtcdStandby.class, client.standby(Duration.ofSeconds(3)));
+      register(context, WarningSource.class, client::warnings);
+      register(context, EtcdLock.class, client.lock());
+    }
+    register(context, EtcdCluster.class, client.cluster());
+  }
+
+  private <T> void register(BundleContext context, Class<T> type, T service) {
+    services.add(context.registerService(type, service, null));
   }
 
   @Deactivate

@@ -3,6 +3,9 @@ package sh.crit.e2d.etcd.internal.process;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -29,21 +32,26 @@ import sh.crit.e2d.spi.notice.WarningSource;
 public final class EtcdProcessComponent {
   private static final long CERTIFICATES_TIMEOUT_MILLIS = 10_000;
 
-  private final EtcdSupervisor supervisor;
   private final ServiceTracker<NodeCertificates, NodeCertificates> certificates;
-  private final ServiceRegistration<EtcdProcess> service;
-  private final ServiceRegistration<WarningSource> warnings;
+  private final List<ServiceRegistration<?>> services = new ArrayList<>();
+  private Optional<EtcdSupervisor> running = Optional.empty();
 
   /**
-   * Adopts an etcd that is already running.
+   * Adopts an etcd that is already running. A companion has no etcd of its own, and no service.
    *
    * @throws E2dException BAD_CONFIGURATION or STORAGE_UNUSABLE; no service is registered then
    */
   @Activate
   public EtcdProcessComponent(BundleContext context, EtcdConfig config) throws E2dException {
     certificates = new ServiceTracker<>(context, NodeCertificates.class, null);
+    if (!config.companion()) {
+      supervise(context, config);
+    }
+  }
+
+  private void supervise(BundleContext context, EtcdConfig config) throws E2dException {
     EtcdSettings settings = EtcdSettings.of(config, context.getProperty("e2d.home"));
-    supervisor =
+    EtcdSupervisor supervisor =
         new EtcdSupervisor(
             settings,
             SearchPath.parse(System.getenv("PATH")),
@@ -55,8 +63,9 @@ public final class EtcdProcessComponent {
                 settings.home().orElse(Path.of("/")),
                 () -> configuration(context)));
     certificates.open();
-    service = context.registerService(EtcdProcess.class, supervisor, null);
-    warnings = context.registerService(WarningSource.class, supervisor::warnings, null);
+    running = Optional.of(supervisor);
+    services.add(context.registerService(EtcdProcess.class, supervisor, null));
+    services.add(0, context.registerService(WarningSource.class, supervisor::warnings, null));
   }
 
   /** What the launcher reads before it starts anything. */
@@ -67,9 +76,8 @@ public final class EtcdProcessComponent {
 
   @Deactivate
   void deactivate() {
-    warnings.unregister();
-    service.unregister();
-    supervisor.close();
+    services.forEach(ServiceRegistration::unregister);
+    running.ifPresent(EtcdSupervisor::close);
     certificates.close();
   }
 

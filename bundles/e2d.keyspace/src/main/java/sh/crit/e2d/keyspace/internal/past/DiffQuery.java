@@ -8,6 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.ChangesView;
 import sh.crit.e2d.api.service.ChangesView.Kind;
 import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.common.text.TypedTime;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
@@ -64,6 +65,28 @@ final class DiffQuery {
     }
   }
 
+  /** Compares a state of another reading with one of this. They need not have one history. */
+  ChangesView since(PastReading earlier) throws E2dException {
+    long from = question.from().isEmpty() ? earlier.latest() : earlier.revision(question.from());
+    long to = question.to().isEmpty() ? past.latest() : past.revision(question.to());
+    try (KeyState after = past.state(keys::matches, to);
+        KeyState before = earlier.state(keys::matches, from)) {
+      join(before, after.keys(), after::value, true);
+    }
+    ChangesView view = view(to, to);
+    return new ChangesView(
+        view.keys(),
+        earlier.times().moment(from),
+        view.to(),
+        view.created(),
+        view.changed(),
+        view.deleted(),
+        view.changes(),
+        view.omitted(),
+        view.gaps(),
+        view.notes());
+  }
+
   private boolean hasAllChanges(long from, long to) throws E2dException {
     PastSources sources = past.sources();
     long compacted = sources.compacted();
@@ -81,7 +104,7 @@ final class DiffQuery {
 
   /** An operator who names a revision gets exactly that one. */
   private KeyState state(String typed, long revision) throws E2dException {
-    return RevisionTimes.isRevision(typed)
+    return TypedTime.isRevision(typed)
         ? past.state(keys::matches, revision)
         : past.stateAtOrBefore(keys::matches, revision);
   }

@@ -40,6 +40,7 @@ final class PastSources implements AutoCloseable {
   private final long latest;
   private Optional<StoredHistory.Reading> store = Optional.empty();
   private boolean opened;
+  private Optional<ScratchFile> owned = Optional.empty();
   private Optional<Unpacked> unpacked = Optional.empty();
 
   /**
@@ -60,6 +61,7 @@ final class PastSources implements AutoCloseable {
   PastSources(Node node, Consumer<String> progress) throws E2dException {
     this.node = node;
     this.progress = progress;
+    notes.addAll(node.member().notes());
     follows = !node.followed().isEmpty() && !backups().isEmpty();
     if (!node.followed().isEmpty() && !follows) {
       dropStore(
@@ -81,6 +83,11 @@ final class PastSources implements AutoCloseable {
 
   Node node() {
     return node;
+  }
+
+  /** Takes over the temporary file that stands in for the member's, and deletes it at the end. */
+  void own(ScratchFile copy) {
+    owned = Optional.of(copy);
   }
 
   /** Whether the revisions are those of a primary. */
@@ -247,6 +254,7 @@ final class PastSources implements AutoCloseable {
 
   @Override
   public void close() {
+    owned.ifPresent(ScratchFile::close);
     discard();
     store.ifPresent(StoredHistory.Reading::close);
   }

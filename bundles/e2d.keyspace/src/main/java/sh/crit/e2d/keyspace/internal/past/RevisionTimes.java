@@ -7,8 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.ChangesView;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.TypedTime;
 import sh.crit.e2d.keyspace.internal.past.Past.WriteTime;
 import sh.crit.e2d.keyspace.internal.past.RevisionSamples.Sample;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
@@ -110,16 +112,20 @@ final class RevisionTimes {
             .reduce(recorded, Math::max));
   }
 
-  static boolean isRevision(String typed) {
-    return typed.matches("\\d{1,18}");
+  private Instant parse(String typed) throws E2dException {
+    try {
+      return TypedTime.parse(typed, now);
+    } catch (IllegalArgumentException e) {
+      throw new E2dException(ErrorCode.BAD_USAGE, "past.time", typed, e.getMessage(), e);
+    }
   }
 
   /** See {@link Past.Reading#revision}. */
   long revision(String typed) throws E2dException {
-    if (isRevision(typed)) {
+    if (TypedTime.isRevision(typed)) {
       return requireKnown(Long.parseLong(typed), "revision " + typed);
     }
-    Instant time = typed.equals("now") ? now.toInstant() : TypedTime.parse(typed, now);
+    Instant time = parse(typed);
     // A time that was printed a moment ago may have been rounded up.
     boolean future = time.isAfter(now.toInstant().plusSeconds(1));
     long revision = requireKnown(future ? Long.MAX_VALUE : knownAt(time), HumanText.time(time));

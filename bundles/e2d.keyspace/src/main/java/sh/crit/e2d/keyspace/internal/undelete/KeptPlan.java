@@ -53,6 +53,33 @@ record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeN
     return survey(order, whole, origin, live);
   }
 
+  /**
+   * Takes the state from a snapshot file. The cluster may have lost all keys that show its roots.
+   */
+  static KeptPlan ofFile(Undeletion typed, Past.Reading file, Past.Reading cluster, LiveKeys live)
+      throws E2dException {
+    Undeletion inFile = Undeletion.of(typed.clusterId(), typed.typed(), file);
+    Undeletion order =
+        new Undeletion(
+            typed.clusterId(),
+            typed.typed(),
+            inFile.selection(),
+            typed.roots().and(inFile.roots()));
+    boolean shared = ForeignState.sharesHistory(file, cluster);
+    String at = order.typed().at();
+    KeyState state =
+        new StateChoice(file, order).at(at.isEmpty() ? Long.toString(file.latest()) : at);
+    List<String> origin = new ArrayList<>();
+    origin.add("the state is that of revision " + state.revision() + " in " + order.typed().file());
+    if (!shared) {
+      origin.add("nothing shows that this file is of this cluster; check that it is the right one");
+    }
+    Partners partners = new Partners(order, file, live);
+    KeyState whole = partners.addTo(state);
+    origin.addAll(partners.lines());
+    return survey(order, shared ? whole : new ForeignState(whole), origin, live);
+  }
+
   private static KeptPlan survey(
       Undeletion order, KeyState state, List<String> origin, LiveKeys live) throws E2dException {
     return StateChoice.closingOnFailure(

@@ -2,12 +2,15 @@ package sh.crit.e2d.keyspace.internal.undelete;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.MassDeletionView;
@@ -15,6 +18,7 @@ import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.keyspace.internal.past.PastFiles;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.order.Undeletions;
@@ -27,12 +31,18 @@ import sh.crit.e2d.spi.order.Undeletions;
 public final class UndeleteComponent implements Undeletions {
   @Reference volatile List<MassDeletions> detectors = List.of();
 
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile PastFiles files;
+
   private final Undeleter undeleter;
 
   @Activate
   public UndeleteComponent(@Reference Past past, @Reference EtcdKeys etcd, KeyspaceConfig config) {
     Path directory = new NodeFiles(Path.of(config.dataDir())).undelete();
-    undeleter = new Undeleter(past, etcd, this::events, directory);
+    undeleter =
+        new Undeleter(past, () -> Optional.ofNullable(files), etcd, this::events, directory);
   }
 
   private List<MassDeletionView> events() {

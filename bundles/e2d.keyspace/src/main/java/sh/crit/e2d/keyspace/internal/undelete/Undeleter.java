@@ -21,6 +21,7 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
+import sh.crit.e2d.keyspace.internal.past.PastFiles;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.order.Undeletions;
@@ -36,6 +37,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
   private static final int MAX_COMMITS = 50;
 
   private final Past past;
+  private final Supplier<Optional<PastFiles>> files;
   private final EtcdKeys etcd;
   private final Supplier<List<MassDeletionView>> events;
   private final Path directory;
@@ -47,8 +49,14 @@ final class Undeleter implements Undeletions, AutoCloseable {
   /** What a plan is kept under. */
   private record Request(long clusterId, Order.Undelete typed) {}
 
-  Undeleter(Past past, EtcdKeys etcd, Supplier<List<MassDeletionView>> events, Path directory) {
+  Undeleter(
+      Past past,
+      Supplier<Optional<PastFiles>> files,
+      EtcdKeys etcd,
+      Supplier<List<MassDeletionView>> events,
+      Path directory) {
     this.past = past;
+    this.files = files;
     this.etcd = etcd;
     this.events = events;
     this.directory = directory;
@@ -73,8 +81,22 @@ final class Undeleter implements Undeletions, AutoCloseable {
       throws E2dException {
     try (Past.Reading reading = upTo(target.revision(), progress)) {
       Undeletion order = Undeletion.of(request.clusterId(), request.typed(), reading);
-      return KeptPlan.of(order, reading, live, directory, events.get());
+      if (order.typed().file().isEmpty()) {
+        return KeptPlan.of(order, reading, live, directory, events.get());
+      }
+      try (Past.Reading file = open(order.typed(), progress)) {
+        return KeptPlan.ofFile(order, file, reading, live);
+      }
     }
+  }
+
+  private Past.Reading open(Order.Undelete typed, Consumer<String> progress) throws E2dException {
+    PastFiles.requireRevision(typed.at());
+    return files
+        .get()
+        .orElseThrow(
+            () -> Undeletion.refused("the bundle e2d.snapshot does not run; try again shortly"))
+        .open(Path.of(typed.file()), progress);
   }
 
   /** Judges a plan by the cluster as it is now, however old the plan is. */

@@ -22,7 +22,12 @@ final class UnfinishedRun {
 
   UnfinishedRun(Path directory, Undeletion order) {
     String identity =
-        order.clusterId() + " " + order.selection().arguments() + " " + order.typed().at();
+        order.clusterId()
+            + " "
+            + order.selection().arguments()
+            + " "
+            + order.typed().at()
+            + order.typed().file();
     file =
         directory.resolve(
             "unfinished-" + Sha256.of(identity.getBytes(StandardCharsets.UTF_8)).substring(0, 16));

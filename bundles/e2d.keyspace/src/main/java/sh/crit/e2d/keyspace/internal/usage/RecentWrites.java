@@ -57,7 +57,7 @@ final class RecentWrites {
         .map(part -> part(new KeyGroup(part.name)));
   }
 
-  UsageView view(KeyCount count, long revision, Instant time, long leases) {
+  UsageView view(KeyCount count, long revision, Instant time, long leases, List<String> notes) {
     List<KeyGroup> parts = count.parts().stream().limit(KeyCount.SHOWN_PARTS).toList();
     List<KeyGroup> written = parts.stream().map(part -> sums.parts.get(part.name)).toList();
     return new UsageView(
@@ -76,7 +76,8 @@ final class RecentWrites {
         busiestKeys.stream()
             .map(key -> new BusyKey(Prefixes.text(key.name), rate(key.records), rate(key.bytes)))
             .toList(),
-        leases);
+        leases,
+        notes);
   }
 
   private Share part(KeyGroup counted) {

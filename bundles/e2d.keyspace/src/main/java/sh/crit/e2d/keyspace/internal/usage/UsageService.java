@@ -160,7 +160,8 @@ final class UsageService implements KeyUsage {
     long lasts = Math.max(RATES_LAST, REUSE * (nanos.getAsLong() - begin));
     Counted counted = earlier.isPresent() ? earlier.get() : scan(prefix, extent, writes);
     Scan scan = counted.scan;
-    UsageView view = writes.view(counted.count, scan.extent.revision(), scan.time, scan.leases);
+    UsageView view =
+        writes.view(counted.count, scan.extent.revision(), scan.time, scan.leases, records.notes());
     synchronized (answers) {
       answers.put(prefix, new Answer(counted, view, nanos.getAsLong() + lasts));
       if (answers.size() > KEPT_ANSWERS) {

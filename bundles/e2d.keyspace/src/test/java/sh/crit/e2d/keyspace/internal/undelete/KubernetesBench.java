@@ -10,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -50,7 +51,11 @@ final class KubernetesBench implements AutoCloseable {
     keys = client.keys();
     undeleter =
         new Undeleter(
-            new MemberPast(new NodeFiles(etcd.dataDir)), keys, List::of, dir.resolve("undelete"));
+            new MemberPast(new NodeFiles(etcd.dataDir)),
+            Optional::empty,
+            keys,
+            List::of,
+            dir.resolve("undelete"));
   }
 
   /** Begins another cluster of Kubernetes, with the namespace "n". */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -88,7 +89,7 @@ class UndeleterTest {
   }
 
   private Undeleter undeleter(EtcdKeys through) {
-    return new Undeleter(past, through, () -> events, dir.resolve("undelete"));
+    return new Undeleter(past, Optional::empty, through, () -> events, dir.resolve("undelete"));
   }
 
   /** Makes one revision of each "key=value", and of each key alone, which it deletes. */
@@ -174,7 +175,9 @@ class UndeleterTest {
   void aRootThatOnlyTheBackupKnowsHasItsSafeguards(@TempDir Path other)
       throws E2dException, IOException {
     try (PastBench bench = new PastBench(other);
-        Undeleter there = new Undeleter(bench.past(), keys, List::of, other.resolve("undelete"))) {
+        Undeleter there =
+            new Undeleter(
+                bench.past(), Optional::empty, keys, List::of, other.resolve("undelete"))) {
       long before = bench.write("/k/ranges/serviceips=k8s:enc:a", "/k/namespaces/n=k8s:enc:b");
       bench.backUp();
       bench.write("/k/ranges/serviceips", "/k/namespaces/n", "a=1");
@@ -291,7 +294,9 @@ class UndeleterTest {
   void aCompactedDeletionThatNobodyRecordedIsUndoneByTheBackup(@TempDir Path other)
       throws E2dException, IOException {
     try (PastBench bench = new PastBench(other);
-        Undeleter there = new Undeleter(bench.past(), keys, List::of, other.resolve("undelete"))) {
+        Undeleter there =
+            new Undeleter(
+                bench.past(), Optional::empty, keys, List::of, other.resolve("undelete"))) {
       bench.write("a=1");
       bench.backUp();
       long revision = bench.write("b=1", "a", "b=2");

@@ -56,8 +56,7 @@ public record Invocation(Command command, Map<Flag, String> flags, List<String> 
         words.add(flag.longName());
         if (!flag.value().isEmpty()) {
           String value = flags.get(flag);
-          boolean path = flag == Flag.TO || flag == Flag.PASSPHRASE_FILE;
-          words.add(path ? place.apply(value).toString() : value);
+          words.add(flag.isPath() ? place.apply(value).toString() : value);
         }
       }
     }
@@ -78,6 +77,12 @@ public record Invocation(Command command, Map<Flag, String> flags, List<String> 
       case CONFIG -> !flags.get(flag).equals(STANDARD_INPUT) && !has(Flag.TO);
       default -> true;
     };
+  }
+
+  /** Whether the command only reads a file or a store, and so is carried out without a node. */
+  public boolean needsNoNode() {
+    return command == Command.SNAPSHOT_EXPORT
+        || (command != Command.UNDELETE && (has(Flag.FILE) || has(Flag.TO_FILE)));
   }
 
   /** Whether the output is for machines. */

@@ -62,7 +62,8 @@ public final class NodeRun {
       Assembly assembly =
           new FeatureReader(layout, node.caKey(), node.needsBackups(), node.discoveryType()).read();
       FrameworkHost host =
-          new FrameworkHost(files.cache(), properties(files, choice), available(node));
+          new FrameworkHost(
+              files.cache(), properties(files, choice), available(layout, node.discoveryType()));
       OrderlyStop stop = new OrderlyStop(host, new OrphanedEtcd(files));
       Signals.register("TERM", () -> stop.request("SIGTERM"));
       Signals.register("INT", () -> stop.request("SIGINT"));
@@ -70,7 +71,7 @@ public final class NodeRun {
       // The end of a login session must not stop a node.
       Signals.register("HUP", () -> LOG.info("SIGHUP is ignored"));
 
-      start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), HEAD_START));
+      start(host, assembly, stop, headStart(node));
       // A signal that arrived before the framework existed has stopped nothing.
       if (stop.ending()) {
         host.stop();
@@ -92,13 +93,19 @@ public final class NodeRun {
     }
   }
 
+  /** A companion starts no etcd. */
+  private static EtcdHeadStart headStart(ConfigurationChecker.Checked node) {
+    Duration most = node.configuration().isCompanion() ? Duration.ZERO : HEAD_START;
+    return new EtcdHeadStart(node.files(), node.plainClient(), most);
+  }
+
   /** A damaged index must not keep a node with data from serving. */
-  private PluginLoader available(ConfigurationChecker.Checked node) {
+  static PluginLoader available(ApplianceLayout layout, String discoveryType) {
     try {
-      return new PluginLoader(AvailablePlugin.of(layout), node.discoveryType());
+      return new PluginLoader(AvailablePlugin.of(layout), discoveryType);
     } catch (IOException e) {
       LOG.error("the plugins in plugins/available cannot be used: {}", e.getMessage());
-      return new PluginLoader(List.of(), node.discoveryType());
+      return new PluginLoader(List.of(), discoveryType);
     }
   }
 
@@ -135,13 +142,20 @@ public final class NodeRun {
   }
 
   private Map<String, String> properties(NodeFiles files, ConfigurationChoice choice) {
+    Map<String, String> properties = properties(layout, files, version);
+    choice.file().ifPresent(file -> properties.put("e2d.config.file", file.toString()));
+    choice.text().ifPresent(text -> properties.put("e2d.config.text", text));
+    return properties;
+  }
+
+  /** What all bundles may know of the process. */
+  static Map<String, String> properties(ApplianceLayout layout, NodeFiles files, String version) {
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put("e2d.home", layout.home().toString());
     properties.put("e2d.plugins", layout.plugins().toString());
     properties.put("e2d.version", version);
     properties.put("e2d.dataDir", files.dataDir().toString());
-    choice.file().ifPresent(file -> properties.put("e2d.config.file", file.toString()));
-    choice.text().ifPresent(text -> properties.put("e2d.config.text", text));
+
     // Otherwise Gogo would read commands from the standard input of a daemon.
     properties.put("gosh.args", "--nointeractive");
     return properties;

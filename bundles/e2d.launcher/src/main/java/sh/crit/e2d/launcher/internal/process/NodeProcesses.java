@@ -73,10 +73,19 @@ public final class NodeProcesses {
         .toList();
   }
 
-  /** The etcd servers on a data directory. */
+  /**
+   * The etcd servers on a data directory that e2d has used. The default directory is also that of
+   * kubeadm's etcd, which a command without a configuration must not take for its own.
+   */
   public static List<ProcessHandle> etcds(NodeFiles files) {
     Path dataDir = files.dataDir();
-    return find(process -> command(process).isEtcdOn(dataDir), dataDir);
+    Path home = real(files.home());
+    return find(
+        process ->
+            command(process).isEtcdOn(dataDir)
+                && (Files.exists(home)
+                    || process.openFiles().stream().anyMatch(file -> file.startsWith(home))),
+        dataDir);
   }
 
   /** The etcd servers of other users with this data directory in their arguments. */

@@ -1,5 +1,7 @@
 package sh.crit.e2d.shell.internal.command;
 
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -123,6 +125,19 @@ public record Call(Command command, Map<Flag, String> flags, String name) {
     return flags.getOrDefault(flag, "");
   }
 
+  /** The value of a flag that is a path. It must be absolute, because the node runs elsewhere. */
+  Path path(Flag flag) throws CommandFailure {
+    try {
+      Path path = Path.of(value(flag));
+      if (path.isAbsolute()) {
+        return path.normalize();
+      }
+    } catch (InvalidPathException e) {
+      throw wrong(flag.longName() + " is not a valid path: " + e.getMessage());
+    }
+    throw wrong(flag.longName() + " must be an absolute path, not \"" + value(flag) + "\"");
+  }
+
   /** The same call with a JSON answer. */
   public Call withJson() {
     Map<Flag, String> all = new EnumMap<>(Flag.class);
@@ -229,6 +244,9 @@ public record Call(Command command, Map<Flag, String> flags, String name) {
    * @throws CommandFailure if a needed service is missing, or fails
    */
   public CommandResult<?> ask(Services services, Consumer<String> progress) throws CommandFailure {
+    if (command.needsOwnCluster()) {
+      services.requireOwnCluster("use the tools of the program that runs it");
+    }
     try (ProgressPump pump = new ProgressPump(progress)) {
       return ask(Handlers.of(command), services, pump);
     } catch (E2dException e) {

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.api.service.ExportView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.PageView;
 import sh.crit.e2d.api.service.PlanView;
@@ -25,6 +26,7 @@ import sh.crit.e2d.shell.internal.format.BackupText;
 import sh.crit.e2d.shell.internal.format.DiscoveryText;
 import sh.crit.e2d.shell.internal.format.DoctorText;
 import sh.crit.e2d.shell.internal.format.ExplainText;
+import sh.crit.e2d.shell.internal.format.ExportText;
 import sh.crit.e2d.shell.internal.format.MembersText;
 import sh.crit.e2d.shell.internal.format.MonitoringText;
 import sh.crit.e2d.shell.internal.format.PlanText;
@@ -168,7 +170,20 @@ public final class Handlers {
             (services, call, progress) -> services.requireSnapshots().drill(call.name(), progress),
             drill -> true,
             BackupText::drilled),
+        export(),
         prune());
+  }
+
+  private static Handler<ExportView> export() {
+    return Handler.one(
+        Command.SNAPSHOT_EXPORT,
+        ExportView.class,
+        (services, call, progress) ->
+            services
+                .requireSnapshots()
+                .export(call.name(), call.value(Flag.AT), call.path(Flag.NEW_FILE), progress),
+        export -> true,
+        ExportText::of);
   }
 
   /** A problem with a backup is reported as a failure, so every answer is good. */

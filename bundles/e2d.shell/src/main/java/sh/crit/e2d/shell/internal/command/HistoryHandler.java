@@ -1,5 +1,7 @@
 package sh.crit.e2d.shell.internal.command;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.ChangesView;
@@ -28,20 +30,24 @@ final class HistoryHandler {
     if (call.has(Flag.PREFIX) && call.value(Flag.PREFIX).isEmpty() && !call.has(Flag.ALL)) {
       throw call.wrong("an empty prefix means all keys, which needs --all");
     }
-    if (call.command() == Command.DIFF && !call.has(Flag.FROM_TIME)) {
-      throw call.wrong("needs --from TIME, such as --from 10m");
+    if (call.has(Flag.TO_FILE) && !call.has(Flag.FILE)) {
+      throw call.wrong("--to-file needs --file with the earlier file");
     }
-    KeyHistory.Question question =
-        new KeyHistory.Question(
-            call.name(),
-            call.value(Flag.PREFIX),
-            call.value(Flag.NAMESPACE),
-            call.value(Flag.RESOURCE),
-            call.has(Flag.ALL),
-            call.value(Flag.FROM_TIME),
-            call.value(Flag.TO_TIME),
-            call.has(Flag.VALUES),
-            call.has(Flag.LIMIT) ? call.limit() : DEFAULT_LIMIT);
+    if (call.command() == Command.DIFF && !call.has(Flag.FROM_TIME) && !call.has(Flag.TO_FILE)) {
+      throw call.wrong(
+          call.has(Flag.FILE)
+              ? "needs --to-file FILE or --from REVISION"
+              : "needs --from TIME, such as --from 10m");
+    }
+    KeyHistory.Question question = question(call);
+    if (call.has(Flag.FILE)) {
+      Path file = call.path(Flag.FILE);
+      Optional<Path> later =
+          call.has(Flag.TO_FILE) ? Optional.of(call.path(Flag.TO_FILE)) : Optional.empty();
+      return call.command() == Command.DIFF
+          ? services.requireKeyFiles().diff(file, later, question, progress)
+          : services.requireKeyFiles().history(file, question, progress);
+    }
     KeyHistory history =
         services
             .keyHistory()
@@ -52,5 +58,18 @@ final class HistoryHandler {
     return call.command() == Command.DIFF
         ? history.diff(question, progress)
         : history.history(question, progress);
+  }
+
+  private static KeyHistory.Question question(Call call) {
+    return new KeyHistory.Question(
+        call.name(),
+        call.value(Flag.PREFIX),
+        call.value(Flag.NAMESPACE),
+        call.value(Flag.RESOURCE),
+        call.has(Flag.ALL),
+        call.value(Flag.FROM_TIME),
+        call.value(Flag.TO_TIME),
+        call.has(Flag.VALUES),
+        call.has(Flag.LIMIT) ? call.limit() : DEFAULT_LIMIT);
   }
 }

@@ -83,7 +83,7 @@ final class OrderHandler {
     return call.name();
   }
 
-  private static Order.Undelete undeletion(Call call) {
+  private static Order.Undelete undeletion(Call call) throws CommandFailure {
     return new Order.Undelete(
         call.name(),
         call.value(Flag.PREFIX),
@@ -91,7 +91,8 @@ final class OrderHandler {
         call.value(Flag.RESOURCE),
         call.has(Flag.ALL),
         call.value(Flag.AT),
-        call.has(Flag.OVERWRITE));
+        call.has(Flag.OVERWRITE),
+        call.has(Flag.FILE) ? call.path(Flag.FILE).toString() : "");
   }
 
   private static List<Flag> repeated(Call call) {

@@ -1,6 +1,5 @@
 package sh.crit.e2d.shell.internal.command;
 
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -53,6 +52,7 @@ final class RestoreHandler {
       reportNewer(services, backup.id(), progress);
       return new BackupText.Unpacked(to.toString(), backup);
     }
+    services.requireOwnCluster("e2d snapshot export writes a file that its owner can restore");
     // Restoring the whole cluster has no default, because the newest backup may not be the right
     // one.
     if (at == null && call.name().isEmpty()) {
@@ -94,22 +94,12 @@ final class RestoreHandler {
     }
   }
 
-  /** Requires an absolute path, because the node's working directory is not the operator's. */
   private static Path directory(Call call) throws CommandFailure {
     for (Flag flag : List.of(Flag.CONFIRM, Flag.WITHOUT_BACKUP)) {
       if (call.has(flag)) {
         throw call.wrong(flag.longName() + " applies only to the running cluster, not to --to");
       }
     }
-    String typed = call.value(Flag.TO);
-    try {
-      Path path = Path.of(typed);
-      if (path.isAbsolute()) {
-        return path.normalize();
-      }
-    } catch (InvalidPathException e) {
-      throw call.wrong("--to is not a valid path: " + e.getMessage());
-    }
-    throw call.wrong("--to must be an absolute path, not \"" + typed + "\"");
+    return call.path(Flag.TO);
   }
 }

@@ -3,7 +3,9 @@ package sh.crit.e2d.shell.internal.command;
 import java.util.Optional;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClientCertificates;
+import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.Doctor;
+import sh.crit.e2d.api.service.KeyFiles;
 import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletions;
@@ -42,6 +44,9 @@ public interface Services {
 
   /** What fills the database, while e2d.keyspace is active. */
   Optional<KeyUsage> usage();
+
+  /** The questions to files, while e2d.keyspace is active. */
+  Optional<KeyFiles> keyFiles();
 
   /** The other nodes, while core and gossip are active. */
   Optional<Nodes> nodes();
@@ -98,6 +103,7 @@ public interface Services {
    * @throws CommandFailure if core or gossip is not active
    */
   default Nodes requireNodes() throws CommandFailure {
+    requireOwnCluster("it knows no other nodes");
     return nodes().orElseThrow(Services::notReady);
   }
 
@@ -127,6 +133,30 @@ public interface Services {
                 CommandFailure.unavailable(
                     "the checks are not available: e2d.vitals has not started yet or is stopping;"
                         + " try again soon"));
+  }
+
+  /**
+   * The questions to files.
+   *
+   * @throws CommandFailure if e2d.keyspace is not active, for example at the start
+   */
+  default KeyFiles requireKeyFiles() throws CommandFailure {
+    return keyFiles()
+        .orElseThrow(
+            () ->
+                CommandFailure.unavailable(
+                    "files cannot be read: e2d.keyspace has not started yet or is stopping; try again soon"));
+  }
+
+  /**
+   * Refuses a command on a companion.
+   *
+   * @param advice ends the message
+   */
+  default void requireOwnCluster(String advice) throws CommandFailure {
+    if (appliance().map(Appliance::isCompanion).orElse(false)) {
+      throw CommandFailure.unavailable(CompanionView.REFUSAL + "; " + advice);
+    }
   }
 
   private static CommandFailure notReady() {

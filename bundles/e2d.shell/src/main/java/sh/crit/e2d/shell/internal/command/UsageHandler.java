@@ -1,9 +1,11 @@
 package sh.crit.e2d.shell.internal.command;
 
+import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.UsageView;
 import sh.crit.e2d.commands.Command;
+import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.shell.internal.format.UsageText;
 
 /** {@code usage}: tells what fills the database. */
@@ -12,14 +14,14 @@ final class UsageHandler {
 
   static Handler<UsageView> of() {
     return Handler.one(
-        Command.USAGE,
-        UsageView.class,
-        (services, call, progress) -> ask(services, call),
-        view -> true,
-        UsageText::of);
+        Command.USAGE, UsageView.class, UsageHandler::ask, view -> true, UsageText::of);
   }
 
-  private static UsageView ask(Services services, Call call) throws E2dException, CommandFailure {
+  private static UsageView ask(Services services, Call call, Consumer<String> progress)
+      throws E2dException, CommandFailure {
+    if (call.has(Flag.FILE)) {
+      return services.requireKeyFiles().usage(call.path(Flag.FILE), call.name(), progress);
+    }
     KeyUsage usage =
         services
             .usage()

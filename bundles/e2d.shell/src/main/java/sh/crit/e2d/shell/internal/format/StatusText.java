@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.StatusView.SnapshotView;
@@ -45,11 +46,7 @@ public final class StatusText {
     page.list("warnings", TextStyle.WARN, view.warnings());
     page.field("cluster", cluster(view));
     view.standby().ifPresent(part -> page.field("role", part.summary()));
-    page.field("etcd", etcd(view));
-    page.field("peer URL", view.peerUrl());
-    page.field("client URL", view.clientUrl());
-    page.field("gossip", gossip(view));
-    page.field("present", present(view));
+    view.companion().ifPresentOrElse(part -> companion(page, view, part), () -> own(page, view));
     page.field("certificates", certificates(view, screen));
     page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
     if (backupCluster.isEmpty()
@@ -63,6 +60,22 @@ public final class StatusText {
       page.gap().table(MembersText.table(view.members()));
     }
     return page.text();
+  }
+
+  private static void own(TextBuilder page, StatusView view) {
+    page.field("etcd", etcd(view));
+    page.field("peer URL", view.peerUrl());
+    page.field("client URL", view.clientUrl());
+    page.field("gossip", gossip(view));
+    page.field("present", present(view));
+  }
+
+  private static void companion(TextBuilder page, StatusView view, CompanionView part) {
+    page.field(
+        "etcd", view.clientUrl().isEmpty() ? "" : view.etcdVersion() + " at " + view.clientUrl());
+    page.field(
+        "recorder",
+        part.records() ? "this node" : part.standsBy() ? part.recorder() : "none known");
   }
 
   /** The most urgent ailment comes before its consequences, but after a lost quorum. */
@@ -95,6 +108,9 @@ public final class StatusText {
     List<String> parts = new ArrayList<>();
     parts.add(view.clusterId().isEmpty() ? "none known yet" : view.clusterId());
     int listed = view.members().size();
+    if (listed == 0 && view.companion().isPresent()) {
+      return parts.get(0);
+    }
     parts.add(
         listed == 0
             ? view.requiredClusterSize()

@@ -27,7 +27,8 @@ public final class UsageText {
                 "leases",
                 "%s in the database; keys with a lease: %s"
                     .formatted(number(view.leases()), number(total.leasedKeys())))
-            .field("writes", writes(view));
+            .field("writes", writes(view))
+            .list("notes", TextStyle.PLAIN, view.notes());
     parts(view, page);
     if (!view.namespaces().isEmpty()) {
       TextTable table = shares("NAMESPACE");
@@ -42,7 +43,7 @@ public final class UsageText {
 
   private static String writes(UsageView view) {
     if (view.watchedSeconds() == 0) {
-      return "not known in the first seconds after a start or a compaction of all history";
+      return "not known of a file, nor just after a start or a compaction of all history";
     }
     Share all = view.total();
     String period = " in the last " + HumanText.seconds(view.watchedSeconds());

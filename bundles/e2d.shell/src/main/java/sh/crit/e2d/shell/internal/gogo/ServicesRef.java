@@ -15,6 +15,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.Doctor;
+import sh.crit.e2d.api.service.KeyFiles;
 import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletions;
@@ -54,6 +55,11 @@ public final class ServicesRef implements Services {
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
   volatile ClientCertificates clientCertificates;
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile KeyFiles keyFiles;
 
   /** {@inheritDoc} Waits for one that is being replaced. */
   @Override
@@ -118,6 +124,11 @@ public final class ServicesRef implements Services {
   @Override
   public Optional<Monitoring> monitoring() {
     return Optional.ofNullable(monitoring.get());
+  }
+
+  @Override
+  public Optional<KeyFiles> keyFiles() {
+    return Optional.ofNullable(keyFiles);
   }
 
   @Override

@@ -47,6 +47,7 @@ public final class Recorder {
   private final ChainChoice choice;
   private Optional<ChainWatch> session = Optional.empty();
   private Optional<AuthChangeRecorder> users = Optional.empty();
+  private String watched = ""; // the URL of the member in the last turn
   private String beginning = "";
   private String lastProblem = "";
   private boolean etcdFailed; // since the last good turn
@@ -138,6 +139,12 @@ public final class Recorder {
       restart = false;
       session.ifPresent(watch -> choice.abandon(watch.chain().base().id()));
       endSession();
+    }
+    String url = sources.member().url().get();
+    if (!url.equals(watched)) {
+      // A watch of a machine that is lost would only be silent.
+      watched = url;
+      end();
     }
     if (!leads) {
       end();

@@ -152,4 +152,18 @@ public final class TimedPoints {
         revision -> found[0] = revision.observed().isAfter(time) ? found[0] : revision.number());
     return found[0];
   }
+
+  /**
+   * Refuses a time in the future, which a typing mistake would otherwise turn into the newest
+   * state.
+   */
+  public static void requirePast(Instant at, Instant now) throws E2dException {
+
+    if (at != null && at.isAfter(now)) {
+      throw Points.badUsage(
+          at.toString(),
+          "--at: %s is in the future; the time is %s; leave it out for the newest"
+              .formatted(at, now));
+    }
+  }
 }

@@ -88,7 +88,7 @@ public final class BackupMaker {
     this.backup = new Backup(cipher, cores);
     this.reader = new BackupReader(cipher, settings.caKey());
     this.publisher = new Publisher(reader, this::marker, clock);
-    this.otherHistory = new OtherHistory(member, points, clock);
+    this.otherHistory = new OtherHistory(settings, member, points, clock);
     this.rule = new FullBackupRule(settings, member, clock);
     this.clock = clock;
     this.random = random;
@@ -148,8 +148,7 @@ public final class BackupMaker {
     boolean wentBack =
         (now.revision() < stored || hasOtherKeys(usable, now, source.memberId()))
             && !majority.findsDifference();
-    Timeline timeline =
-        NextTimeline.of(this::marker, before, now, wentBack, replacing, clock.instant());
+    Timeline timeline = timeline(before, now, wentBack, replacing);
     boolean fresh =
         usable.filter(e -> e.origin().timeline().equals(timeline)).isEmpty()
             || (occasion == Occasion.IF_DUE
@@ -174,9 +173,20 @@ public final class BackupMaker {
     return new Made(entry, fresh, publish(catalog, replacing, progress), incident, storedUntil);
   }
 
+  private Timeline timeline(Listing before, Origin now, boolean wentBack, boolean replacing)
+      throws E2dException {
+    if (!settings.companion()) {
+      return NextTimeline.of(this::marker, before, now, wentBack, replacing, clock.instant());
+    }
+    OwnerRestores owner = new OwnerRestores(settings.files());
+    boolean restored = wentBack || (member.status().leaderId() != 0 && owner.keptId(before, now));
+    return NextTimeline.of(
+        () -> owner.marker(before, now), before, now, restored, replacing, clock.instant());
+  }
+
   /** If the users have changed, the store must tell so even if this backup fails or is lost. */
   private Origin withUsers(Catalog catalog, Listing before, Origin state) {
-    Origin now = new MemberUsers(member, settings.files().database()).addTo(state);
+    Origin now = new MemberUsers(member, settings.database()).addTo(state);
     try {
       UsersNote.beforeBackup(catalog, before, now);
     } catch (E2dException e) {
@@ -319,11 +329,11 @@ public final class BackupMaker {
             .anyMatch(e -> e.origin().timeline().beside() && !e.sameCluster(own));
   }
 
-  private static String olderDataIncident(Entry own, long stored, Origin now) {
+  private String olderDataIncident(Entry own, long stored, Origin now) {
     String last = own.id() + (stored > own.origin().revision() ? "@" + stored : "");
     return ("this cluster is at revision %s and continues from older data than was backed up. The"
-            + " backups reached revision %s, which stays in the history as %s. To go on with that instead: e2d restore %s")
-        .formatted(now.revision(), stored, last, last);
+            + " backups reached revision %s, which stays in the history as %s. To go on with that instead: %s")
+        .formatted(now.revision(), stored, last, settings.restoreCommand(last));
   }
 
   /**
@@ -351,7 +361,7 @@ public final class BackupMaker {
    */
   private Origin upToDate(Catalog catalog, long stored) throws E2dException {
     boolean all = member.catchUp();
-    Origin now = member.origin().withAuth(member.authVersion(settings.files().database()));
+    Origin now = member.origin().withAuth(member.authVersion(settings.database()));
     if (all || now.revision() >= stored) {
       return now;
     }
@@ -386,7 +396,7 @@ public final class BackupMaker {
     begins.accept(origin.revision());
     try {
       Optional<EtcdContent.Proof> proof = member.proof(origin.revision());
-      Report report = upload(catalog, object, progress);
+      Report report = upload(catalog, object, origin, progress);
       Entry written = Entry.of(id, object, clock.instant(), origin, report).withProof(proof);
       progress.accept("backup " + id + " is stored; reading it back");
       reader.verify(catalog.store(), written, progress);
@@ -415,13 +425,13 @@ public final class BackupMaker {
     }
   }
 
-  private Report upload(Catalog catalog, String object, Consumer<String> progress)
+  private Report upload(Catalog catalog, String object, Origin origin, Consumer<String> progress)
       throws E2dException {
     BackupFormat form = settings.form();
     boolean sizeNeeded = form.encrypted() && form.family() == BackupFormat.Family.E2D;
     Path scratch = settings.files().home().resolve("snapshot");
     ByteListener spooling = ByteListener.reporting("received", "etcd's snapshot", progress);
-    try (EtcdContent.Snapshot snapshot = member.snapshot();
+    try (EtcdContent.Snapshot snapshot = member.snapshot(origin);
         SnapshotStream source = SnapshotStream.of(snapshot, sizeNeeded, scratch, spooling);
         Upload upload = catalog.store().write(object, source.bytes().orElse(0))) {
       String url = catalog.store().url(object);

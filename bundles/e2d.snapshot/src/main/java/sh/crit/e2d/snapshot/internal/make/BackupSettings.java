@@ -26,6 +26,8 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
  * @param auto whether stored changes bring the backups up to date, until a full backup pays
  * @param keepChanges for how long any revision can be restored; zero to keep changes only as long
  *     as their backup
+ * @param companion whether somebody else runs the cluster, so that the client URL does not count
+ * @param database the file of the member, which need not exist
  */
 public record BackupSettings(
     String url,
@@ -38,7 +40,10 @@ public record BackupSettings(
     RetentionPolicy retention,
     Duration deltaInterval,
     boolean auto,
-    Duration keepChanges) {
+    Duration keepChanges,
+    boolean companion,
+    Path database) {
+
   /** The lowest levels, to leave the processor to etcd. */
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
 
@@ -47,6 +52,35 @@ public record BackupSettings(
   private static final Duration AUTO_DELTA_INTERVAL = Duration.ofSeconds(10);
   private static final Duration AUTO_KEEP_CHANGES = Duration.ofDays(7);
   private static final long NOT_SET = -1;
+
+  /** Settings of a node that runs its etcd. */
+  public BackupSettings(
+      String url,
+      Duration interval,
+      BackupFormat form,
+      Optional<Path> caKey,
+      NodeFiles files,
+      String clientUrl,
+      Duration drillInterval,
+      RetentionPolicy retention,
+      Duration deltaInterval,
+      boolean auto,
+      Duration keepChanges) {
+    this(
+        url,
+        interval,
+        form,
+        caKey,
+        files,
+        clientUrl,
+        drillInterval,
+        retention,
+        deltaInterval,
+        auto,
+        keepChanges,
+        false,
+        files.database());
+  }
 
   /** Settings with full backups at a fixed interval, and the defaults that go with that. */
   public BackupSettings(
@@ -79,8 +113,7 @@ public record BackupSettings(
    * @throws E2dException BAD_CONFIGURATION with the name of the invalid key
    */
   public static BackupSettings of(SnapshotConfig config) throws E2dException {
-    Optional<Path> caKey =
-        config.caKey().isEmpty() ? Optional.empty() : Optional.of(Path.of(config.caKey()));
+    Optional<Path> caKey = Optional.of(config.caKey()).filter(f -> !f.isEmpty()).map(Path::of);
     if (config.encryption() && caKey.isEmpty()) {
       throw wrong("snapshot.encryption", "true", "needs caKey, the key for encryption");
     }
@@ -96,18 +129,21 @@ public record BackupSettings(
           config.deltaIntervalMillis() + " ms",
           "needs backups, but snapshot.interval is 0");
     }
+    NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     return new BackupSettings(
         config.url(),
         interval,
         form(config),
         caKey,
-        new NodeFiles(Path.of(config.dataDir())),
+        files,
         config.clientUrl(),
         drills,
         retention(config),
         deltas.isZero() && config.intervalAuto() ? AUTO_DELTA_INTERVAL : deltas,
         config.intervalAuto(),
-        keepChanges(config));
+        keepChanges(config),
+        config.companion(),
+        config.database().isEmpty() ? files.database() : Path.of(config.database()));
   }
 
   private static Duration keepChanges(SnapshotConfig config) throws E2dException {
@@ -173,6 +209,11 @@ public record BackupSettings(
         ErrorCode.BAD_CONFIGURATION, "snapshot.config", key, key + ": '" + value + "' " + what);
   }
 
+  /** The command with which an operator goes back to a state. */
+  String restoreCommand(String state) {
+    return companion ? "e2d snapshot export " + state + " --file FILE" : "e2d restore " + state;
+  }
+
   /** Whether the store is a folder, so that each node may have its own. */
   public boolean isFolder() {
     return url.startsWith("file:");
@@ -236,5 +277,12 @@ public record BackupSettings(
 
     @AttributeDefinition(description = "whether data may be compressed before it is encrypted")
     boolean compressEncrypted() default false;
+
+    @AttributeDefinition(description = "whether somebody else runs the cluster")
+    boolean companion() default false;
+
+    @AttributeDefinition(
+        description = "on a companion, the database file of a member; empty for none")
+    String database() default "";
   }
 }

@@ -84,7 +84,7 @@ public record MajorityCheck(
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
           "snapshot.make",
-          member.endpoint(),
+          member.url().get(),
           "this member is not backed up, because its data differs from that of the majority; run e2d snapshot on another node");
     }
   }
@@ -109,7 +109,7 @@ public record MajorityCheck(
       throw new E2dException(
           ErrorCode.CANCELLED,
           "snapshot.make",
-          member.endpoint(),
+          member.url().get(),
           "interrupted while the members were compared",
           e);
     }

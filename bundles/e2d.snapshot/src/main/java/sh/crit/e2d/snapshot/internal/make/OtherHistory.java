@@ -30,6 +30,7 @@ final class OtherHistory {
   /** How long it is reported after this cluster has taken the store back. */
   private static final Duration TOLD = Duration.ofDays(1);
 
+  private final BackupSettings settings;
   private final OwnMember member;
   private final Points points;
   private final InstantSource clock;
@@ -37,7 +38,8 @@ final class OtherHistory {
   /** The last state after each such backup, because finding it reads all changes. */
   private final Map<String, String> ends = new ConcurrentHashMap<>();
 
-  OtherHistory(OwnMember member, Points points, InstantSource clock) {
+  OtherHistory(BackupSettings settings, OwnMember member, Points points, InstantSource clock) {
+    this.settings = settings;
     this.member = member;
     this.points = points;
     this.clock = clock;
@@ -61,11 +63,12 @@ final class OtherHistory {
             other ->
                 ("this node's data and the store belong to different histories: cluster %s was"
                         + " restored from a backup of this one and ran without this data. What it"
-                        + " stored is missing here. To go on with that instead: e2d restore %s. To"
+                        + " stored is missing here. To go on with that instead: %s. To"
                         + " keep this data, or if that was a test, do nothing; this warning ends a"
                         + " day after this cluster's next backup")
                     .formatted(
-                        HexId.format(other.origin().clusterId()), end(catalog, listing, other)));
+                        HexId.format(other.origin().clusterId()),
+                        settings.restoreCommand(end(catalog, listing, other))));
   }
 
   /** The last backup of the clusters that were restored from this one, also through others. */

@@ -18,13 +18,19 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /**
- * The node's own member, the source of backups and changes. Safe for several threads.
+ * The source of backups and changes: the node's own member, or the one that a companion reads now.
+ * Safe for several threads.
  *
- * @param endpoint its client URL
+ * @param url its client URL, empty while there is none
+ * @param fixed whether that is always the same
  * @param node the name of this node, empty while unknown
  */
 public record OwnMember(
-    EtcdCluster cluster, EtcdContent content, String endpoint, Supplier<String> node) {
+    EtcdCluster cluster,
+    EtcdContent content,
+    Supplier<String> url,
+    boolean fixed,
+    Supplier<String> node) {
   private static final Logger LOG = LoggerFactory.getLogger(OwnMember.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -38,6 +44,12 @@ public record OwnMember(
   private static final Duration PROOF_DEADLINE = Duration.ofMinutes(2);
 
   private static final Duration SILENCE = Duration.ofMinutes(1);
+
+  /** The member of a node that runs it. */
+  public OwnMember(
+      EtcdCluster cluster, EtcdContent content, String endpoint, Supplier<String> node) {
+    this(cluster, content, () -> endpoint, true, node);
+  }
 
   /** Whether a member has the history from which a backup of its cluster was taken. */
   public enum Lineage {
@@ -59,8 +71,21 @@ public record OwnMember(
     }
   }
 
+  /** Returns its client URL, or fails while there is none. */
+  public String endpoint() throws E2dException {
+    String now = url.get();
+    if (now.isEmpty()) {
+      throw new E2dException(
+          ErrorCode.UNREACHABLE,
+          "etcd.status",
+          "",
+          "this node can read no member of the cluster; e2d status tells why");
+    }
+    return now;
+  }
+
   public EtcdCluster.MemberStatus status() throws E2dException {
-    return cluster.status(endpoint, DEADLINE);
+    return cluster.status(endpoint(), DEADLINE);
   }
 
   /** Whether a member may have led since a backup began. A term has only one leader. */
@@ -79,12 +104,12 @@ public record OwnMember(
 
   /** Returns the members of the cluster, as this one knows them. */
   public List<Member> members() throws E2dException {
-    return cluster.known(endpoint, DEADLINE);
+    return cluster.known(endpoint(), DEADLINE);
   }
 
   /** Reads a key through the quorum, so that the member first applies all committed entries. */
   public void askQuorum() throws E2dException {
-    content.get(List.of(endpoint), RestoreMarker.KEY, DEADLINE);
+    content.get(List.of(endpoint()), RestoreMarker.KEY, DEADLINE);
   }
 
   /** Returns its current state. A snapshot that begins later includes all of it. */
@@ -124,7 +149,7 @@ public record OwnMember(
   /** Returns the cluster's marker; empty if it was not restored. */
   public Optional<RestoreMarker> marker() throws E2dException {
     return content
-        .get(List.of(endpoint), RestoreMarker.KEY, DEADLINE)
+        .get(List.of(endpoint()), RestoreMarker.KEY, DEADLINE)
         .flatMap(RestoreMarker::parse);
   }
 
@@ -163,7 +188,7 @@ public record OwnMember(
   private Optional<EtcdContent.Proof> prove(long revision) throws E2dException {
     return status().dbInUse() > MAX_HASHED_BYTES
         ? Optional.empty()
-        : Optional.of(content.prove(endpoint, revision, PROOF_DEADLINE));
+        : Optional.of(content.prove(endpoint(), revision, PROOF_DEADLINE));
   }
 
   /** Compares the member with the history from which a backup was taken. */
@@ -200,7 +225,21 @@ public record OwnMember(
     return here.hash() == there.hash() ? Lineage.SAME : Lineage.OTHER;
   }
 
-  public EtcdContent.Snapshot snapshot() throws E2dException {
-    return content.snapshot(endpoint, SILENCE);
+  /**
+   * Opens a snapshot that includes a state, which a companion may have heard from another member.
+   */
+  public EtcdContent.Snapshot snapshot(Origin state) throws E2dException {
+    String source = endpoint();
+    if (!fixed) {
+      EtcdCluster.MemberStatus now = cluster.status(source, DEADLINE);
+      if (now.clusterId() != state.clusterId() || now.revision() < state.revision()) {
+        throw new E2dException(
+            ErrorCode.REFUSED_FOR_NOW,
+            "etcd.snapshot",
+            source,
+            source + " lacks revision " + state.revision() + ", at which the backup has begun");
+      }
+    }
+    return content.snapshot(source, SILENCE);
   }
 }

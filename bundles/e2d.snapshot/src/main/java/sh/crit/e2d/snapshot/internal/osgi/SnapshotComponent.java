@@ -77,7 +77,15 @@ public final class SnapshotComponent {
         new BackupNode(
             BackupSettings.of(config),
             new BackupNode.Parts(
-                stores, cluster, content, restore, changes, cipher, this::leads, this::name),
+                stores,
+                cluster,
+                content,
+                restore,
+                changes,
+                cipher,
+                this::leads,
+                this::name,
+                this::source),
             Runtime.getRuntime().availableProcessors(),
             timing,
             new SecureRandom());
@@ -176,6 +184,10 @@ public final class SnapshotComponent {
 
   private String name() {
     return status().map(StatusView::node).orElse("");
+  }
+
+  private String source() {
+    return status().map(StatusView::clientUrl).orElse("");
   }
 
   private Optional<StatusView> status() {

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
@@ -29,6 +30,7 @@ import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
+import sh.crit.e2d.snapshot.internal.make.OwnerRestores;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
@@ -62,6 +64,7 @@ public final class BackupNode {
   private final RandomGenerator random;
   private final BooleanSupplier leads;
   private final OwnMember member;
+  private final Optional<RecorderElection> election;
   private final BackupStatus status;
   private final ClusterTraffic traffic;
   private final SnapshotService service;
@@ -85,6 +88,7 @@ public final class BackupNode {
    *
    * @param leads whether this node leads its cluster
    * @param name this node's name, empty while unknown
+   * @param source the client URL of the member that a companion reads now, empty for none
    */
   public record Parts(
       Stores stores,
@@ -94,7 +98,22 @@ public final class BackupNode {
       EtcdChanges changes,
       SnapshotCipher cipher,
       BooleanSupplier leads,
-      Supplier<String> name) {}
+      Supplier<String> name,
+      Supplier<String> source) {
+
+    /** The parts of a node that runs its etcd. */
+    public Parts(
+        Stores stores,
+        EtcdCluster cluster,
+        EtcdContent content,
+        EtcdRestore restore,
+        EtcdChanges changes,
+        SnapshotCipher cipher,
+        BooleanSupplier leads,
+        Supplier<String> name) {
+      this(stores, cluster, content, restore, changes, cipher, leads, name, () -> "");
+    }
+  }
 
   /**
    * Creates the parts; {@link #start} starts the schedules.
@@ -106,7 +125,7 @@ public final class BackupNode {
     this.settings = settings;
     this.timing = timing;
     this.random = random;
-    this.leads = parts.leads();
+
     traffic = new ClusterTraffic(settings, parts.name(), timing);
     Stores stores = parts.stores().countedBy(traffic.own());
     KnownStore known = KnownStore.of(settings.url(), stores, settings, timing);
@@ -117,7 +136,9 @@ public final class BackupNode {
     Points points = new Points(chains, chunks);
     Pruner pruner = new Pruner(settings, points, timing);
     Fetcher fetcher = new Fetcher(reader, parts, new Replayer(chunks, chains.copies()));
-    member = new OwnMember(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
+    member = member(parts);
+    election = election(known);
+    leads = election.<BooleanSupplier>map(one -> one::isElected).orElse(parts.leads());
     status = known.status();
     majority = majorityCheck(known);
     tester =
@@ -137,6 +158,19 @@ public final class BackupNode {
     history = new HistoryReader(known, chunks, chains, replication);
   }
 
+  private OwnMember member(Parts parts) {
+    return settings.companion()
+        ? new OwnMember(parts.cluster(), parts.content(), parts.source(), false, parts.name())
+        : new OwnMember(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
+  }
+
+  /** Among companions, the elected one does what the leader's node does among other nodes. */
+  private Optional<RecorderElection> election(KnownStore known) {
+    return Optional.of(new OwnerRestores(settings.files()))
+        .filter(any -> settings.companion())
+        .map(owner -> new RecorderElection(known, member, owner, timing, random));
+  }
+
   private SnapshotService.Tools tools(
       KnownStore known, Fetcher fetcher, Chains chains, Points points, Pruner pruner, int cores) {
     Parts parts = fetcher.parts();
@@ -152,11 +186,13 @@ public final class BackupNode {
         new Copier(known.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
         new Unpacker(fetcher, points, parts.restore(), users(), timing, random::nextInt),
         new StoreOutlook(
-            known, catalog -> service.refreshStatus(catalog), new Spans(chains), traffic, timing));
+            known, catalog -> service.refreshStatus(catalog), new Spans(chains), traffic, timing),
+        new StateExporter(fetcher, points, users(), timing, random::nextInt),
+        () -> election.map(RecorderElection::view).orElse(CompanionView.NO_RECORDER));
   }
 
   private MemberUsers users() {
-    return new MemberUsers(member, settings.files().database());
+    return new MemberUsers(member, settings.database());
   }
 
   private MajorityCheck majorityCheck(KnownStore known) {
@@ -272,6 +308,11 @@ public final class BackupNode {
     public long recorded() {
       return recorder.orElseThrow().reach().stored();
     }
+
+    @Override
+    public boolean leads(EtcdCluster.MemberStatus now) {
+      return election.map(RecorderElection::isElected).orElse(now.leaderId() == now.memberId());
+    }
   }
 
   public SnapshotService service() {
@@ -300,6 +341,7 @@ public final class BackupNode {
 
   public void start() {
     tester.clean();
+    election.ifPresent(RecorderElection::start);
     service.watch();
     repair.start();
     leases.start();
@@ -381,6 +423,7 @@ public final class BackupNode {
     leases.close();
     check.ifPresent(RecordingCheck::close);
     recording.ifPresent(RecordingLoop::close);
+    election.ifPresent(RecorderElection::close);
     traffic.own().save();
   }
 

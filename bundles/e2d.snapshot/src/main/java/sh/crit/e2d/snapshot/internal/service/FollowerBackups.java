@@ -122,7 +122,7 @@ final class FollowerBackups {
   /** A leader's node of an earlier version notes no users, and that must not cause backups here. */
   private boolean lacksAuth(Entry backup) {
     return backup.origin().authVersion() != 0
-        && backup.origin().lacksAuth(member.authVersion(settings.files().database()));
+        && backup.origin().lacksAuth(member.authVersion(settings.database()));
   }
 
   private Duration timeout(Optional<Entry> newest) {

@@ -92,7 +92,7 @@ final class LeaderBackups {
 
   /** This only brings the next turn forward, which compares the member with the last backup. */
   private void checkAuth() {
-    long now = member.authVersion(settings.files().database());
+    long now = member.authVersion(settings.database());
     if (now != 0 && authVersion.getAndSet(now) != now) {
       schedule.ifPresent(Schedule::soon);
     }

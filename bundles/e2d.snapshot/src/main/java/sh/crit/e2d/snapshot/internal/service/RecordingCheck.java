@@ -96,6 +96,9 @@ final class RecordingCheck implements AutoCloseable {
 
     /** Returns the last revision that this node's recorder has stored; 0 if it does not record. */
     long recorded();
+
+    /** Whether it is this node's turn to record. */
+    boolean leads(MemberStatus now);
   }
 
   /** A revision that etcd had at that time, and that was not seen in the store yet. */
@@ -188,7 +191,7 @@ final class RecordingCheck implements AutoCloseable {
     try (Catalog catalog = questions.open()) {
       Listing listing = catalog.listing();
       StoredReach reach = StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision());
-      if (now.leaderId() == now.memberId() || getsChanges(reach, due) || isShared(listing, now)) {
+      if (remedies.leads(now) || getsChanges(reach, due) || isShared(listing, now)) {
         found(now, due, reach);
       } else {
         excuse();
@@ -208,7 +211,8 @@ final class RecordingCheck implements AutoCloseable {
 
   /** A folder that is this node's own gets no changes while another one leads. */
   private boolean isShared(Listing listing, MemberStatus now) throws E2dException {
-    if (!settings.isFolder()) {
+    // A companion that does not record has found the claim of another one there.
+    if (!settings.isFolder() || settings.companion()) {
       return true;
     }
     Set<String> makers =
@@ -223,7 +227,7 @@ final class RecordingCheck implements AutoCloseable {
 
   /** Notes the state of etcd, and returns the revision that the store is to be asked for now. */
   private synchronized Optional<Awaited> due(MemberStatus now) {
-    boolean leads = now.leaderId() == now.memberId();
+    boolean leads = remedies.leads(now);
     if (now.clusterId() != cluster || now.revision() < seen) {
       forget();
     } else if (leads != leader) {

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.api.service.ExportView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.Snapshots.Drill;
@@ -28,6 +31,7 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.delta.TimedPoints;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker.Occasion;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
@@ -61,7 +65,9 @@ public final class SnapshotService implements Snapshots {
       RestoreTester tester,
       Copier copier,
       Unpacker unpacker,
-      StoreOutlook outlook) {}
+      StoreOutlook outlook,
+      StateExporter exporter,
+      Supplier<CompanionView> recorder) {}
 
   SnapshotService(KnownStore known, Tools tools, Timing clock) {
     this.known = known;
@@ -80,6 +86,11 @@ public final class SnapshotService implements Snapshots {
   @Override
   public long changesRevision() {
     return status.changesRevision();
+  }
+
+  @Override
+  public CompanionView recorder() {
+    return tools.recorder().get();
   }
 
   @Override
@@ -387,7 +398,7 @@ public final class SnapshotService implements Snapshots {
   @Override
   public BackupView unpack(String id, Instant at, Path to, Consumer<String> progress)
       throws E2dException {
-    requirePast(at);
+    TimedPoints.requirePast(at, clock.instant());
     if (at != null) {
       tools.copier().latest().flush();
     } else if (id.isEmpty()) {
@@ -405,8 +416,17 @@ public final class SnapshotService implements Snapshots {
   }
 
   @Override
+  public ExportView export(String id, String at, Path to, Consumer<String> progress)
+      throws E2dException {
+    tools.copier().latest().flush();
+    try (Catalog catalog = known.open()) {
+      return tools.exporter().export(catalog, id, at, to, progress);
+    }
+  }
+
+  @Override
   public Target find(String id, Instant at) throws E2dException {
-    requirePast(at);
+    TimedPoints.requirePast(at, clock.instant());
     if (at != null) {
       tools.copier().latest().flush();
     }
@@ -423,19 +443,5 @@ public final class SnapshotService implements Snapshots {
     return known.encrypted() && backup.encryption().equals("none")
         ? Views.withProblem(backup, BackupProblems.NOT_ENCRYPTED)
         : backup;
-  }
-
-  /**
-   * Refuses a time in the future, which a typing mistake would otherwise turn into the newest
-   * state.
-   */
-  private void requirePast(Instant at) throws E2dException {
-    Instant now = clock.instant();
-    if (at != null && at.isAfter(now)) {
-      throw Points.badUsage(
-          at.toString(),
-          "--at: %s is in the future; the time is %s; leave it out for the newest"
-              .formatted(at, now));
-    }
   }
 }

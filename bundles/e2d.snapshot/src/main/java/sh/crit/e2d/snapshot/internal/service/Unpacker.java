@@ -42,8 +42,7 @@ final class Unpacker {
   private static final String OPERATION = "snapshot.unpack";
 
   /** Name and peer URL of an etcd that was started without flags. */
-  private static final Ballot.Founder ALONE =
-      new Ballot.Founder("default", "http://localhost:2380");
+  static final Ballot.Founder ALONE = new Ballot.Founder("default", "http://localhost:2380");
 
   private final Fetcher fetcher;
   private final Points points;
@@ -81,7 +80,7 @@ final class Unpacker {
   BackupView unpack(Catalog catalog, String id, Instant at, Path to, RestoreMeter progress)
       throws E2dException {
     Path target = to.toAbsolutePath().normalize();
-    requireNew(target);
+    requireNew(target, "directory");
     if (busy.putIfAbsent(target, progress) != null) {
       throw new E2dException(
           ErrorCode.REFUSED_FOR_NOW,
@@ -199,13 +198,13 @@ final class Unpacker {
     }
   }
 
-  private static void requireNew(Path target) throws E2dException {
+  static void requireNew(Path target, String kind) throws E2dException {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
           OPERATION,
           target.toString(),
-          target + " already exists; name a new directory");
+          target + " already exists; name a new " + kind);
     }
     Path parent = target.getParent();
     if (parent == null || !Files.isDirectory(parent)) {

@@ -65,7 +65,10 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
           Optional.ofNullable(answers.get(member.id()))
               .map(answer -> figures(answer, member, sample, leader))
               .orElse(null);
-      nodes.add(member(member, role, figures, sample.status(), own, peers));
+      nodes.add(
+          sample.status().companion().isPresent()
+              ? foreign(member, role, figures, sample.status(), own)
+              : member(member, role, figures, sample.status(), own, peers));
     }
     nodes.addAll(others(sample, own, peers));
     nodes.sort(Comparator.comparing(NodeCard::name));
@@ -133,13 +136,29 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
                     NodeReport.NONE));
   }
 
+  /** A member that somebody else runs has no node. That which is read shows this node's report. */
+  private static NodeCard foreign(
+      MemberView member, String role, NodeCard.Figures figures, StatusView status, NodeReport own) {
+    return new NodeCard(
+        member.name().isEmpty() ? member.peerUrl() : member.name(),
+        member.clientUrl(),
+        role,
+        false,
+        true,
+        figures == null ? NodeStatus.DEGRADED : NodeStatus.RUNNING,
+        "",
+        false,
+        figures,
+        isSame(member.peerUrl(), status.peerUrl()) ? own : NodeReport.NONE);
+  }
+
   /** Nodes that are no members. A silent one among them was replaced, or never had a seat. */
   private static List<NodeCard> others(Sample sample, NodeReport own, List<Peer> peers) {
     String role = sample.members().isEmpty() ? NodeCard.UNKNOWN : NodeCard.SPARE;
     Predicate<String> unlisted =
         url -> sample.members().stream().noneMatch(member -> isSame(member.peerUrl(), url));
     List<NodeCard> others = new ArrayList<>();
-    if (unlisted.test(sample.status().peerUrl())) {
+    if (sample.status().companion().isEmpty() && unlisted.test(sample.status().peerUrl())) {
       others.add(self(sample.status(), role, null, own));
     }
     peers.stream()
@@ -240,15 +259,23 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
     return alive.size() * 2 > where(NodeCard::isVoter).size();
   }
 
+  boolean isCompanion() {
+    return status.companion().isPresent();
+  }
+
   boolean serves() {
     return hasMajority() && leader().isPresent();
   }
 
   /**
    * Whether it is this node's turn among those that qualify: the leader's node, and without that
-   * the first by name, because the lack of a leader is what has to be told most.
+   * the first by name, because the lack of a leader is what has to be told most. Among companions
+   * it is the turn of the one that records, or of all if none does.
    */
   boolean isInCharge(Predicate<NodeCard> qualifies) {
+    if (isCompanion()) {
+      return !status.companion().orElseThrow().standsBy();
+    }
     List<NodeCard> able = where(node -> node.heard() && qualifies.test(node));
     return leader()
         .filter(able::contains)

@@ -159,6 +159,9 @@ final class Diagnosis {
                 + leader()
                 + " leads, and "
                 + margin());
+    if (cluster.isCompanion()) {
+      return Optional.of(headline.helpedBy(Outage.NOT_MANAGED, "e2d members", List.of()));
+    }
     List<NodeCard> gone = lost.stream().filter(node -> !node.heard()).toList();
     return Optional.of(
         gone.isEmpty()

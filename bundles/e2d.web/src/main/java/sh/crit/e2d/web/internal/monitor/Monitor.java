@@ -241,7 +241,7 @@ public final class Monitor implements AutoCloseable {
     List<ExplanationView> healed = events.record(appliance, cluster, headline, clock.millis());
     if (alerter.hasReceivers()) {
       ClusterState told =
-          proven
+          proven || cluster.isCompanion()
               ? cluster
               : ClusterState.withoutWordsOfPeers(
                   sample.get(), report(sample.get()), others, this::etcd);

@@ -12,6 +12,9 @@ import sh.crit.e2d.api.service.StatusView;
 
 /** Says why a cluster does not serve. */
 final class Outage {
+  static final String NOT_MANAGED =
+      "e2d does not run this etcd, so see its log and the program that starts it.";
+
   private final ClusterState cluster;
   private final StatusView status;
 
@@ -21,6 +24,20 @@ final class Outage {
   }
 
   Headline headline() {
+    if (cluster.isCompanion()) {
+      String why =
+          status.state() == NodeStatus.RUNNING ? "the cluster has no leader" : status.reason();
+      boolean refused = status.state() == NodeStatus.REFUSED;
+      return waiting(refused ? "refused" : "no-quorum", why)
+          .helpedBy(
+              refused ? "Correct the configuration of this node." : NOT_MANAGED,
+              "e2d status",
+              List.of());
+    }
+    return ofOwnCluster();
+  }
+
+  private Headline ofOwnCluster() {
     List<NodeCard> lost = cluster.where(node -> node.isVoter() && !node.answers());
     List<NodeCard> gone = lost.stream().filter(node -> !node.heard()).toList();
     if (lost.size() * 2 < cluster.where(NodeCard::isVoter).size()

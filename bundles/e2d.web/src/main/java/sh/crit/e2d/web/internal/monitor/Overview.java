@@ -7,6 +7,7 @@ import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.ClientCertificateView;
+import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.PlanView;
@@ -62,6 +63,7 @@ record Overview(
    * @param standby null unless the cluster has a standby, is one, or was one
    * @param sick the names of the members that an ailment impairs
    * @param vitals by the client URLs of the nodes
+   * @param companion null unless somebody else runs the cluster
    */
   record Details(
       String node,
@@ -78,7 +80,8 @@ record Overview(
       StandbyView standby,
       List<Ailment> ailments,
       List<String> sick,
-      Map<String, Vitals> vitals) {
+      Map<String, Vitals> vitals,
+      CompanionView companion) {
 
     static Details of(
         ClusterState cluster,
@@ -95,8 +98,8 @@ record Overview(
           status.requiredClusterSize(),
           cluster.nodes(),
           status.warnings(),
-          status.etcdVersion(),
-          dueUpgrade(versions),
+          cluster.isCompanion() ? "" : status.etcdVersion(),
+          cluster.isCompanion() ? "" : dueUpgrade(versions),
           plan,
           backups.orElse(null),
           outlook.restorable().orElse(null),
@@ -104,7 +107,8 @@ record Overview(
           status.standby().orElse(null),
           status.ailments(),
           cluster.where(cluster::isSick).stream().map(NodeCard::name).toList(),
-          vitals);
+          vitals,
+          status.companion().orElse(null));
     }
 
     /**

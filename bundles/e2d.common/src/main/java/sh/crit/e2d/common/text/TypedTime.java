@@ -1,4 +1,4 @@
-package sh.crit.e2d.keyspace.internal.past;
+package sh.crit.e2d.common.text;
 
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -14,11 +14,9 @@ import java.time.temporal.TemporalQueries;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 
 /** Reads the times that operators type. */
-final class TypedTime {
+public final class TypedTime {
   private static final Pattern AGE_PART = Pattern.compile("(\\d{1,8})([smhd])");
   private static final Pattern AGE = Pattern.compile("(?:" + AGE_PART + "){1,4}(?: ago)?");
   private static final Map<String, ChronoUnit> UNITS =
@@ -34,12 +32,21 @@ final class TypedTime {
 
   private TypedTime() {}
 
+  /** Whether the operator has typed a revision in place of a time. */
+  public static boolean isRevision(String typed) {
+    return typed.matches("\\d{1,18}");
+  }
+
   /**
    * Returns the time. A time of day is the last such one.
    *
    * @param now its zone applies to a time without one
+   * @throws IllegalArgumentException with a sentence for the operator
    */
-  static Instant parse(String typed, ZonedDateTime now) throws E2dException {
+  public static Instant parse(String typed, ZonedDateTime now) {
+    if (typed.equals("now")) {
+      return now.toInstant();
+    }
     if (AGE.matcher(typed).matches()) {
       return now.toInstant()
           .minus(
@@ -52,10 +59,7 @@ final class TypedTime {
     try {
       return typed.matches("\\d{1,2}:.*") ? ofDay(typed, now) : dated(typed, now.getZone());
     } catch (DateTimeException e) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          "past.time",
-          typed,
+      throw new IllegalArgumentException(
           "\""
               + typed
               + "\" is not a time; give an age like 10m or 1h30m, a time like 14:05 or"

@@ -1,4 +1,4 @@
-package sh.crit.e2d.keyspace.internal.past;
+package sh.crit.e2d.common.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,18 +7,16 @@ import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 
 class TypedTimeTest {
   private static final ZonedDateTime NOW = ZonedDateTime.parse("2026-03-10T12:00:00+02:00");
 
-  private static void assertMeans(String utc, String typed) throws E2dException {
+  private static void assertMeans(String utc, String typed) {
     assertEquals(Instant.parse("2026-03-" + utc + "Z"), TypedTime.parse(typed, NOW), typed);
   }
 
   @Test
-  void readsAgesTimesAndDates() throws E2dException {
+  void readsAgesTimesAndDates() {
     assertMeans("10T09:50:00", "10m");
     assertMeans("09T08:29:55", "1d1h30m5s ago");
     assertMeans("10T07:05:00", "9:05");
@@ -32,9 +30,7 @@ class TypedTimeTest {
   @Test
   void refusesAnythingElse() {
     for (String typed : List.of("", "yesterday", "25:00", "1.5h", "2026-02-30", "9".repeat(30))) {
-      assertEquals(
-          ErrorCode.BAD_USAGE,
-          assertThrows(E2dException.class, () -> TypedTime.parse(typed, NOW)).code());
+      assertThrows(IllegalArgumentException.class, () -> TypedTime.parse(typed, NOW));
     }
   }
 }

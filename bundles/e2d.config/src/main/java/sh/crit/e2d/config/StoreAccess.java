@@ -1,0 +1,71 @@
+package sh.crit.e2d.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.config.internal.EnvironmentReader;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+import sh.crit.e2d.config.internal.model.Draft;
+import sh.crit.e2d.config.internal.model.GivenValue;
+import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.config.internal.values.Interpreter;
+import sh.crit.e2d.config.internal.values.LocalHostAddresses;
+import sh.crit.e2d.config.internal.values.ProvidedTypes;
+
+/**
+ * What a command needs to read a store without a node. Only the keys of backups count, because the
+ * files and addresses in the others may be gone with their machine.
+ *
+ * @param source the configuration
+ * @param url overrides {@code snapshot.file}
+ * @param key overrides {@code tls.caKey}
+ */
+public record StoreAccess(ConfigurationSource source, Optional<String> url, Optional<Path> key) {
+
+  private static final Pattern NEEDED =
+      Pattern.compile(
+          "snapshot\\.(file|encryption|s3\\..*)|tls\\.caKey|plugins\\.signers|etcd\\.(binary|flags)");
+
+  /**
+   * Returns the properties for Config Admin, by PID.
+   *
+   * @param dataDir for temporary files
+   * @throws E2dException BAD_CONFIGURATION with one line for each problem
+   */
+  public Map<String, Map<String, Object>> properties(Path dataDir, Map<String, String> environment)
+      throws E2dException {
+    Problems problems = new Problems();
+    Draft draft = new Draft();
+    ConfigurationLoader.readSource(source, draft, problems);
+    new EnvironmentReader(environment, draft, problems).read();
+    url.ifPresent(text -> set(draft, Keys.SNAPSHOT_FILE, "--url", text));
+    key.ifPresent(file -> set(draft, Keys.CA_KEY, "--key", file.toString()));
+    draft.values().keySet().stream()
+        .filter(each -> !NEEDED.matcher(each.fullName()).matches())
+        .forEach(draft::remove);
+    set(draft, Keys.DATA_DIR, "", dataDir.toString());
+    set(draft, Keys.HOST, "", "127.0.0.1");
+    set(draft, Keys.SNAPSHOT_INTERVAL, "", "0");
+    ProvidedTypes any = new ProvidedTypes(Set.of(), scheme -> true, "");
+    Configuration read =
+        new Interpreter(draft, problems, new LocalHostAddresses(), environment, any)
+            .interpretStore();
+    if (!draft.has(Keys.SNAPSHOT_FILE)) {
+      problems.error(
+          new ValueOrigin(source.label(), 0, Keys.SNAPSHOT_FILE.fullName()),
+          "is not set; name the store with --url, or the configuration with -c");
+    }
+    if (!problems.errors().isEmpty()) {
+      throw new LoadResult.Rejected(problems.errors(), List.of()).error();
+    }
+    return ConfigAdminProperties.ofStore(read);
+  }
+
+  private static void set(Draft draft, Key<?> key, String flag, String text) {
+    draft.set(key, new GivenValue.Scalar(text, new ValueOrigin("command line", 0, flag)));
+  }
+}

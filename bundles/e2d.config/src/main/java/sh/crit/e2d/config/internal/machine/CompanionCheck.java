@@ -1,0 +1,46 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import sh.crit.e2d.client.tls.PemFile;
+import sh.crit.e2d.client.tls.PrivateKeys;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.internal.model.Problems;
+
+/**
+ * Checks the files with which a companion reaches etcd. Only etcd knows whether it accepts them.
+ */
+public record CompanionCheck(LoadResult.Loaded loaded, Problems problems) {
+
+  /** Reports the first file that is unusable, because the others usually have the same cause. */
+  public void check() {
+    Configuration read = loaded.configuration();
+    Key<Optional<Path>> key = Keys.COMPANION_CA_CERT;
+    try {
+      if (read.get(key).isPresent()) {
+        PemFile.read(read.get(key).get()).chain();
+      }
+      key = Keys.COMPANION_CERT;
+      if (read.get(key).isPresent()) {
+        checkPair(read.get(key).get(), read.get(Keys.COMPANION_KEY).orElseThrow());
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      problems.error(loaded.origin(key), e.getMessage());
+    }
+  }
+
+  private void checkPair(Path cert, Path key) throws IOException, GeneralSecurityException {
+    X509Certificate own = PemFile.read(cert).chain().get(0);
+    if (!PrivateKeys.match(PemFile.read(key).privateKey(), own.getPublicKey())) {
+      problems.error(
+          loaded.origin(Keys.COMPANION_CERT),
+          cert + " is not the certificate of " + key + "; use a pair that belongs together");
+    }
+  }
+}

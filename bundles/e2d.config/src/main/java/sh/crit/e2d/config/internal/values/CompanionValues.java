@@ -1,0 +1,104 @@
+package sh.crit.e2d.config.internal.values;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.internal.model.GivenValue;
+
+/**
+ * Reads the keys of a companion, and finds those that contradict its promise to leave etcd alone.
+ *
+ * <p>The files need not exist here, because they are gone with a lost machine, and the commands
+ * that bring the data back read the same configuration.
+ */
+final class CompanionValues {
+
+  private static final int CLIENT_PORT = 2379;
+  private static final Pattern URL = Pattern.compile("(?i)(?:(https?)://)?([^/@]+)/?");
+
+  /** They would make the node write to etcd, or need an etcd of its own. */
+  private static final List<Key<?>> REFUSED =
+      List.of(Keys.ROOT_PASSWORD_FILE, Keys.FOLLOW, Keys.BUNDLE_URL, Keys.CLIENTS);
+
+  private static final Pattern USELESS =
+      Pattern.compile("(cluster|discovery)\\..*|listen\\.(client|peer|gossip)|etcd\\.defragment");
+
+  private CompanionValues() {}
+
+  /** Whether any key of a companion is set. A wrong one must not leave an ordinary node. */
+  static boolean isCompanion(ValueParser values) {
+    return Keys.all().stream()
+        .anyMatch(key -> key.fullName().startsWith("companion.") && values.given(key));
+  }
+
+  /** Each endpoint as a URL with scheme and port. */
+  static List<String> endpoints(ValueParser values, Key<?> key) {
+    String usual = values.given(Keys.COMPANION_CA_CERT) ? "https" : "http";
+    List<String> urls = new ArrayList<>();
+    for (GivenValue.Scalar item :
+        values.draft().items(key).map(GivenValue.Items::items).orElse(List.of())) {
+      Matcher url = URL.matcher(item.text());
+      if (item.text().contains("@")) {
+        values.refuse(key, item.origin(), "contains a login; set etcd.user and etcd.password");
+      } else if (!url.matches()) {
+        values.refuse(key, item, "is not a client URL; write https://HOST:2379");
+      } else {
+        try {
+          Address address = Address.parse(url.group(2), CLIENT_PORT);
+          String scheme = url.group(1) == null ? usual : url.group(1).toLowerCase(Locale.ROOT);
+          urls.add(scheme + "://" + new HostPort(address.host(), address.port()));
+        } catch (IllegalArgumentException e) {
+          values.refuse(key, item, e.getMessage());
+        }
+      }
+    }
+    return urls.stream().distinct().toList();
+  }
+
+  static Optional<Path> etcdDataDir(ValueParser values, Key<?> key) {
+    return values.isOff(key) ? Optional.empty() : PathValues.path(values, key);
+  }
+
+  static void check(ValueParser values) {
+    if (values.get(Keys.COMPANION_ENDPOINTS).isEmpty()
+        && values.isValid(Keys.COMPANION_ENDPOINTS)
+        && values.isValid(Keys.COMPANION_OF)) {
+      values.refuse(
+          Keys.COMPANION_ENDPOINTS, "is needed by a companion; set it, or set companion.of");
+    }
+    if (values.get(Keys.SNAPSHOT_FILE).isEmpty() && values.isValid(Keys.SNAPSHOT_FILE)) {
+      values.refuse(
+          Keys.SNAPSHOT_FILE, "is needed by a companion; set it to the URL of the backup");
+    }
+    for (Key<?> key : Keys.all()) {
+      if (values.given(key) && REFUSED.contains(key)) {
+        values.refuse(key, "is only for a node that runs its own etcd; remove it");
+      } else if (values.given(key) && USELESS.matcher(key.fullName()).matches()) {
+        values.warn(key, "has no effect on a companion; remove it");
+      }
+    }
+    requireOwnDirectory(values);
+  }
+
+  /** Commands take an etcd on the node's data directory for their own, and would stop it. */
+  private static void requireOwnDirectory(ValueParser values) {
+    Path own = values.get(Keys.DATA_DIR);
+    if (values.get(Keys.COMPANION_ETCD_DATA_DIR).filter(own::startsWith).isPresent()
+        || Files.exists(new NodeFiles(own).member())) {
+      values.refuse(
+          Keys.DATA_DIR,
+          own
+              + " belongs to etcd, and a companion needs a directory of its own; write another"
+              + " one, and name this one in companion.etcdDataDir");
+    }
+  }
+}

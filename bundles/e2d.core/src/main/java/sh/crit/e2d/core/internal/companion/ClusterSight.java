@@ -1,0 +1,96 @@
+package sh.crit.e2d.core.internal.companion;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+
+/**
+ * What a companion has seen of its cluster in one round.
+ *
+ * @param last the latest reading through a quorum, which is of this round if the state is RUNNING
+ * @param source the client URL of the member to read from; empty for none
+ * @param answers the status of each endpoint that has answered, also of other clusters
+ */
+record ClusterSight(
+    NodeStatus state,
+    String reason,
+    Optional<ClusterReading> last,
+    String source,
+    Map<String, MemberStatus> answers,
+    List<String> warnings) {
+
+  static final ClusterSight NONE =
+      new ClusterSight(
+          NodeStatus.STARTING, "asking the endpoints", Optional.empty(), "", Map.of(), List.of());
+
+  Optional<ClusterReading> current() {
+    return last.filter(any -> state == NodeStatus.RUNNING);
+  }
+
+  Optional<MemberStatus> own() {
+    return Optional.ofNullable(answers.get(source));
+  }
+
+  Optional<Long> clusterId() {
+    return own().map(MemberStatus::clusterId).or(() -> last.map(ClusterReading::clusterId));
+  }
+
+  String leader() {
+    return current().flatMap(all -> all.member(all.leaderId())).map(Member::name).orElse("");
+  }
+
+  /** The peer URL of the source, or else of the member that has answered last. */
+  String peerUrl() {
+    return last.stream()
+        .flatMap(
+            all ->
+                all.members().stream()
+                    .filter(
+                        member -> member.isServedAt(source.isEmpty() ? all.endpoint() : source)))
+        .flatMap(member -> member.peerUrls().stream())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** The alarms for which etcd takes no writes, with what its owner can do. */
+  List<String> alarms() {
+    String problems = own().map(status -> status.problems().toString()).orElse("");
+    List<String> alarms = new ArrayList<>();
+    if (problems.contains("alarm:NOSPACE")) {
+      alarms.add(
+          "etcd's database is full (alarm NOSPACE) and accepts no writes: delete keys, and run"
+              + " etcdctl compact, defrag and alarm disarm");
+    }
+    if (problems.contains("alarm:CORRUPT")) {
+      alarms.add(
+          "etcd found that members differ (alarm CORRUPT) and accepts no writes: replace the member"
+              + " that differs, and run etcdctl alarm disarm");
+    }
+    return alarms;
+  }
+
+  /** The members that answer this node, and are cut off from the others that have a quorum. */
+  List<Ailment> leaderless() {
+    return current().stream()
+        .filter(all -> all.leaderId() != 0)
+        .flatMap(all -> all.members().stream())
+        .filter(
+            member ->
+                answers.values().stream()
+                    .anyMatch(status -> status.memberId() == member.id() && status.leaderId() == 0))
+        .map(
+            member ->
+                new Ailment(
+                    member.name(),
+                    Ailment.Cause.PEER_PORT_UNREACHABLE,
+                    member.name() + " knows no leader, although the others have one",
+                    "check the network between the peer ports, and the log of " + member.name()))
+        .toList();
+  }
+}

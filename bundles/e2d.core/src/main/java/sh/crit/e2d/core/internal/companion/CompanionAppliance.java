@@ -1,0 +1,275 @@
+package sh.crit.e2d.core.internal.companion;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.api.service.DiscoveryView;
+import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.api.service.PastOrderView;
+import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.api.service.SpaceView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.core.internal.order.Confirmations;
+import sh.crit.e2d.core.internal.order.UndeleteTarget;
+import sh.crit.e2d.core.internal.service.BackupReport;
+import sh.crit.e2d.core.internal.service.HealthReport;
+import sh.crit.e2d.core.internal.service.MemberReport;
+import sh.crit.e2d.core.internal.service.Stragglers;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.order.Undeletions;
+
+/**
+ * The appliance of a companion. It asks a cluster that somebody else runs how it is, and has no way
+ * to act on it. Its only order is {@code undelete}. Any thread may call.
+ */
+public final class CompanionAppliance implements Appliance {
+
+  private final Setup setup;
+  private final ClusterTracker tracker;
+  private final Stragglers stragglers = new Stragglers("");
+  private final MemberReport memberReport;
+  private final BackupReport backups;
+  private final Confirmations confirmations;
+  private volatile Round round = new Round(ClusterSight.NONE, List.of(), List.of(), List.of());
+
+  /**
+   * What a companion is made of.
+   *
+   * @param cert the file of its client certificate
+   * @param stop ends the node
+   */
+  public record Setup(
+      String name,
+      List<String> endpoints,
+      Optional<Path> cert,
+      EtcdCluster client,
+      Supplier<Optional<Snapshots>> snapshots,
+      Supplier<Optional<Undeletions>> undeletions,
+      Supplier<List<WarningSource>> warnings,
+      Runnable stop,
+      InstantSource clock,
+      LongSupplier nanos) {}
+
+  private record Round(
+      ClusterSight sight,
+      List<MemberView> members,
+      List<Ailment> ailments,
+      List<CertificateView> certificates) {}
+
+  public CompanionAppliance(Setup setup) {
+    this.setup = setup;
+    tracker = new ClusterTracker(setup.client(), setup.endpoints());
+    memberReport = new MemberReport(setup.client(), stragglers, setup.nanos());
+    backups = new BackupReport(() -> true, setup.snapshots());
+    confirmations = new Confirmations(setup.clock());
+  }
+
+  /** Asks the cluster, which takes some seconds if a member is silent. */
+  public synchronized void look() {
+    ClusterSight sight = tracker.look();
+    List<MemberView> members =
+        sight.current().map(all -> memberReport.of(all, any -> Optional.empty())).orElse(List.of());
+    // Every election leaves members without a leader for a moment.
+    List<Ailment> lasting =
+        sight.leaderless().stream().filter(round.sight().leaderless()::contains).toList();
+    List<Ailment> ailments = members.isEmpty() ? List.of() : stragglers.addTo(lasting);
+    Instant now = setup.clock().instant();
+    round =
+        new Round(
+            sight,
+            MemberReport.withAilments(members, ailments),
+            ailments,
+            setup.cert().map(file -> CompanionCertificate.read(file, now)).stream().toList());
+  }
+
+  /** Tells the last round, and asks nobody. */
+  @Override
+  public StatusView status() {
+    Round last = round;
+    ClusterSight sight = last.sight();
+    return new StatusView(
+        setup.name(),
+        sight.state(),
+        sight.reason(),
+        clusterId(sight),
+        sight.last().map(all -> (int) all.voters()).orElse(0),
+        last.members(),
+        sight.leader(),
+        sight.own().map(MemberStatus::version).orElse(""),
+        0,
+        false,
+        sight.peerUrl(),
+        sight.source(),
+        "",
+        false,
+        List.of(setup.name()),
+        List.of(),
+        backups.newest(),
+        last.certificates(),
+        List.of(),
+        warnings(last),
+        sight.alarms(),
+        Optional.empty(),
+        last.ailments(),
+        restores(),
+        Optional.of(
+            setup.snapshots().get().map(Snapshots::recorder).orElse(CompanionView.NO_RECORDER)));
+  }
+
+  /** After the loss of the cluster, the history of its backups tells what to restore. */
+  private String clusterId(ClusterSight sight) {
+    return sight
+        .clusterId()
+        .map(HexId::format)
+        .or(
+            () ->
+                setup.snapshots().get().map(all -> all.state().newest()).map(BackupView::clusterId))
+        .orElse("");
+  }
+
+  private List<String> warnings(Round last) {
+    return Stream.of(
+            last.sight().warnings().stream(),
+            MemberReport.unreachable(last.members(), false).stream(),
+            last.sight().alarms().stream(),
+            space().filter(SpaceView::nearlyFull).map(CompanionAppliance::nearlyFull).stream(),
+            last.certificates().stream()
+                .filter(each -> !each.problem().isEmpty())
+                .map(each -> "companion.cert: " + each.file() + " " + each.problem()),
+            Loop.problems().stream(),
+            setup.warnings().get().stream().flatMap(source -> source.warnings().stream()))
+        .flatMap(lines -> lines)
+        .toList();
+  }
+
+  private static String nearlyFull(SpaceView space) {
+    return "etcd's database uses %s of its quota of %s; e2d usage tells what fills it"
+        .formatted(HumanText.size(space.inUse()), HumanText.size(space.quota()));
+  }
+
+  @Override
+  public List<MemberView> members() throws E2dException {
+    return withQuorum().members();
+  }
+
+  private synchronized Round withQuorum() throws E2dException {
+    look();
+    if (round.sight().current().isEmpty()) {
+      throw new E2dException(ErrorCode.NO_QUORUM, "members", "", round.sight().reason());
+    }
+    return round;
+  }
+
+  @Override
+  public HealthView health() {
+    StatusView status = status();
+    boolean quorum = status.state() == NodeStatus.RUNNING;
+    List<HealthView.Check> checks = new ArrayList<>();
+    checks.add(
+        new HealthView.Check(
+            "quorum",
+            quorum,
+            quorum ? "linearizable read at " + status.clientUrl() : status.reason()));
+    checks.add(HealthReport.alarms(status.alarms()));
+    checks.add(HealthReport.loops());
+    checks.add(HealthReport.ailments(status));
+    HealthReport.certificates(status.certificates()).ifPresent(checks::add);
+    backups.health().ifPresent(checks::add);
+    return new HealthView(checks.stream().allMatch(HealthView.Check::passed), checks);
+  }
+
+  @Override
+  public boolean isCompanion() {
+    return true;
+  }
+
+  @Override
+  public List<Ailment> ailments() {
+    return round.ailments();
+  }
+
+  @Override
+  public List<RestoreView> restores() {
+    return setup.snapshots().get().map(Snapshots::unpacking).orElse(List.of());
+  }
+
+  @Override
+  public Optional<SpaceView> space() {
+    return round
+        .sight()
+        .own()
+        .map(own -> new SpaceView(own.dbSize(), own.dbInUse(), own.dbQuota(), ""));
+  }
+
+  @Override
+  public DiscoveryView discover() {
+    return new DiscoveryView("", List.of(), List.of(), List.of(), CompanionView.REFUSAL, 0);
+  }
+
+  @Override
+  public PlanView plan() {
+    return new PlanView(0, "", CompanionView.REFUSAL, List.of(), List.of(), List.of());
+  }
+
+  @Override
+  public List<ExplanationView> explain(int limit) {
+    return List.of();
+  }
+
+  @Override
+  public OrderView order(Order order, Consumer<String> progress) throws E2dException {
+    if (order.kind() != Order.Kind.UNDELETE) {
+      throw new E2dException(ErrorCode.PRECONDITION_FAILED, "order", "", CompanionView.REFUSAL);
+    }
+    ClusterReading cluster = withQuorum().sight().current().orElseThrow();
+    UndeleteTarget targets = new UndeleteTarget(setup.client(), setup.undeletions());
+    // Only the source is known to continue the history that the plan is made from.
+    Undeletions.Target target = targets.of(cluster, List.of(cluster.endpoint()));
+    PreparedOrder plan =
+        targets
+            .planner()
+            .prepare(
+                (Order.Undelete) order.intent(), !order.confirmation().isEmpty(), target, progress);
+    return confirmations.decide(order, plan, plan.action());
+  }
+
+  @Override
+  public List<PastOrderView> pastOrders() {
+    return confirmations.past();
+  }
+
+  /** Ends only this node. */
+  @Override
+  public void shutdown() {
+    setup.snapshots().get().ifPresent(Snapshots::storeChanges);
+    setup.stop().run();
+  }
+}

@@ -1,0 +1,131 @@
+package sh.crit.e2d.core.internal.osgi;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.core.internal.companion.CompanionAppliance;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.order.Undeletions;
+
+/** Runs a companion. A node has either this component's configuration, or that of core. */
+@Component(
+    service = {},
+    immediate = true,
+    configurationPid = "sh.crit.e2d.companion",
+    configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = CompanionComponent.Config.class)
+public final class CompanionComponent {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CompanionComponent.class);
+  private static final Duration PAUSE = Duration.ofSeconds(3);
+
+  @Reference volatile List<WarningSource> warnings = List.of();
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile Snapshots snapshots;
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile Undeletions undeletions;
+
+  private final Loop looks = new Loop("the look at the cluster", Loop.BRIEF, LOG::error);
+  private final Loop watch = new Loop("the watch over loops", Loop.BRIEF, LOG::error);
+  private final CompanionAppliance appliance;
+  private ServiceRegistration<Appliance> service;
+  private String logged = "";
+
+  /** The configuration of a companion in Config Admin. */
+  @ObjectClassDefinition(name = "e2d companion", description = "An etcd that somebody else runs")
+  public @interface Config {
+
+    @AttributeDefinition(description = "the name of this node; empty for that of the machine")
+    String name() default "";
+
+    @AttributeDefinition(description = "client URLs of members, the preferred one first")
+    String[] endpoints();
+
+    @AttributeDefinition(description = "PEM file of the client certificate; empty for none")
+    String cert() default "";
+  }
+
+  @Activate
+  public CompanionComponent(BundleContext context, @Reference EtcdCluster client, Config config) {
+    appliance =
+        new CompanionAppliance(
+            new CompanionAppliance.Setup(
+                config.name().isEmpty() ? machine() : config.name(),
+                List.of(config.endpoints()),
+                Optional.of(config.cert()).filter(file -> !file.isEmpty()).map(Path::of),
+                client,
+                () -> Optional.ofNullable(snapshots),
+                () -> Optional.ofNullable(undeletions),
+                () -> warnings,
+                () -> FrameworkStop.begin(context),
+                InstantSource.system(),
+                System::nanoTime));
+  }
+
+  /** Asks the kernel, because the name service may hang, or not know the machine. */
+  private static String machine() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException e) {
+      return "companion";
+    }
+  }
+
+  @Activate
+  void start(BundleContext context) {
+    looks.start("e2d-companion", Duration.ZERO, PAUSE, this::look);
+    watch.start("e2d-loops", Loop.BRIEF, Duration.ofSeconds(15), Loop::interruptStuck);
+    service = context.registerService(Appliance.class, appliance, null);
+  }
+
+  private void look() {
+    appliance.look();
+    StatusView status = appliance.status();
+    String line =
+        status.state() == NodeStatus.RUNNING
+            ? "reads cluster " + status.clusterId() + " at " + status.clientUrl()
+            : status.reason();
+    if (!line.equals(logged)) {
+      logged = line;
+      LOG.atLevel(status.state() == NodeStatus.RUNNING ? Level.INFO : Level.WARN).log("{}", line);
+    }
+  }
+
+  @Deactivate
+  void deactivate() {
+    service.unregister();
+    looks.close();
+    watch.close();
+  }
+}

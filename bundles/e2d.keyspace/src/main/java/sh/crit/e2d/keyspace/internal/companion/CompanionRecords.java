@@ -1,0 +1,189 @@
+package sh.crit.e2d.keyspace.internal.companion;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseFiles;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
+
+/**
+ * The records that a companion answers from. These are in the file of a member while that keeps up
+ * with the cluster, and otherwise in a copy of the last backup and the changes after it. One thread
+ * takes the turns, and any may read.
+ */
+final class CompanionRecords implements DatabaseRecords, AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CompanionRecords.class);
+
+  /** A member that restarts is not worth the download of a backup. */
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /** An answer from the copy that is younger than this counts as current. */
+  private static final Duration CURRENT = Duration.ofSeconds(10);
+
+  private final Optional<DatabaseRecords> file;
+  private final DatabaseFiles databases;
+  private final CopyKeeper keeper;
+  private final InstantSource clock;
+
+  /** The cluster's revision in the last turn, which a member's file has by now. */
+  private long expected;
+
+  /** When the file last had that; empty if it never had. */
+  private Optional<Instant> kept = Optional.empty();
+
+  private volatile boolean readsFile;
+  private volatile Optional<String> fileProblem = Optional.empty();
+  private volatile String copyProblem = "it is being unpacked";
+
+  /** Asks the cluster. */
+  interface Look {
+    Optional<CopyKeeper.Present> now();
+  }
+
+  CompanionRecords(
+      Optional<Path> database, DatabaseFiles databases, CopyKeeper keeper, InstantSource clock) {
+    this.file = database.map(databases::open);
+    this.databases = databases;
+    this.keeper = keeper;
+    this.clock = clock;
+    readsFile = file.isPresent();
+  }
+
+  /** Takes a turn, and returns whether the next one is due at once. */
+  boolean turn(Look cluster, Optional<StoredHistory> history) {
+    Optional<CopyKeeper.Present> now =
+        file.isPresent() ? judge(file.get(), cluster) : cluster.now();
+    if (readsFile) {
+      keeper.close();
+      return false;
+    }
+    try {
+      return now.isPresent() && history.isPresent() && keeper.turn(history.get(), now.get());
+    } catch (E2dException e) {
+      LOG.debug("the copy of the backup is not up to date", e);
+      copyProblem = e.getMessage();
+      return false;
+    }
+  }
+
+  /** The file is read before the cluster is asked, so a member's file is never ahead. */
+  private Optional<CopyKeeper.Present> judge(DatabaseRecords member, Look cluster) {
+    Optional<String> problem = Optional.empty();
+    long revision = 0;
+    try {
+      revision = member.extent().revision();
+    } catch (E2dException e) {
+      problem = Optional.of(e.getMessage());
+    }
+    Optional<CopyKeeper.Present> now = cluster.now();
+    boolean lasting = problem.isPresent();
+    if (!lasting && now.filter(it -> !it.endpoint().isEmpty()).isPresent()) {
+      long reached = now.get().revision();
+      if (revision < Math.min(expected, reached) || revision > reached) {
+        problem =
+            Optional.of(
+                "its database is at revision %s, and the cluster at %s"
+                    .formatted(revision, reached));
+        lasting = kept.filter(time -> time.plus(PATIENCE).isAfter(clock.instant())).isEmpty();
+      } else if (expected > 0) {
+        kept = Optional.of(clock.instant());
+      }
+      expected = reached;
+    } else if (!lasting && fileProblem.isPresent()) {
+      return now;
+    }
+    fileProblem = problem;
+    readsFile = !lasting;
+    return now;
+  }
+
+  /** Tells that the configured data directory is of no use. */
+  List<String> warnings() {
+    return fileProblem
+        .filter(any -> !readsFile)
+        .map(why -> "companion.etcdDataDir is not used, so answers come from the backups: " + why)
+        .stream()
+        .toList();
+  }
+
+  @Override
+  public List<String> notes() {
+    if (readsFile) {
+      return fileProblem.map(why -> "this answer is from a member that is behind: " + why).stream()
+          .toList();
+    }
+    return keeper.copy().map(this::age).stream().toList();
+  }
+
+  private String age(BackupCopy copy) {
+    Duration age = Duration.between(copy.asOf(), clock.instant());
+    return "this answer is from backup %s and the changes after it, as of %s, which is %s"
+        .formatted(
+            copy.backup().id(),
+            HumanText.time(copy.asOf()),
+            age.compareTo(CURRENT) < 0 ? "just now" : HumanText.duration(age) + " ago");
+  }
+
+  private DatabaseRecords source() throws E2dException {
+    if (readsFile) {
+      return file.orElseThrow();
+    }
+    return keeper
+        .copy()
+        .orElseThrow(
+            () ->
+                new E2dException(
+                    ErrorCode.NOT_FOUND,
+                    "past.open",
+                    "",
+                    "this node answers from its last backup, which is not ready: " + copyProblem));
+  }
+
+  @Override
+  public DatabaseRecords of(Path database) {
+    return databases.open(database);
+  }
+
+  @Override
+  public Extent extent() throws E2dException {
+    return source().extent();
+  }
+
+  @Override
+  public void oldestFirst(long first, long last, Visitor visitor) throws E2dException {
+    source().oldestFirst(first, last, visitor);
+  }
+
+  @Override
+  public void newestFirst(long first, long last, Visitor visitor) throws E2dException {
+    source().newestFirst(first, last, visitor);
+  }
+
+  @Override
+  public Bytes value(Position position) throws E2dException {
+    return source().value(position);
+  }
+
+  @Override
+  public void leases(LongConsumer visitor) throws E2dException {
+    source().leases(visitor);
+  }
+
+  @Override
+  public void close() {
+    keeper.close();
+  }
+}

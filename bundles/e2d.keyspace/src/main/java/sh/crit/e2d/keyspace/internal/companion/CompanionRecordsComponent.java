@@ -1,0 +1,132 @@
+package sh.crit.e2d.keyspace.internal.companion;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
+import sh.crit.e2d.spi.etcd.DatabaseFiles;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
+
+/** On a companion, offers the records that other nodes have in the file of their own member. */
+@Component(
+    service = {},
+    immediate = true,
+    configurationPid = "sh.crit.e2d.keyspace",
+    configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class CompanionRecordsComponent {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CompanionRecordsComponent.class);
+  private static final Duration PAUSE = Duration.ofSeconds(3);
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  @Reference DatabaseFiles databases;
+  @Reference EtcdCluster cluster;
+  @Reference EtcdChanges changes;
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile Appliance appliance;
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile StoredHistory stored;
+
+  private final Loop loop = new Loop("the reading of the cluster's keys", Loop.LASTING, LOG::error);
+  private List<ServiceRegistration<?>> services = List.of();
+  private Optional<Thread> thread = Optional.empty();
+
+  @Activate
+  void activate(BundleContext context, KeyspaceConfig config) {
+    if (!config.companion()) {
+      return;
+    }
+    Path directory = new NodeFiles(Path.of(config.dataDir())).storedCopy();
+    InstantSource clock = InstantSource.system();
+    CompanionRecords records =
+        new CompanionRecords(
+            Optional.of(config.database()).filter(file -> !file.isEmpty()).map(Path::of),
+            databases,
+            new CopyKeeper(databases, changes, directory, clock),
+            clock);
+    thread = Optional.of(DaemonThreads.start("e2d-keys", () -> run(records, directory)));
+    services =
+        List.of(
+            context.registerService(DatabaseRecords.class, records, null),
+            context.registerService(WarningSource.class, records::warnings, null));
+  }
+
+  private void run(CompanionRecords records, Path directory) {
+    try {
+      FileTree.deleteGradually(directory);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be deleted: {}", directory, FileErrors.reason(e));
+    }
+    try (records) {
+      loop.repeat(
+          Duration.ZERO,
+          woken -> records.turn(this::present, Optional.ofNullable(stored)) ? Duration.ZERO : PAUSE,
+          PAUSE);
+    }
+  }
+
+  /** Empty while not even the cluster's ID is known. */
+  private Optional<CopyKeeper.Present> present() {
+    Optional<StatusView> status =
+        Optional.ofNullable(appliance)
+            .map(Appliance::localStatus)
+            .filter(it -> !it.clusterId().isEmpty());
+    if (status.isEmpty()) {
+      return Optional.empty();
+    }
+    long id = HexId.parse(status.get().clusterId());
+    String url = status.get().clientUrl();
+    Instant time = Instant.now();
+    try {
+      if (!url.isEmpty()) {
+        EtcdCluster.MemberStatus member = cluster.status(url, DEADLINE);
+        return Optional.of(
+            new CopyKeeper.Present(member.clusterId(), url, member.revision(), time));
+      }
+    } catch (E2dException e) {
+      LOG.debug("the cluster's revision is not known", e);
+    }
+    return Optional.of(new CopyKeeper.Present(id, "", 0, time));
+  }
+
+  @Deactivate
+  void deactivate() {
+    services.forEach(ServiceRegistration::unregister);
+    loop.close();
+    thread.ifPresent(Thread::interrupt);
+  }
+}

@@ -1,0 +1,185 @@
+package sh.crit.e2d.keyspace.internal.companion;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.DatabaseFiles;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
+import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
+
+/**
+ * Keeps a {@link BackupCopy} up to date. The store brings it close to the present, and a watch of
+ * etcd does the rest, so that the store is hardly asked and {@code undelete} sees the latest
+ * writes. One thread takes the turns, and any may ask for the copy.
+ */
+final class CopyKeeper implements AutoCloseable {
+
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration TURN = Duration.ofSeconds(3);
+
+  /** How often the store is asked while the watch fails. */
+  private static final Duration RETRY = Duration.ofSeconds(10);
+
+  /** How often it is asked for a newer backup, once the copy is large or old. */
+  private static final Duration RENEWAL = Duration.ofMinutes(10);
+
+  private static final Duration OLD = Duration.ofDays(1);
+  private static final long FEW_BYTES = 64 << 20;
+
+  /** Sending a watch more revisions than these would hold up etcd's writes. */
+  private static final long MAX_BEHIND = 100_000;
+
+  private final DatabaseFiles databases;
+  private final EtcdChanges changes;
+  private final Path directory;
+  private final InstantSource clock;
+  private volatile Optional<BackupCopy> copy = Optional.empty();
+  private Optional<EtcdChanges.Feed> feed = Optional.empty();
+  private String watched = "";
+  private Instant asked = Instant.EPOCH;
+
+  /**
+   * The cluster as the node sees it.
+   *
+   * @param endpoint of a member that answers; empty for none
+   * @param revision of that member at the given time
+   */
+  record Present(long clusterId, String endpoint, long revision, Instant time) {}
+
+  CopyKeeper(DatabaseFiles databases, EtcdChanges changes, Path directory, InstantSource clock) {
+    this.databases = databases;
+    this.changes = changes;
+    this.directory = directory;
+    this.clock = clock;
+  }
+
+  Optional<BackupCopy> copy() {
+    return copy;
+  }
+
+  /** Takes a turn of some seconds, and returns whether the next one is due at once. */
+  boolean turn(StoredHistory history, Present now) throws E2dException {
+    try {
+      // A watch of a cluster that has gone back would only be silent.
+      if (!now.endpoint().equals(watched)
+          || copy.filter(it -> it.revision() > now.revision()).isPresent()) {
+        endWatch();
+      }
+      if (feed.isEmpty() ? isDue(RETRY) : isOutgrown() && isDue(RENEWAL)) {
+        endWatch();
+        asked = clock.instant();
+        readStore(history, now);
+        watch(now);
+      }
+      if (feed.isPresent()) {
+        follow(feed.get(), copy.orElseThrow(), now);
+      }
+      return feed.isPresent();
+    } catch (E2dException e) {
+      endWatch();
+      if (BackupCopy.isOfCopy(e)) {
+        replace(Optional.empty());
+      }
+      throw e;
+    }
+  }
+
+  private boolean isDue(Duration pause) {
+    return Duration.between(asked, clock.instant()).abs().compareTo(pause) >= 0;
+  }
+
+  private boolean isOutgrown() {
+    return copy.filter(
+            it ->
+                it.changeBytes() > Math.max(FEW_BYTES, it.backup().bytes())
+                    || it.backup().time().isBefore(clock.instant().minus(OLD)))
+        .isPresent();
+  }
+
+  private void readStore(StoredHistory history, Present now) throws E2dException {
+    try (StoredHistory.Reading store = history.own(now.clusterId(), 0)) {
+      if (store.backups().isEmpty()) {
+        replace(Optional.empty());
+        throw new E2dException(
+            ErrorCode.NOT_FOUND, "past.open", "", "the store has no backup of this cluster yet");
+      }
+      FullBackup newest = store.backups().get(store.backups().size() - 1);
+      Optional<BackupCopy> kept =
+          copy.filter(
+              it ->
+                  it.backup().timeline() == newest.timeline()
+                      && store.backups().stream().anyMatch(it.backup()::equals));
+      if (kept.isPresent() && (kept.get().backup().equals(newest) || !isOutgrown())) {
+        catchUp(store, kept.get());
+        if (kept.get().revision() >= newest.revision()) {
+          return;
+        }
+      }
+      BackupCopy fresh = BackupCopy.unpack(store, newest, databases, directory);
+      try {
+        catchUp(store, fresh);
+      } finally {
+        replace(Optional.of(fresh));
+      }
+    }
+  }
+
+  private static void catchUp(StoredHistory.Reading store, BackupCopy to) throws E2dException {
+    long end = store.recorded().stream().mapToLong(StoredHistory.Stretch::upTo).max().orElse(0);
+    if (end > to.revision()) {
+      store.changes(to.revision(), end, to::append);
+    }
+  }
+
+  /** The watch begins with the last revision of the copy, which shows that etcd has its history. */
+  private void watch(Present now) throws E2dException {
+    long revision = copy.orElseThrow().revision();
+    if (!now.endpoint().isEmpty() && now.revision() - revision <= MAX_BEHIND) {
+      feed = Optional.of(changes.watch(now.endpoint(), revision, DEADLINE));
+      watched = now.endpoint();
+    }
+  }
+
+  private void follow(EtcdChanges.Feed from, BackupCopy to, Present now) throws E2dException {
+    long end = System.nanoTime() + TURN.toNanos();
+    for (long left = TURN.toNanos(); left > 0; left = end - System.nanoTime()) {
+      Optional<EtcdChanges.Revision> next = from.next(Duration.ofNanos(left));
+      if (next.isPresent() && next.get().number() == to.revision() + 1) {
+        to.append(next.get());
+      } else if (next.isPresent()
+          && (next.get().number() != to.revision() || !to.agreesWith(next.get()))) {
+        throw new E2dException(
+            ErrorCode.PRECONDITION_FAILED,
+            "past.follow",
+            "",
+            "etcd does not continue the last backup");
+      }
+    }
+    if (to.revision() == now.revision()) {
+      to.confirm(now.time());
+    }
+  }
+
+  private void endWatch() {
+    feed.ifPresent(EtcdChanges.Feed::close);
+    feed = Optional.empty();
+  }
+
+  private void replace(Optional<BackupCopy> next) {
+    Optional<BackupCopy> former = copy;
+    copy = next;
+    former.ifPresent(BackupCopy::close);
+  }
+
+  /** Frees the copy and the watch. A later turn begins anew. */
+  @Override
+  public void close() {
+    endWatch();
+    replace(Optional.empty());
+  }
+}

@@ -1,0 +1,159 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.service.ChangesView;
+import sh.crit.e2d.api.service.KeyFiles;
+import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.api.service.UsageView;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.keyspace.internal.usage.FileUsage;
+import sh.crit.e2d.spi.etcd.DatabaseFiles;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.snapshot.SnapshotFiles;
+
+/** Puts the questions for a node's history to a file. It needs no configuration, and no node. */
+@Component
+public final class KeyFilesComponent implements KeyFiles, PastFiles {
+
+  /** A database's size is a multiple of this, unless etcd's hash follows it or it is cut off. */
+  private static final int PAGE_UNIT = 512;
+
+  private final DatabaseFiles databases;
+  private final SnapshotFiles snapshots;
+  private final ScratchDirectory scratch;
+
+  @Activate
+  public KeyFilesComponent(
+      BundleContext context,
+      @Reference DatabaseFiles databases,
+      @Reference SnapshotFiles snapshots) {
+    this(new NodeFiles(Path.of(context.getProperty("e2d.dataDir"))).past(), databases, snapshots);
+  }
+
+  /**
+   * @param scratch the directory for temporary files
+   */
+  public KeyFilesComponent(Path scratch, DatabaseFiles databases, SnapshotFiles snapshots) {
+    this.databases = databases;
+    this.snapshots = snapshots;
+    this.scratch = new ScratchDirectory(scratch, FreeSpace::ofSystem);
+  }
+
+  @Override
+  public UsageView usage(Path file, String prefix, Consumer<String> progress) throws E2dException {
+    try (PastReading past = reading(file, progress)) {
+      return FileUsage.of(past.sources().node().member(), prefix);
+    }
+  }
+
+  @Override
+  public ChangesView history(Path file, KeyHistory.Question question, Consumer<String> progress)
+      throws E2dException {
+    requireRevisions(question);
+    try (PastReading past = reading(file, progress)) {
+      return new HistoryQuery(past, question).answer();
+    }
+  }
+
+  @Override
+  public ChangesView diff(
+      Path file, Optional<Path> later, KeyHistory.Question question, Consumer<String> progress)
+      throws E2dException {
+    requireRevisions(question);
+    try (PastReading first = reading(file, progress)) {
+      if (later.isEmpty()) {
+        return new DiffQuery(first, question).answer();
+      }
+      try (PastReading second = reading(later.get(), progress)) {
+        return new DiffQuery(second, question).since(first);
+      }
+    }
+  }
+
+  private static void requireRevisions(KeyHistory.Question question) throws E2dException {
+    PastFiles.requireRevision(question.from());
+    PastFiles.requireRevision(question.to());
+  }
+
+  @Override
+  public Past.Reading open(Path file, Consumer<String> progress) throws E2dException {
+    return reading(file, progress);
+  }
+
+  /** All revisions of a file were written before the file was. */
+  private PastReading reading(Path typed, Consumer<String> progress) throws E2dException {
+    Path file = database(typed);
+    Optional<ScratchFile> copy = unpacked(file, progress);
+    try {
+      DatabaseRecords records = databases.open(copy.map(ScratchFile::path).orElse(file));
+      PastSources sources =
+          new PastSources(
+              new PastSources.Node(records, Optional.empty(), "", "", scratch), progress);
+      copy.ifPresent(sources::own);
+      Instant written = Instant.ofEpochMilli(file.toFile().lastModified());
+      return new PastReading(
+          sources, new RevisionTimes(sources, List.of(), written.atZone(ZoneOffset.UTC)));
+    } catch (E2dException | RuntimeException e) {
+      copy.ifPresent(ScratchFile::close);
+      throw e;
+    }
+  }
+
+  /** Finds the database in a data directory, or in one of the directories on the way to it. */
+  private static Path database(Path typed) throws E2dException {
+    if (!Files.isDirectory(typed)) {
+      return typed;
+    }
+    return Stream.of("member/snap/db", "snap/db", "db")
+        .map(typed::resolve)
+        .filter(Files::isRegularFile)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new E2dException(
+                    ErrorCode.SNAPSHOT_UNSUPPORTED,
+                    "past.file",
+                    typed.toString(),
+                    typed
+                        + " is a directory without member/snap/db; name a snapshot file or a data directory of etcd"));
+  }
+
+  /** Checks the file, and returns a copy of its database if that cannot be read in place. */
+  private Optional<ScratchFile> unpacked(Path file, Consumer<String> progress) throws E2dException {
+    if (snapshots.isDatabase(file)) {
+      if (file.toFile().length() % PAGE_UNIT != 0) {
+        snapshots.unpack(file, OutputStream.nullOutputStream(), progress);
+      }
+      return Optional.empty();
+    }
+    try {
+      ScratchFile copy = scratch.named(0);
+      try {
+        snapshots.unpack(file, copy, progress);
+        return Optional.of(copy);
+      } catch (E2dException | RuntimeException e) {
+        copy.close();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw scratch.failure(e);
+    }
+  }
+}

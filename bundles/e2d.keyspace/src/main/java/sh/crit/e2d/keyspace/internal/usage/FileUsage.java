@@ -1,0 +1,17 @@
+package sh.crit.e2d.keyspace.internal.usage;
+
+import java.time.InstantSource;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.UsageView;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+
+/** Counts the keys of a file that nobody writes to. */
+public final class FileUsage {
+
+  private FileUsage() {}
+
+  public static UsageView of(DatabaseRecords file, String prefix) throws E2dException {
+    WritePace none = new WritePace(System::nanoTime);
+    return new UsageService(file, none, System::nanoTime, InstantSource.system()).count(prefix);
+  }
+}

@@ -1,0 +1,120 @@
+package sh.crit.e2d.launcher.internal.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.Assembly;
+import sh.crit.e2d.launcher.internal.framework.FeatureReader;
+import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
+
+/**
+ * Runs the bundles that read files and stores for one command, in the command's own process. They
+ * get a temporary data directory, and the command reaches them like a node. So no machine needs a
+ * node for it, and a plugin for a store works here too.
+ */
+public final class StandaloneRun implements AutoCloseable {
+
+  /** They belong to a node, and would only delay the start. */
+  private static final Pattern OF_NODE =
+      Pattern.compile(
+          "e2d\\.(config|brain|core|gossip|standby|vitals|web|report|recoverybundle|db\\..*|discovery\\..*)");
+
+  private static final Duration START = Duration.ofMinutes(1);
+  private static final Duration POLL = Duration.ofMillis(10);
+  private static final long STOP_MILLIS = 15_000;
+
+  private final ApplianceLayout layout;
+  private final NodeFiles files;
+  private Optional<FrameworkHost> host = Optional.empty();
+
+  /** Creates the directory, which goes when this is closed or the process is told to end. */
+  public StandaloneRun(ApplianceLayout layout, Map<String, String> environment)
+      throws E2dException {
+    this.layout = layout;
+    // An unpacked database may be too large for /tmp, which is often in memory.
+    String usual = Files.isWritable(Path.of("/var/tmp")) ? "/var/tmp" : "/tmp";
+    Path parent = Path.of(environment.getOrDefault("TMPDIR", usual));
+    try {
+      files = new NodeFiles(Files.createTempDirectory(parent, "e2d-"));
+      Files.createDirectory(files.home());
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "launcher.standalone",
+          parent.toString(),
+          parent + " takes no temporary files: " + FileErrors.reason(e) + "; set TMPDIR",
+          e);
+    }
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close, "e2d-standalone-end"));
+  }
+
+  public NodeFiles files() {
+    return files;
+  }
+
+  /**
+   * Starts the bundles, and returns when they take commands.
+   *
+   * @param configurations for Config Admin, by PID
+   * @param service the one that the command needs
+   */
+  public void start(
+      Map<String, Map<String, Object>> configurations, Class<?> service, String version)
+      throws E2dException {
+    Assembly all = new FeatureReader(layout, true, true, "static").read();
+    Assembly assembly =
+        new Assembly(
+            all.bundles().stream()
+                .filter(entry -> !OF_NODE.matcher(entry.name()).matches())
+                .toList(),
+            configurations,
+            all.plugins());
+    Map<String, String> properties = NodeRun.properties(layout, files, version);
+    FrameworkHost framework =
+        new FrameworkHost(files.cache(), properties, NodeRun.available(layout, "static"));
+    synchronized (this) {
+      host = Optional.of(framework);
+    }
+    framework.start(assembly);
+    framework.startLater(assembly);
+    long begin = System.nanoTime();
+    while (framework.service(service.getName()) == null || Files.notExists(files.controlSocket())) {
+      if (System.nanoTime() - begin > START.toNanos()) {
+        throw new E2dException(
+            ErrorCode.FAILED,
+            "launcher.standalone",
+            service.getName(),
+            "the bundles in " + layout.home() + " do not start; install e2d again");
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    try {
+      if (host.isPresent()) {
+        host.get().stop();
+        host.get().awaitStop(STOP_MILLIS);
+        host = Optional.empty();
+      }
+      FileTree.delete(files.dataDir());
+    } catch (IOException e) {
+      System.err.println(
+          "e2d: warning: " + FileErrors.fileAndReason(e) + "; delete " + files.dataDir());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.service.ExportView;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
+import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
+
+/**
+ * Writes a state as a snapshot file for etcd's own tools. It is restored as for a cluster of one
+ * member, and the database of that gets etcd's hash. So the file has all that a restore by e2d has:
+ * a raised revision, aged leases and no alarms. Safe for several threads.
+ */
+record StateExporter(
+    Fetcher fetcher, Points points, MemberUsers users, InstantSource clock, IntSupplier random) {
+
+  static final String OPERATION = "snapshot.export";
+
+  /**
+   * A state, and what the time since then has made of it.
+   *
+   * @param asOf the time of its last write; empty if it is not known
+   */
+  private record Terms(
+      Point point, Optional<Instant> asOf, long revision, Duration age, KnownLeases leases) {}
+
+  /** See {@link sh.crit.e2d.api.service.Snapshots#export}. */
+  ExportView export(Catalog catalog, String id, String at, Path to, Consumer<String> lines)
+      throws E2dException {
+    Path target = to.toAbsolutePath().normalize();
+    Unpacker.requireNew(target, "file");
+    RestoreMeter progress = RestoreMeter.untimed(lines);
+    Listing listing = catalog.confirmedListing();
+    Optional<Origin> running = users.running();
+    OptionalLong cluster = running.stream().mapToLong(Origin::clusterId).findFirst();
+    ExportChoice choice = new ExportChoice(points, catalog, listing, cluster, clock.instant());
+    Iterator<Point> ways = choice.find(id, at).iterator();
+    while (true) {
+      Terms terms = terms(catalog, ways.next(), !(id + at).isEmpty());
+      try {
+        long bytes = write(catalog, terms, target, progress);
+        return new ExportView(
+            target.toString(),
+            bytes,
+            terms.point().id(),
+            terms.point().revision(),
+            terms.asOf().map(Instant::toString).orElse(""),
+            terms.revision(),
+            notes(catalog, listing, terms.point(), running));
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.NOT_FOUND || !ways.hasNext()) {
+          throw ReplayFailure.offering("e2d snapshot export --file " + target, e);
+        }
+      }
+    }
+  }
+
+  private Terms terms(Catalog catalog, Point point, boolean rewinds) throws E2dException {
+    Instant now = clock.instant();
+    LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
+    Backups.Basis basis = LeaseFates.basis(records, catalog.store(), point, now, rewinds);
+    RestoreTime time = new RestoreTime(now.toEpochMilli());
+    return new Terms(
+        point,
+        point.chain().time(point.revision()),
+        time.revision(Math.max(point.revision(), RevisionMark.highest(catalog))),
+        time.age(basis.asOf()),
+        basis.leases());
+  }
+
+  /** The file gets its name only when it is whole and durable. */
+  private long write(Catalog catalog, Terms terms, Path target, RestoreMeter progress)
+      throws E2dException {
+    String unique = String.format("%08x", random.getAsInt());
+    Path work = target.resolveSibling("." + target.getFileName() + "-" + unique + ".export");
+    try {
+      Files.createDirectory(work, Permissions.OWNER_DIRECTORY);
+      Path fetched = work.resolve("fetched.db");
+      fetcher.fetch(catalog.store(), terms.point(), fetched, Fetcher.Purpose.CLUSTER, progress);
+      progress.accept("raising the revision, and ending the leases that have run out");
+      NodeFiles data = new NodeFiles(work.resolve("data"));
+      Ballot.Founder alone = Unpacker.ALONE;
+      fetcher
+          .parts()
+          .restore()
+          .restore(
+              new EtcdRestore.Order(
+                  fetched,
+                  false,
+                  data.dataDir(),
+                  alone.name(),
+                  List.of(alone),
+                  unique,
+                  RestoreTime.BUMP,
+                  terms.age(),
+                  terms.revision(),
+                  terms.leases()));
+      appendHash(data.database());
+      Files.move(data.database(), target);
+      DurableFile.sync(target.getParent());
+      return Files.size(target);
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          OPERATION,
+          target.toString(),
+          target + " cannot be written: " + FileErrors.reason(e),
+          e);
+    } finally {
+      Fetcher.remove(work);
+    }
+  }
+
+  private void appendHash(Path database) throws IOException {
+    MessageDigest sha256 = fetcher.parts().cipher().sha256();
+    try (InputStream in = new DigestInputStream(Files.newInputStream(database), sha256)) {
+      in.transferTo(OutputStream.nullOutputStream());
+    }
+    Files.write(database, sha256.digest(), StandardOpenOption.APPEND);
+    DurableFile.sync(database);
+  }
+
+  private List<String> notes(
+      Catalog catalog, Listing listing, Point point, Optional<Origin> running) throws E2dException {
+    Entry base = point.chain().base();
+    List<String> notes = new ArrayList<>();
+    Doubts.about(point, catalog, listing, running)
+        .warning()
+        .ifPresent(text -> notes.add("backup " + base.id() + " " + text));
+    point
+        .chain()
+        .broken()
+        .filter(any -> point.revision() == point.chain().reach())
+        .ifPresent(why -> notes.add("later changes cannot be read: " + why.getMessage()));
+    if (!base.isForeign() && points.reach(catalog, listing, base) == point.revision()) {
+      notes.add(
+          "the stored changes end with this state, so the cluster's last writes may be missing");
+    }
+    if (point.replays() && base.origin().authVersion() == 0) {
+      notes.add(
+          "etcd's users and roles are those of "
+              + HumanText.time(base.time())
+              + "; repeat later changes of them");
+    }
+    return notes;
+  }
+}
