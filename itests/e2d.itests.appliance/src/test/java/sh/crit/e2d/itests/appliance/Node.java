@@ -84,6 +84,17 @@ final class Node implements AutoCloseable {
     }
   }
 
+  /** Writes the configuration of a companion, which has no addresses of its own. */
+  Node asCompanion(String settings) {
+    try {
+      Files.writeString(
+          config(), "dataDir: %s%nlisten: {web: off}%n%s%n".formatted(dataDir(), settings));
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Uses its own copy of the appliance from now on. */
   Node in(Path ownHome) {
     home = ownHome;

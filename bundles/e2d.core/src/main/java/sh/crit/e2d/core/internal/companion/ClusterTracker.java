@@ -32,9 +32,14 @@ final class ClusterTracker {
 
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
+  /** Two clusters are a mistake in the configuration if they show so soon. Later they only warn. */
+  private static final int FIRST_ROUNDS = 10;
+
   private final EtcdCluster client;
   private final List<String> configured;
   private Optional<ClusterReading> followed = Optional.empty();
+
+  private long rounds;
 
   ClusterTracker(EtcdCluster client, List<String> configured) {
     this.client = client;
@@ -45,8 +50,21 @@ final class ClusterTracker {
   ClusterSight look() {
     Map<String, E2dException> failures = new ConcurrentHashMap<>();
     Map<String, MemberStatus> answers = statuses(failures);
+    if (rounds++ == 0 && !answers.keySet().containsAll(configured)) {
+      // The first call has to load the classes of TLS.
+      failures.clear();
+      answers = statuses(failures);
+    }
+    return judge(answers, failures);
+  }
+
+  private ClusterSight judge(
+      Map<String, MemberStatus> answers, Map<String, E2dException> failures) {
     List<String> answering = configured.stream().filter(answers::containsKey).toList();
     Optional<String> split = split(answering, answers);
+    if (split.isPresent() && rounds <= FIRST_ROUNDS) {
+      followed = Optional.empty();
+    }
     Optional<ClusterReading> reading = continued(answers, failures);
     if (reading.isEmpty() && split.isPresent()) {
       return sight(NodeStatus.REFUSED, split.get(), "", answers, List.of());

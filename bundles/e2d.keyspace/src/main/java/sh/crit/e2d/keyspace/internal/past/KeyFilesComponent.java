@@ -102,7 +102,7 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
     Path file = database(typed);
     Optional<ScratchFile> copy = unpacked(file, progress);
     try {
-      DatabaseRecords records = databases.open(copy.map(ScratchFile::path).orElse(file));
+      DatabaseRecords records = checked(copy.map(ScratchFile::path).orElse(file), file);
       PastSources sources =
           new PastSources(
               new PastSources.Node(records, Optional.empty(), "", "", scratch), progress);
@@ -113,6 +113,25 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
     } catch (E2dException | RuntimeException e) {
       copy.ifPresent(ScratchFile::close);
       throw e;
+    }
+  }
+
+  private DatabaseRecords checked(Path database, Path name) throws E2dException {
+    DatabaseRecords records = databases.open(database);
+    try {
+      records.extent();
+      return records;
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.STORAGE_UNUSABLE) {
+        throw e;
+      }
+      String why = e.getMessage().replace(database + ": ", "it ");
+      throw new E2dException(
+          ErrorCode.SNAPSHOT_DAMAGED,
+          "past.file",
+          name.toString(),
+          name + " is cut off, or is no database of etcd: " + why,
+          e);
     }
   }
 

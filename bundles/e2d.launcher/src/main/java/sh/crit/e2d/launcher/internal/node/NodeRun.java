@@ -64,7 +64,8 @@ public final class NodeRun {
       FrameworkHost host =
           new FrameworkHost(
               files.cache(), properties(files, choice), available(layout, node.discoveryType()));
-      OrderlyStop stop = new OrderlyStop(host, new OrphanedEtcd(files));
+      OrderlyStop stop =
+          new OrderlyStop(host, new OrphanedEtcd(files), !node.configuration().isCompanion());
       Signals.register("TERM", () -> stop.request("SIGTERM"));
       Signals.register("INT", () -> stop.request("SIGINT"));
       Signals.register("USR1", () -> stop.detach("SIGUSR1"));

@@ -27,12 +27,14 @@ final class OrderlyStop {
 
   private final FrameworkHost host;
   private final OrphanedEtcd etcd;
+  private final boolean ownsEtcd;
   private volatile String awaited = "the appliance to start";
   private boolean requested;
   private boolean detaching;
   private long requestedAt;
 
-  OrderlyStop(FrameworkHost host, OrphanedEtcd etcd) {
+  OrderlyStop(FrameworkHost host, OrphanedEtcd etcd, boolean ownsEtcd) {
+    this.ownsEtcd = ownsEtcd;
     this.host = host;
     this.etcd = etcd;
   }
@@ -50,7 +52,7 @@ final class OrderlyStop {
     if (!requested) {
       requested = true;
       requestedAt = now;
-      LOG.info("{}: stopping etcd, then the appliance", why);
+      LOG.info("{}: stopping {}the appliance", why, ownsEtcd ? "etcd, then " : "");
       DaemonThreads.start("orderly-stop", this::stop);
     } else if (now - requestedAt > SAME_REQUEST.toNanos()) {
       LOG.warn("{} again: not waiting for {} any longer{}", why, awaited, etcdThatStays());

@@ -15,6 +15,7 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
+import sh.crit.e2d.launcher.internal.framework.BundleEntry;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 
@@ -77,6 +78,7 @@ public final class StandaloneRun implements AutoCloseable {
         new Assembly(
             all.bundles().stream()
                 .filter(entry -> !OF_NODE.matcher(entry.name()).matches())
+                .map(StandaloneRun::quiet)
                 .toList(),
             configurations,
             all.plugins());
@@ -99,6 +101,15 @@ public final class StandaloneRun implements AutoCloseable {
       }
       LockSupport.parkNanos(POLL.toNanos());
     }
+  }
+
+  /**
+   * Plugins may import from Event Admin, but it prints a warning if it is stopped while it works.
+   */
+  private static BundleEntry quiet(BundleEntry entry) {
+    boolean library = entry.library() || entry.name().endsWith(".eventadmin");
+    return new BundleEntry(
+        entry.name(), entry.jar(), entry.startOrder(), entry.optional(), library, entry.later());
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.DeliveryView;
@@ -68,11 +69,13 @@ public final class Handlers {
             Command.SHUTDOWN,
             Stopped.class,
             (services, call, progress) -> {
-              services.requireAppliance().shutdown();
-              return new Stopped(true);
+              Appliance appliance = services.requireAppliance();
+              appliance.shutdown();
+              return new Stopped(!appliance.isCompanion());
             },
-            Stopped::stopped,
-            (answer, screen) -> "etcd has stopped; the appliance shuts down"));
+            answer -> true,
+            (answer, screen) ->
+                (answer.stopped() ? "etcd has stopped; " : "") + "the appliance shuts down"));
     return List.copyOf(all);
   }
 

@@ -1,7 +1,10 @@
 package sh.crit.e2d.snapshot.internal.codec;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 
 /** The beginning of a database file: 16 bytes of a page, then what bbolt calls its meta. */
 public final class FirstPage {
@@ -37,11 +40,34 @@ public final class FirstPage {
 
   /** Whether the database has pages beyond this size. */
   public boolean isLongerThan(long bytes) {
-    ByteBuffer page = ByteBuffer.wrap(head);
-    if (page.getInt(MAGIC_AT) != MAGIC) {
-      page.order(ByteOrder.LITTLE_ENDIAN);
+    return pageSize() > 0 && pages() > bytes / pageSize();
+  }
+
+  /** Cuts off the room that bbolt has set aside. Either of its two meta pages may be the newer. */
+  public static void trim(FileChannel database) throws IOException {
+    FirstPage first = at(database, 0);
+    FirstPage second = at(database, first.pageSize());
+    if (first.isDatabase() && second.isDatabase()) {
+      database.truncate(Math.max(first.pages(), second.pages()) * first.pageSize());
     }
-    long pageSize = Integer.toUnsignedLong(page.getInt(PAGE_SIZE_AT));
-    return pageSize > 0 && page.getLong(PAGES_AT) > bytes / pageSize;
+  }
+
+  private static FirstPage at(FileChannel file, long position) throws IOException {
+    FirstPage page = new FirstPage();
+    page.add(Channels.newInputStream(file.position(position)).readNBytes(BYTES), 0, BYTES);
+    return page;
+  }
+
+  private long pageSize() {
+    return Integer.toUnsignedLong(fields().getInt(PAGE_SIZE_AT));
+  }
+
+  private long pages() {
+    return fields().getLong(PAGES_AT);
+  }
+
+  private ByteBuffer fields() {
+    ByteBuffer page = ByteBuffer.wrap(head);
+    return page.getInt(MAGIC_AT) == MAGIC ? page : page.order(ByteOrder.LITTLE_ENDIAN);
   }
 }

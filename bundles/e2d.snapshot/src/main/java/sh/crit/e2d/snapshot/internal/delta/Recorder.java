@@ -212,7 +212,7 @@ public final class Recorder {
   }
 
   private void record(ChainWatch watch) throws E2dException {
-    watch.collect(watch.next().isPresent() ? shortly() : interval, reach::wanted);
+    collect(watch);
     if (contradicted.getAsBoolean()) {
       endSession(); // the next leader's node reads these changes from its own member
       return;
@@ -248,6 +248,29 @@ public final class Recorder {
         watch.advance(catalog);
         report(watch.restorable());
       }
+    }
+  }
+
+  /**
+   * When a companion's etcd ends, its data may be gone, and then only this node has the last
+   * changes. Elsewhere the next leader's node reads them from its own member.
+   */
+  private void collect(ChainWatch watch) throws E2dException {
+    try {
+      watch.collect(watch.next().isPresent() ? shortly() : interval, reach::wanted);
+    } catch (E2dException e) {
+      if (!sources.member().fixed()
+          && Failures.isOfEtcd(e)
+          && watch.isDue()
+          && !Thread.currentThread().isInterrupted()) {
+        users.ifPresent(seen -> seen.look(watch));
+        noteUsers(watch);
+        try (Catalog catalog = sources.store().open()) {
+          watch.store(catalog);
+        }
+        report(watch.restorable());
+      }
+      throw e;
     }
   }
 
@@ -287,7 +310,7 @@ public final class Recorder {
         return Duration.ZERO;
       }
       default -> {
-        if (Failures.isOfEtcd(e) && !etcdFailed) {
+        if (Failures.isOfEtcd(e) && (!etcdFailed || Thread.currentThread().isInterrupted())) {
           etcdFailed = true; // it may only be restarting; the next turn tells
           return RETRY;
         }

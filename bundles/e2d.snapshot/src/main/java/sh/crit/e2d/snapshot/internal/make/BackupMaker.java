@@ -55,6 +55,9 @@ public final class BackupMaker {
   /** Must be shorter than the time after which a silent cluster is assumed to be gone. */
   private static final Duration LIFE = Duration.ofHours(12);
 
+  /** Words of the incident that a cluster has gone back. */
+  public static final String OLDER_DATA = "continues from older data than was backed up";
+
   private final BackupSettings settings;
   private final OwnMember member;
   private final MajorityCheck majority;
@@ -331,9 +334,9 @@ public final class BackupMaker {
 
   private String olderDataIncident(Entry own, long stored, Origin now) {
     String last = own.id() + (stored > own.origin().revision() ? "@" + stored : "");
-    return ("this cluster is at revision %s and continues from older data than was backed up. The"
+    return ("this cluster is at revision %s and %s. The"
             + " backups reached revision %s, which stays in the history as %s. To go on with that instead: %s")
-        .formatted(now.revision(), stored, last, settings.restoreCommand(last));
+        .formatted(now.revision(), OLDER_DATA, stored, last, settings.restoreCommand(last));
   }
 
   /**

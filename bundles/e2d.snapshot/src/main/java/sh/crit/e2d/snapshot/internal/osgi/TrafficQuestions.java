@@ -33,7 +33,9 @@ final class TrafficQuestions {
 
   /** Returns the answers by the names of the nodes; an empty one for a member that gives none. */
   Map<String, String> ask(List<PeerSighting> sightings, Optional<StatusView> status) {
-    List<MemberView> members = status.map(StatusView::members).orElse(List.of());
+    // The members of a companion's cluster have no nodes to ask.
+    List<MemberView> members =
+        status.filter(own -> own.companion().isEmpty()).map(StatusView::members).orElse(List.of());
     Map<String, String> answers = new HashMap<>();
     members.forEach(member -> answers.put(member.name(), ""));
     Map<String, CompletableFuture<Questions.Reply>> replies = new HashMap<>();

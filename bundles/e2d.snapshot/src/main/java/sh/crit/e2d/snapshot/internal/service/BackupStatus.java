@@ -122,8 +122,13 @@ final class BackupStatus {
 
   /** Reports an incident in place of the earlier ones that name the same cause. */
   synchronized void happened(String what, String cause) {
-    incidents.keySet().removeIf(earlier -> earlier.contains(cause));
+    over(cause);
     happened(what);
+  }
+
+  /** Ends the incidents that name a cause. */
+  synchronized void over(String cause) {
+    incidents.keySet().removeIf(earlier -> earlier.contains(cause));
   }
 
   /**

@@ -245,6 +245,7 @@ final class RecordingCheck implements AutoCloseable {
     if (awaited.filter(a -> a.revision() <= recorded).isPresent()) {
       postpone();
       excused = recorded;
+      status.changesSeen(Math.min(recorded, seen));
     }
     if (awaited.isEmpty()) {
       awaitNext();

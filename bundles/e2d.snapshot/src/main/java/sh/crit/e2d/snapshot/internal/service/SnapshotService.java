@@ -267,6 +267,10 @@ public final class SnapshotService implements Snapshots {
     Listing before = catalog.listing();
     Optional<String> lost = known.used().detectLoss(before);
     BackupMaker.Made result = makeWithRoom(catalog, before, occasion, progress);
+    if (before.newest().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
+      // The cluster was restored again, so the former advice is outdated.
+      status.over(BackupMaker.OLDER_DATA);
+    }
     for (String incident : List.of(lost.orElse(""), result.incident())) {
       if (!incident.isEmpty()) {
         LOG.warn("{}", incident);

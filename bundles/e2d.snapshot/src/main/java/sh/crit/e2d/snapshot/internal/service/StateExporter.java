@@ -1,8 +1,9 @@
 package sh.crit.e2d.snapshot.internal.service;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -32,6 +33,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
+import sh.crit.e2d.snapshot.internal.codec.FirstPage;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
@@ -66,6 +68,7 @@ record StateExporter(
       throws E2dException {
     Path target = to.toAbsolutePath().normalize();
     Unpacker.requireNew(target, "file");
+    Unpacker.deleteLeftovers(target);
     RestoreMeter progress = RestoreMeter.untimed(lines);
     Listing listing = catalog.confirmedListing();
     Optional<Origin> running = users.running();
@@ -150,11 +153,14 @@ record StateExporter(
 
   private void appendHash(Path database) throws IOException {
     MessageDigest sha256 = fetcher.parts().cipher().sha256();
-    try (InputStream in = new DigestInputStream(Files.newInputStream(database), sha256)) {
-      in.transferTo(OutputStream.nullOutputStream());
+    try (FileChannel file =
+        FileChannel.open(database, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      FirstPage.trim(file);
+      new DigestInputStream(Channels.newInputStream(file.position(0)), sha256)
+          .transferTo(OutputStream.nullOutputStream());
+      Channels.newOutputStream(file).write(sha256.digest());
+      file.force(true);
     }
-    Files.write(database, sha256.digest(), StandardOpenOption.APPEND);
-    DurableFile.sync(database);
   }
 
   private List<String> notes(

@@ -103,12 +103,12 @@ final class Unpacker {
   }
 
   /** Deletes the scratch files of a killed process, each as large as a database. */
-  private static void deleteLeftovers(Path target) {
+  static void deleteLeftovers(Path target) {
     Pattern name =
         Pattern.compile(
             "\\.{1,2}"
                 + Pattern.quote(target.getFileName().toString())
-                + "-[0-9a-f]{8}\\.db(\\.base|\\.partial|\\.replay)?");
+                + "-[0-9a-f]{8}\\.(export|db(\\.base|\\.partial|\\.replay)?)");
     try (Stream<Path> beside = Files.list(target.getParent())) {
       beside
           .filter(file -> name.matcher(file.getFileName().toString()).matches())
@@ -120,7 +120,7 @@ final class Unpacker {
   }
 
   private static boolean isOurs(Path leftover) {
-    return leftover.toString().endsWith(".replay")
+    return leftover.toString().matches("(?s).*\\.(replay|export)")
         ? Files.isDirectory(leftover, LinkOption.NOFOLLOW_LINKS)
         : Files.isRegularFile(leftover, LinkOption.NOFOLLOW_LINKS);
   }

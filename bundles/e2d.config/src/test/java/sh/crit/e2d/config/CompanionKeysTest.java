@@ -1,0 +1,131 @@
+package sh.crit.e2d.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+
+class CompanionKeysTest {
+
+  private static final String STORE = "\nsnapshot: {file: /backups/etcd.snapshot}\n";
+
+  private static final String MANIFEST =
+      """
+      spec:
+        containers:
+        - command:
+          - etcd
+          - --cert-file=/pki/server.crt
+          - --key-file=/pki/server.key
+          - --data-dir
+          - /var/lib/etcd
+          - --listen-client-urls=https://0.0.0.0:2479,https://192.0.2.7:2479
+          - --quota-backend-bytes=8589934592
+          - --trusted-ca-file=/pki/ca.crt
+          volumeMounts:
+          - {mountPath: /var/lib/etcd, name: etcd-data}
+          - {mountPath: /pki, name: etcd-certs}
+        volumes:
+        - {hostPath: {path: PKI}, name: etcd-certs}
+        - {hostPath: {path: /srv/restored}, name: etcd-data}
+      """;
+
+  @TempDir Path dir;
+
+  private static LoadResult load(String yaml) {
+    return new ConfigurationLoader(Set.of())
+        .load(new ConfigurationSource.StandardInput(yaml), Map.of());
+  }
+
+  private static void assertRefused(String problem, String yaml) {
+    List<ConfigurationProblem> problems = load(yaml).problems();
+    assertEquals(1, problems.size(), problems.toString());
+    assertTrue(problems.toString().contains(problem), problems.toString());
+  }
+
+  @Test
+  void aManifestGivesThePlacesOnTheMachine() throws Exception {
+    Path manifest =
+        Files.writeString(dir.resolve("etcd.yaml"), MANIFEST.replace("PKI", dir.toString()));
+    String yaml = "companion: {of: " + manifest + "}" + STORE;
+    Configuration read = load(yaml).configuration();
+    assertEquals(List.of("https://127.0.0.1:2479"), read.get(Keys.COMPANION_ENDPOINTS));
+    assertEquals(Optional.of(Path.of("/srv/restored")), read.get(Keys.COMPANION_ETCD_DATA_DIR));
+    assertEquals(Optional.of(dir.resolve("server.key")), read.get(Keys.COMPANION_KEY));
+    assertEquals(8L << 30, read.quotaBytes());
+
+    Path client = Files.createFile(dir.resolve("healthcheck-client.crt"));
+    assertEquals(Optional.of(client), load(yaml).configuration().get(Keys.COMPANION_CERT));
+    assertRefused("has no container", "companion: {of: " + client + "}" + STORE);
+  }
+
+  @Test
+  void writtenKeysWinOverThePlacesOfADistribution() throws Exception {
+    Configuration read =
+        load("companion: {of: RKE2, endpoints: '192.0.2.7, [2001:db8::1]:2479', etcdDataDir: off}"
+                + STORE)
+            .configuration();
+    assertEquals(
+        List.of("https://192.0.2.7:2379", "https://[2001:db8::1]:2479"),
+        read.get(Keys.COMPANION_ENDPOINTS));
+    assertEquals(Optional.empty(), read.get(Keys.COMPANION_ETCD_DATA_DIR));
+    assertEquals(
+        Optional.of(Path.of("/var/lib/rancher/rke2/server/tls/etcd/server-client.crt")),
+        read.get(Keys.COMPANION_CERT));
+    assertEquals(Path.of("/var/lib/e2d-companion"), read.dataDir());
+    assertTrue(read.get(Keys.SNAPSHOT_INTERVAL).auto());
+  }
+
+  @Test
+  void nothingThatManagesEtcdOrWritesToItIsConfigured() throws Exception {
+    Set<String> pids =
+        ConfigAdminProperties.of(load("companion: {of: k3s}" + STORE).configuration()).keySet();
+    assertEquals(
+        "companion etcd keyspace plugins shell snapshot storage.s3 web",
+        pids.stream()
+            .map(pid -> pid.replace("sh.crit.e2d.", ""))
+            .sorted()
+            .collect(Collectors.joining(" ")));
+  }
+
+  @Test
+  void refusesWhatCouldTouchEtcd() throws Exception {
+    assertRefused("is not known", "companion: {of: k8s}" + STORE);
+    assertRefused("is needed by a companion", "companion: {etcdDataDir: /srv/etcd}" + STORE);
+    assertRefused("snapshot.file", "companion: {of: k3s}");
+    assertRefused("contains a login", "companion: {endpoints: ['http://a:b@c']}" + STORE);
+    assertRefused(
+        "runs its own etcd", "companion: {of: k3s}\nfollow: /other/etcd.snapshot" + STORE);
+    assertRefused(
+        "belongs to etcd",
+        "companion: {endpoints: [a], etcdDataDir: /srv/etcd}\ndataDir: /srv/etcd/e2d" + STORE);
+    Files.createDirectory(dir.resolve("member"));
+    assertRefused("belongs to etcd", "companion: {endpoints: [a]}\ndataDir: " + dir + STORE);
+  }
+
+  @Test
+  void aStoreIsReadWithoutTheOtherFilesOfALostMachine() throws Exception {
+    Path key = Files.createFile(dir.resolve("ca.key"));
+    String yaml =
+        "tls: {caCert: /gone/ca.crt, caKey: /gone/ca.key}\ncompanion: {of: /gone/etcd.yaml}"
+            + STORE;
+    Map<String, Object> snapshot =
+        new StoreAccess(
+                new ConfigurationSource.StandardInput(yaml), Optional.empty(), Optional.of(key))
+            .properties(dir, Map.of())
+            .get("sh.crit.e2d.snapshot");
+    assertEquals("file:///backups/etcd.snapshot", snapshot.get("url"));
+    assertEquals(key.toString(), snapshot.get("caKey"));
+    assertEquals(
+        List.of("", 0L), List.of(snapshot.get("clientUrl"), snapshot.get("intervalMillis")));
+  }
+}
