@@ -303,7 +303,7 @@ class SnapshotCommandsTest {
             2,
             "",
             "e2d: no command \"snapshot lst\"; the commands are snapshot list, snapshot status,"
-                + " snapshot verify, snapshot drill, snapshot copy, snapshot prune\n"),
+                + " snapshot verify, snapshot drill, snapshot copy, snapshot export, snapshot prune\n"),
         command("snapshot", "lst"));
     assertTrue(command("restore", "", "--to", "/n").err().contains("BACKUP is empty"));
   }

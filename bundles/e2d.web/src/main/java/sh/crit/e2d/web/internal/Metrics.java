@@ -13,6 +13,7 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ClientCertificateView;
+import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MassDeletionView;
@@ -95,20 +96,20 @@ final class Metrics {
     etcd(metrics, status);
     RestoreMetrics.progress(metrics, status.restores());
     status.standby().ifPresent(part -> standby(metrics, part));
-    status
-        .companion()
-        .ifPresent(
-            part ->
-                metrics.gauge(
-                    "e2d_recorder",
-                    "Whether this companion makes the backups and records the changes",
-                    flag(part.records())));
+    status.companion().ifPresent(part -> companion(metrics, part));
     core.space().ifPresent(space -> space(metrics, space));
     certificates(metrics, status.certificates());
     health(metrics, core.health());
     decisions(metrics, core.explain(1));
     new SicknessMetrics(metrics)
         .add(status.ailments(), core.vitals(), core.explain(Integer.MAX_VALUE));
+  }
+
+  private static void companion(MetricsText metrics, CompanionView part) {
+    metrics.gauge(
+        "e2d_recorder",
+        "Whether this companion makes the backups and records the changes",
+        flag(part.records()));
   }
 
   private static void standby(MetricsText metrics, StandbyView part) {

@@ -17,6 +17,7 @@ import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ClientCertificateView;
+import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
@@ -198,6 +199,7 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   }
 
   volatile Optional<StandbyView> standby = Optional.empty();
+  volatile Optional<CompanionView> companion = Optional.empty();
 
   @Override
   public StatusView status() {
@@ -208,31 +210,33 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   @Override
   public StatusView localStatus() {
     return new StatusView(
-            "n1",
-            state,
-            reason,
-            "c1",
-            3,
-            members(),
-            "n1",
-            "3.5.30",
-            ProcessHandle.current().pid(),
-            true,
-            "http://127.0.0.1:2380",
-            "http://127.0.0.1:2379",
-            "127.0.0.1:7980",
-            false,
-            List.of("n1"),
-            List.of(),
-            Optional.empty(),
-            List.of(
-                new CertificateView(
-                    "server", "/pki/server.crt", "CN=e2d", "2030-01-01T00:00:00Z", "", "", true)),
-            List.of(words),
-            List.of("not answering: " + words))
-        .with(standby)
-        .withAilments(ailments)
-        .withRestores(restores);
+        "n1",
+        state,
+        reason,
+        "c1",
+        3,
+        members(),
+        "n1",
+        "3.5.30",
+        ProcessHandle.current().pid(),
+        true,
+        "http://127.0.0.1:2380",
+        "http://127.0.0.1:2379",
+        "127.0.0.1:7980",
+        false,
+        List.of("n1"),
+        List.of(),
+        Optional.empty(),
+        List.of(
+            new CertificateView(
+                "server", "/pki/server.crt", "CN=e2d", "2030-01-01T00:00:00Z", "", "", true)),
+        List.of(words),
+        List.of("not answering: " + words),
+        List.of(),
+        standby,
+        ailments,
+        restores,
+        companion);
   }
 
   @Override

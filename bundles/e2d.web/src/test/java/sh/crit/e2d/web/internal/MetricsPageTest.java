@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.StandbyView;
 
 /** The manual lists all metrics, and the alert rules use existing labels. */
@@ -39,6 +40,7 @@ class MetricsPageTest {
     FakeSources sources = new FakeSources();
     sources.fallSick();
     sources.restore();
+    sources.companion = Optional.of(new CompanionView(true, "n1"));
     sources.deletions = List.of(FakeSources.deletion(7, 120, Instant.EPOCH, true));
     sources.remember("2026-01-03T00:00:00Z");
     sources.standby =

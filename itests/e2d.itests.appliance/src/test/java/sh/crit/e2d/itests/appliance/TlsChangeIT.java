@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -78,7 +79,12 @@ class TlsChangeIT {
 
   /** Only the appliance ends, and another one adopts the running etcd. */
   private static void exchange(Node node, Map<String, String> environment) {
-    long etcd = node.etcd().orElseThrow().pid();
+    long etcd =
+        await("a running etcd")
+            .atMost(Node.PATIENCE)
+            .until(node::etcd, Optional::isPresent)
+            .orElseThrow()
+            .pid();
     node.bin("e2d", "detach").orFail();
     await().atMost(Node.PATIENCE).until(() -> node.appliance().isEmpty());
     assertEquals(etcd, node.etcd().orElseThrow().pid());

@@ -91,9 +91,9 @@ class CommandLineTest {
         "recover n1~e2d recover takes no argument, but got n1",
         "recover --confirm 1~e2d recover needs --from; usage: e2d recover --from NODE [FLAGS]",
         "snapshot lst~e2d snapshot has no subcommand 'lst'; the subcommands are list, status,"
-            + " verify, drill, copy, prune",
+            + " verify, drill, copy, export, prune",
         "snapshot 0012~e2d snapshot has no subcommand '0012'; the subcommands are list, status,"
-            + " verify, drill, copy, prune",
+            + " verify, drill, copy, export, prune",
         "snapshot list all~e2d snapshot list takes no argument, but got all",
         "snapshot verify a b~e2d snapshot verify takes one BACKUP, but got b as well",
         "snapshot list --dry-run~unknown flag --dry-run of e2d snapshot list; see e2d help",

@@ -63,7 +63,8 @@ class CompletionTest {
   void fishCompletesSubcommands() throws E2dException {
     String script = Completion.script(List.of("fish"));
     String behind = "'__fish_seen_subcommand_from snapshot; and ";
-    String none = behind + "not __fish_seen_subcommand_from list status verify drill copy prune'";
+    String none =
+        behind + "not __fish_seen_subcommand_from list status verify drill copy export prune'";
     assertTrue(script.contains("-n " + none + " -a drill -d "), script);
     assertTrue(script.contains("-n " + none + " -l replace-newer\n"), script);
     assertTrue(script.contains(behind + "__fish_seen_subcommand_from copy' -l url -x\n"), script);

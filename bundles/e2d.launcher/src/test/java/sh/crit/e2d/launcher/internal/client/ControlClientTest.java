@@ -209,9 +209,7 @@ class ControlClientTest {
   @Test
   void namesAnEtcdWithoutItsAppliance() throws Exception {
     try (FakeProcesses processes = new FakeProcesses()) {
-      Process etcd =
-          processes.start(
-              List.of("etcd", "--data-dir=" + files().dataDir(), "--listen-peer-urls=x"));
+      Process etcd = processes.etcd(files());
       E2dException wrong = assertThrows(E2dException.class, () -> call("status"));
       assertEquals(ErrorCode.NOT_RUNNING, wrong.code());
       assertTrue(wrong.getMessage().contains("process " + etcd.pid()), wrong.getMessage());

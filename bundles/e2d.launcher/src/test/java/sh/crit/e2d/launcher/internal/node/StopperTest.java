@@ -112,8 +112,8 @@ class StopperTest {
   void findsProcessesWithoutTheNodesFiles() throws Exception {
     try (FakeProcesses processes = new FakeProcesses()) {
       Process appliance = processes.appliance(directory, files);
-      Process etcd =
-          processes.start(List.of("etcd", "--data-dir=" + files.dataDir(), "--listen-peer-urls=x"));
+      Process etcd = processes.etcd(files);
+      Files.delete(files.home().resolve("etcd.log"));
       Files.delete(files.home().resolve("appliance.lock"));
       Files.delete(files.home());
       Files.delete(files.dataDir());

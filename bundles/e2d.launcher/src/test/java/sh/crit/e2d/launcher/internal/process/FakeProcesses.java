@@ -22,6 +22,14 @@ public final class FakeProcesses implements AutoCloseable {
     return start("exec 9>'" + files.home().resolve("appliance.lock") + "'; ", words);
   }
 
+  /** An etcd that e2d has started, which holds its log open. */
+  public Process etcd(NodeFiles files) throws IOException {
+    Files.createDirectories(files.home());
+    return start(
+        "exec 9>'" + files.home().resolve("etcd.log") + "'; ",
+        List.of("etcd", "--data-dir=" + files.dataDir(), "--listen-peer-urls=x"));
+  }
+
   /** A process with these arguments. */
   public Process start(List<String> words) throws IOException {
     return start("", words);

@@ -57,11 +57,18 @@ class NodeProcessesTest {
   @Test
   void findsEtcdByItsArguments() throws IOException {
     String dir = files.dataDir().toString();
-    Process etcd = processes.start(List.of("etcd", "--data-dir=" + dir, "--listen-peer-urls=x"));
+    Process etcd = processes.etcd(files);
     processes.start(List.of("etcd", "--data-dir=" + dir + "2", "--listen-peer-urls=x"));
     processes.start(List.of("tar", "--data-dir=" + dir));
     assertEquals(List.of(etcd.toHandle()), NodeProcesses.etcds(files));
     assertEquals(List.of(), NodeProcesses.etcdsOfOthers(files));
+  }
+
+  @Test
+  void overlooksAnEtcdThatSomebodyElseRuns() throws IOException {
+    Files.createDirectories(files.dataDir().resolve("member"));
+    processes.start(List.of("etcd", "--data-dir=" + files.dataDir(), "--listen-peer-urls=x"));
+    assertEquals(List.of(), NodeProcesses.etcds(files));
   }
 
   @Test
