@@ -82,6 +82,19 @@ standby:
   # The backup.url of the primary. A new cluster with this value becomes its standby.
   follow: ""
 
+# These values make the release a companion of the cluster's own etcd; see docs/start/companion.md. It then runs no etcd, but one
+# pod on each machine of the control plane. It needs backup.url, and a namespace that admits privileged pods, such as kube-system.
+companion:
+  # Who runs etcd: kubeadm, k3s or rke2.
+  of: ""
+  # etcd's data directory on the machines, if it is not the usual one. With "off", it is not mounted.
+  etcdDataDir: ""
+  # The machine's resolver works without the cluster. Only ClusterFirstWithHostNet finds a store or a webhook behind a service.
+  dnsPolicy: Default
+  # With less CPU than etcd requests, etcd goes first.
+  resources:
+    requests: {cpu: 50m, memory: 256Mi}
+
 # These values take over a release of Bitnami's chart with its volumes; see docs/kubernetes/bitnami.md. Keep them after the move.
 bitnami:
   enabled: false

@@ -13,7 +13,7 @@ characters, and the name of a service must begin with a letter and have no dots.
 {{- end -}}
 
 {{- define "e2d.word" -}}
-{{ .Values.nameOverride | default (eq .Chart.Name "e2d" | ternary "etcd" .Chart.Name) | lower }}
+{{ .Values.nameOverride | default (eq .Chart.Name "e2d" | ternary (include "e2d.companion" . | empty | ternary "etcd" "companion") .Chart.Name) | lower }}
 {{- end -}}
 
 {{- define "e2d.service" -}}

@@ -21,6 +21,9 @@
       (list $v.backup.existingSecret "backup.existingSecret" $v.backup.url "backup.url")
       (list $v.backup.existingClaim "backup.existingClaim" $v.backup.url "backup.url, such as file:///backups/etcd/etcd.snapshot")
       (list $config.snapshot "config.snapshot" $v.backup.url "backup.url")
+      (list $config.companion "config.companion" (include "e2d.companion" .) "companion.of")
+      (list ($v.companion).etcdDataDir "companion.etcdDataDir" (include "e2d.companion" .) "companion.of")
+      (list (include "e2d.companion" .) "companion.of" $v.backup.url "backup.url")
       (list $config.bundle "config.bundle" $v.backup.url "backup.url")
       (list $v.standby.follow "standby.follow" (and $v.backup.url (ne (toString $v.backup.url) (toString $v.standby.follow))) "another store of its own in backup.url")
       (list $v.metrics.rules.enabled "metrics.rules.enabled" $v.metrics.serviceMonitor.enabled "metrics.serviceMonitor.enabled")
@@ -48,7 +51,7 @@
       "tls.caCert" "tls.existingSecret" "tls.caKey" "tls.existingSecret" "tls.serverNames" "tls.serverNames"
       "tls.plainClients" "tls.plainClients" "etcd.rootPasswordFile" "auth.existingSecret"
       "snapshot.file" "backup.url" "snapshot.interval" "backup.interval" "snapshot.encryption" "backup.encryption"
-      "snapshot.s3" "backup.s3" -}}
+      "snapshot.s3" "backup.s3" "companion.of" "companion.of" "companion.etcdDataDir" "companion.etcdDataDir" -}}
   {{- $path := splitList "." $key -}}
   {{- if hasKey (rest $path | empty | ternary $config (get $config (first $path)) | default dict) (last $path) -}}
     {{- $advice := empty $instead | ternary "remove it" (printf "use the value %s instead" $instead) -}}
@@ -97,22 +100,24 @@
 {{- end -}}
 
 {{- /* Helm merges the default requests into values that name only limits. */ -}}
-{{- range $name, $limit := ($v.resources).limits -}}
-  {{- $request := get ($v.resources.requests | default dict) $name -}}
+{{- $resources := include "e2d.companion" . | empty | ternary $v.resources ($v.companion).resources | default dict -}}
+{{- range $name, $limit := $resources.limits -}}
+  {{- $request := get ($resources.requests | default dict) $name -}}
   {{- $most := include "e2d.amount" $limit | float64 -}}
   {{- if and $most (lt $most (include "e2d.amount" $request | float64)) -}}
     {{- $problems = append $problems (printf "resources.limits.%s is less than resources.requests.%s, which is %v; raise the limit or lower the request" $name $name $request) -}}
   {{- end -}}
 {{- end -}}
 
-{{- with include "e2d.authorityProblem" . }}{{ $problems = append $problems . }}{{ end -}}
-
-{{- with include "e2d.sizeProblem" . }}{{ $problems = append $problems . }}{{ end -}}
-
-{{- with include "e2d.configProblem" . }}{{ $problems = append $problems . }}{{ end -}}
-
-{{- range include "e2d.bitnamiProblems" . | splitList "\n" -}}
-  {{- with trim . }}{{ $problems = append $problems . }}{{ end -}}
+{{- if include "e2d.companion" . -}}
+  {{- $problems = concat $problems (include "e2d.companionProblems" . | fromYamlArray) -}}
+{{- else -}}
+  {{- with include "e2d.authorityProblem" . }}{{ $problems = append $problems . }}{{ end -}}
+  {{- with include "e2d.sizeProblem" . }}{{ $problems = append $problems . }}{{ end -}}
+  {{- with include "e2d.configProblem" . }}{{ $problems = append $problems . }}{{ end -}}
+  {{- range include "e2d.bitnamiProblems" . | splitList "\n" -}}
+    {{- with trim . }}{{ $problems = append $problems . }}{{ end -}}
+  {{- end -}}
 {{- end -}}
 
 {{- with $problems }}{{ print "these values cannot work:\n- " (join "\n- " .) | fail }}{{ end -}}

@@ -28,6 +28,9 @@ as a secret, is set in the pod's environment instead.
   {{- /* Certificates cannot be revoked, and those that earlier charts gave to clients would open the members' port. */ -}}
   {{- $_ := merge $config (dict "etcd" (dict "flags" (dict "peer-cert-allowed-cn" "e2d-peer"))) -}}
 {{- end -}}
+{{- if include "e2d.companion" . -}}
+  {{- $config = merge (pick $config "apiVersion" "dataDir" "snapshot") (include "e2d.companionConfig" . | fromYaml) -}}
+{{- end -}}
 {{- $file := mergeOverwrite (.Values.config | default dict | deepCopy) $config | toYaml -}}
 apiVersion: v1
 {{- with include "e2d.configSecret" . }}

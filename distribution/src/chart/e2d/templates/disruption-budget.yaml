@@ -1,3 +1,4 @@
+{{- if not (include "e2d.companion" .) -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 {{ include "e2d.metadata" (list . (include "e2d.name" .)) }}
@@ -7,3 +8,4 @@ spec:
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "e2d.selector" . | nindent 6 }}
+{{- end }}

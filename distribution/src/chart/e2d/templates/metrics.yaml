@@ -11,7 +11,7 @@ spec:
   selector:
     matchLabels: {{- set (include "e2d.selector" . | fromYaml) "app.kubernetes.io/component" "peers" | toYaml | nindent 6 }}
   endpoints:
-    {{- range $job, $port := dict "e2d" "web" "etcd" "etcd-metrics" }}
+    {{- range $job, $port := omit (dict "e2d" "web" "etcd" "etcd-metrics") (include "e2d.companion" . | empty | ternary "" "etcd") }}
     - port: {{ $port }}
       interval: {{ quote $.Values.metrics.serviceMonitor.interval }}
       relabelings:

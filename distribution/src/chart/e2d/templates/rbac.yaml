@@ -8,6 +8,7 @@ kind: ServiceAccount
   {{- end }}
 ---
 {{- end }}
+{{- if not (include "e2d.companion" .) }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 {{ include "e2d.metadata" (list . $name) }}
@@ -31,3 +32,4 @@ kind: RoleBinding
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $name }}}
 subjects:
   - {kind: ServiceAccount, name: {{ include "e2d.serviceAccount" . | quote }}}
+{{- end }}

@@ -1,3 +1,4 @@
+{{- if not (include "e2d.companion" .) -}}
 # This service gives each pod its name in DNS, also before it is ready, because it needs the others to become ready.
 apiVersion: v1
 kind: Service
@@ -28,3 +29,4 @@ spec:
   selector: {{- include "e2d.selector" . | nindent 4 }}
   ports:
     - {name: client, port: {{ .Values.service.port }}, targetPort: 2379}
+{{- end }}

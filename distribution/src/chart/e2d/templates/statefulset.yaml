@@ -1,3 +1,4 @@
+{{- if not (include "e2d.companion" .) -}}
 {{- $name := include "e2d.name" . -}}
 {{- $root := include "e2d.rootSecret" . -}}
 {{- $store := include "e2d.storeSecret" . -}}
@@ -172,3 +173,4 @@ spec:
         resources:
           requests: {storage: {{ quote .Values.storage.size }}}
   {{- end }}
+{{- end }}

@@ -1,3 +1,4 @@
+{{- if not (include "e2d.companion" .) -}}
 {{- $tls := include "e2d.url" . | hasPrefix "https" -}}
 apiVersion: v1
 kind: Pod
@@ -64,3 +65,4 @@ spec:
     - name: tmp
       emptyDir: {medium: Memory}
       {{- end }}
+{{- end }}

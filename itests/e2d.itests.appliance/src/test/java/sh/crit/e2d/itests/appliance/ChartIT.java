@@ -109,6 +109,13 @@ class ChartIT {
           config.cluster.size=5                                     | use the value size
           config.cluster.recover=manual                             | recover
           config.etcd.flags.data-dir=/a                             | config.etcd.flags.data-dir
+          companion.of=talos,backup.url=s3://b                      | companion.of
+          companion.of=k3s                                          | companion.of needs backup.url
+          companion.etcdDataDir=/a                                  | companion.etcdDataDir needs companion.of
+          config.companion.caCert=/a                                | config.companion needs companion.of
+          companion.of=k3s,backup.url=s3://b,size=5                 | size is only for a release that runs etcd
+          companion.of=k3s,backup.url=s3://b,resources.limits.cpu=1 | use the value companion.resources
+          companion.of=k3s,backup.url=s3://b,backup.encryption=true | backup.encryption needs tls.existingSecret
           """)
   void valuesThatCannotWorkAreNamed(String values, String pattern) {
     assertRefused(helm3.onChart("install bad", "--set", values), pattern);
@@ -240,6 +247,58 @@ class ChartIT {
             .map(set -> at(set, "spec/selector"))
             .distinct()
             .count());
+  }
+
+  @Test
+  void aCompanionOnlyReadsItsMachine() throws Exception {
+    helm3.onChart("lint --strict", "-f", values("companion")).orFail();
+    List<JsonObject> objects = render("companion");
+    create("companion", objects);
+    assertEquals(
+        "[DaemonSet, PrometheusRule, Secret, Service, ServiceAccount, ServiceMonitor]",
+        objects.stream().map(each -> text(each, "kind")).distinct().sorted().toList().toString());
+    JsonElement pod = at(first(objects, "DaemonSet"), "spec/template/spec");
+    assertEquals("false", text(pod, "automountServiceAccountToken"));
+    assertEquals(
+        List.of("/var/lib/rancher/rke2/server/db/etcd", "/var/lib/rancher/rke2/server/tls/etcd"),
+        readOnlyHostPaths(pod));
+    assertEquals(1, at(first(objects, "ServiceMonitor"), "spec/endpoints").getAsJsonArray().size());
+  }
+
+  @Test
+  void aCompanionWithoutTheDataDirectoryHasNoCapability() {
+    String values = "companion.of=kubeadm,companion.etcdDataDir=off,backup.url=s3://b";
+    List<JsonObject> objects = Helm.objects(helm3.onChart("template e2d", "--set", values));
+    JsonElement pod = at(first(objects, "DaemonSet"), "spec/template/spec");
+    assertEquals(
+        List.of("/etc/kubernetes/pki/etcd", "/etc/kubernetes/manifests"), readOnlyHostPaths(pod));
+    assertTrue(pod.toString().contains("\"capabilities\":{\"drop\":[\"ALL\"]}"), pod.toString());
+    assertTrue(text(first(objects, "ConfigMap"), "data/e2d.yaml").contains("web: 127.0.0.1:"));
+  }
+
+  @Test
+  void aClusterDoesNotBecomeACompanion() throws Exception {
+    namespace("turned");
+    helm4.onChart("install shop -n turned").orFail();
+    assertRefused(
+        helm4.onChart("upgrade shop -n turned", "--set", "companion.of=k3s,backup.url=s3://b"),
+        "would delete the etcd cluster shop-etcd");
+  }
+
+  /** The directories of the machine that a pod mounts. It fails if one can be written. */
+  private static List<String> readOnlyHostPaths(JsonElement pod) {
+    JsonElement container = at(pod, "containers").getAsJsonArray().get(0);
+    Map<String, JsonElement> mounts = new HashMap<>();
+    at(container, "volumeMounts")
+        .getAsJsonArray()
+        .forEach(mount -> mounts.put(text(mount, "name"), mount));
+    List<JsonElement> volumes =
+        at(pod, "volumes").getAsJsonArray().asList().stream()
+            .filter(volume -> volume.getAsJsonObject().has("hostPath"))
+            .toList();
+    volumes.forEach(
+        volume -> assertEquals("true", text(mounts.get(text(volume, "name")), "readOnly")));
+    return volumes.stream().map(volume -> text(volume, "hostPath/path")).toList();
   }
 
   @Test
