@@ -3,6 +3,7 @@
 # It has its own namespaces for network, mounts, processes, host name and control groups, and nothing leads out of its network.
 #
 # The script that sources this file has sourced base.sh and set "work", and calls the function that its arguments name after "--call".
+# If it sets "with_systemd", systemd is the first process, and packages can be installed there.
 
 address=10.77.0.1
 pods=10.244.0.0/24
@@ -10,6 +11,12 @@ cgroup=e2d-kubeadm-$(printf %s "$work" | cksum | cut -d' ' -f1)
 programs=$cache/kubeadm-1.34
 call=("$(readlink -f -- "$0")" --call "$work")
 export PATH=$programs/bin:$PATH:/usr/sbin:/sbin
+
+# Prints the block of commands in the manual that contains a text.
+printed() { # page, text
+  awk -v text="$2" '/^```/ {if (index(block, text)) {printf "%s", block; found = 1; exit}; block = ""; open = /sh$/; next}
+    open {block = block $0 "\n"} END {exit !found}' "$top/docs/$1" || fail "docs/$1 has no command with '$2'"
+}
 
 fetch_programs() {
   [ ! -e "$programs/.complete" ] || return 0
@@ -115,8 +122,9 @@ cluster_up() {
   done <"$work/cgroups"
   (
     while read -r dir; do echo $BASHPID >"$dir/cgroup.procs"; done <"$work/cgroups"
-    exec setsid unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child --mount-proc \
-      catatonit -- "${call[@]}" boot
+    init=(catatonit --)
+    [ -z "${with_systemd:-}" ] || init=()
+    exec setsid unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child --mount-proc "${init[@]}" "${call[@]}" boot
   ) </dev/null >"$work/state/log/init.log" 2>&1 &
   within 60 test -e "$work/state/started"
   pgrep -P $! >"$work/pid"
@@ -142,6 +150,7 @@ boot() {
   done
   mount -t tmpfs -o mode=755 tmpfs /run
   mount -t overlay -o "lowerdir=/etc,upperdir=$work/state/etc,workdir=$work/state/etc-work" overlay /etc
+  [ -z "${with_systemd:-}" ] || separate_system
   mount --bind "$work/state/lib" /var/lib
   mount --bind "$work/state/log" /var/log
   # The kubelet would set these for the whole machine. It finds files with the values that it wants instead,
@@ -158,6 +167,7 @@ boot() {
   mount --make-rshared /
 
   hostname node
+  rm -f /etc/hostname
   rm -f /etc/hosts /etc/resolv.conf
   printf '127.0.0.1 localhost\n%s node\n' $address >/etc/hosts
   echo 'nameserver 127.0.0.1' >/etc/resolv.conf
@@ -190,18 +200,70 @@ version = 2
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "/usr/lib/cni"
 END
-  containerd >/var/log/containerd.log 2>&1 &
   touch "$work/state/started"
-  # What systemd does for the kubelet on a machine of kubeadm's.
-  (
-    until [ -s /var/lib/kubelet/config.yaml ] && [ -s /etc/kubernetes/kubelet.conf ]; do sleep 1; done
-    while sleep 1; do
-      kubelet --config /var/lib/kubelet/config.yaml --kubeconfig /etc/kubernetes/kubelet.conf --node-ip $address || true
-    done
-  ) >/var/log/kubelet.log 2>&1 &
-  until [ -s /etc/kubernetes/proxy.yaml ]; do sleep 1; done
-  kube-proxy --config /etc/kubernetes/proxy.yaml >/var/log/kube-proxy.log 2>&1 &
+  run_proxy >/var/log/kube-proxy.log 2>&1 &
+  [ -z "${with_systemd:-}" ] || container=other exec /usr/lib/systemd/systemd --unit=multi-user.target --log-target=journal
+  # What systemd does on a machine of kubeadm's.
+  containerd >/var/log/containerd.log 2>&1 &
+  while sleep 1; do (run_kubelet) || true; done >/var/log/kubelet.log 2>&1 &
   wait
+}
+
+run_kubelet() {
+  until [ -s /var/lib/kubelet/config.yaml ] && [ -s /etc/kubernetes/kubelet.conf ]; do sleep 1; done
+  exec kubelet --config /var/lib/kubelet/config.yaml --kubeconfig /etc/kubernetes/kubelet.conf --node-ip $address
+}
+
+run_proxy() {
+  until [ -s /etc/kubernetes/proxy.yaml ]; do sleep 1; done
+  exec kube-proxy --config /etc/kubernetes/proxy.yaml
+}
+
+# Gives systemd and dpkg their own /usr, /var and /dev. systemd sees none of the machine's units, which would clean its /tmp.
+separate_system() {
+  local dir name units=/usr/lib/systemd/system
+  mkdir -p "$work"/state/{usr,usr-work,dev}
+  mount -t overlay -o "lowerdir=/usr,upperdir=$work/state/usr,workdir=$work/state/usr-work" overlay /usr
+  cp -a /var/lib/dpkg "$work/state/lib/"
+  for dir in /var/{backups,cache,tmp} $units{,-generators} /etc/systemd; do
+    mkdir -p "$work/state/empty$dir"
+    mount --bind "$work/state/empty$dir" "$dir"
+  done
+  mount -t tmpfs -o mode=755 tmpfs "$work/state/dev"
+  cp -a /dev/{null,zero,full,random,urandom,tty,kmsg} "$work/state/dev/"
+  mount --bind "$work/state/dev" /dev
+  mkdir /dev/pts
+  mount -t devpts -o newinstance,ptmxmode=0666 devpts /dev/pts
+  ln -s pts/ptmx /dev/ptmx
+  ln -s /proc/self/fd /dev/fd
+
+  for name in sysinit basic multi-user; do printf '[Unit]\nDefaultDependencies=no\n' >$units/$name.target; done
+  echo 'Wants=systemd-journald.service containerd.service kubelet.service' >>$units/multi-user.target
+  printf '[Journal]\nReadKMsg=no\nAudit=\nStorage=volatile\n' >/etc/systemd/journald.conf
+  # DeviceAllow= and Delegate= are those of the real units. systemd empties the pods' control groups when it first uses a controller.
+  cat >$units/systemd-journald.service <<END
+[Unit]
+DefaultDependencies=no
+[Service]
+ExecStart=/usr/lib/systemd/systemd-journald
+StandardOutput=null
+DeviceAllow=char-* rw
+END
+  cat >$units/containerd.service <<END
+[Service]
+ExecStart=$(command -v containerd)
+StandardOutput=append:/var/log/containerd.log
+Delegate=yes
+KillMode=process
+END
+  cat >$units/kubelet.service <<END
+[Service]
+Environment=XDG_CACHE_HOME=${programs%/e2d/*}
+ExecStart=${call[*]} run_kubelet
+StandardOutput=append:/var/log/kubelet.log
+Restart=always
+RestartSec=1
+END
 }
 
 init_cluster() {
