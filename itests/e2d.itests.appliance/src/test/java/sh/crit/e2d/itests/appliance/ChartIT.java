@@ -253,7 +253,9 @@ class ChartIT {
   void aCompanionOnlyReadsItsMachine() throws Exception {
     helm3.onChart("lint --strict", "-f", values("companion")).orFail();
     List<JsonObject> objects = render("companion");
-    create("companion", objects);
+    String daemonSet = first(objects, "DaemonSet").toString();
+    server.must("POST", "/api/v1/namespaces", "metadata: {name: companion}");
+    server.must("POST", "/apis/apps/v1/namespaces/companion/daemonsets", daemonSet);
     assertEquals(
         "[DaemonSet, PrometheusRule, Secret, Service, ServiceAccount, ServiceMonitor]",
         objects.stream().map(each -> text(each, "kind")).distinct().sorted().toList().toString());
