@@ -2,6 +2,7 @@ package sh.crit.e2d.itests.appliance;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -130,8 +131,9 @@ class CompanionIT {
     assertTrue(etcd.isAlive());
     Path file = dir.resolve("export.db");
     assertRefused("the cluster has gone back from revision 10", export(file));
-    assertEquals(
-        good, json(export(file, "--at", second.toString()).orFail()).get("revision").getAsLong());
+    JsonObject exported = json(export(file, "--at", second.toString()).orFail());
+    assertEquals(good, exported.get("revision").getAsLong());
+    assertFalse(Instant.parse(exported.get("time").getAsString()).isAfter(second));
     assertRefused("already exists", export(file, "--at", "7"));
     assertEquals(32, Files.size(file) % 512);
 

@@ -73,7 +73,7 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
 
   private Optional<KeyState> find(long revision) throws E2dException {
     if (times.requireKnown(revision, "revision " + revision) >= sources.compacted()) {
-      Optional<KeyState> own = read(sources.node().member(), "etcd's own history", revision);
+      Optional<KeyState> own = read(sources.node().member(), memberName(), revision);
       if (own.isPresent()) {
         return own;
       }
@@ -89,6 +89,11 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
       }
     }
     return Optional.empty();
+  }
+
+  /** A companion's records may be those of a backup, which their notes then tell. */
+  private String memberName() {
+    return sources.node().member().notes().isEmpty() ? "etcd's own history" : "this node's records";
   }
 
   private List<FullBackup> candidates(long revision) throws E2dException {

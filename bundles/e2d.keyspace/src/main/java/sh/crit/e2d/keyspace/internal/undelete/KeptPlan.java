@@ -70,7 +70,12 @@ record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeN
     KeyState state =
         new StateChoice(file, order).at(at.isEmpty() ? Long.toString(file.latest()) : at);
     List<String> origin = new ArrayList<>();
-    origin.add("the state is that of revision " + state.revision() + " in " + order.typed().file());
+    origin.add(
+        "the state is that of revision "
+            + state.revision()
+            + " in "
+            + order.typed().file()
+            + (at.isEmpty() ? ", which is its last; --at REVISION takes an earlier one" : ""));
     if (!shared) {
       origin.add("nothing shows that this file is of this cluster; check that it is the right one");
     }

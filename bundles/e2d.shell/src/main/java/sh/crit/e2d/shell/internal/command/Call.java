@@ -245,7 +245,10 @@ public record Call(Command command, Map<Flag, String> flags, String name) {
    */
   public CommandResult<?> ask(Services services, Consumer<String> progress) throws CommandFailure {
     if (command.needsOwnCluster()) {
-      services.requireOwnCluster("use the tools of the program that runs it");
+      services.requireOwnCluster(
+          command.group() == Command.Group.ORDER
+              ? "use the tools of the program that runs it"
+              : "so it has no use for " + command.fullName());
     }
     try (ProgressPump pump = new ProgressPump(progress)) {
       return ask(Handlers.of(command), services, pump);

@@ -13,7 +13,8 @@ import sh.crit.e2d.common.text.HumanText;
 
 /** Formats backups for people. No text has a line end after its last line. */
 public final class BackupText {
-  private static final String NOT_HERE = "not known here yet; the leader's node makes them";
+  private static final String NOT_HERE =
+      "not known here yet; they are made by the leader's node, or by the companion that records";
 
   private static final List<String> COLUMNS =
       List.of(

@@ -43,7 +43,7 @@ public final class UsageText {
 
   private static String writes(UsageView view) {
     if (view.watchedSeconds() == 0) {
-      return "not known of a file, nor just after a start or a compaction of all history";
+      return "not known of a file or a backup, nor just after a start or a compaction of all history";
     }
     Share all = view.total();
     String period = " in the last " + HumanText.seconds(view.watchedSeconds());

@@ -107,7 +107,7 @@ class BackupTextTest {
         """
         problem        access is denied
         stored at      s3://bucket/etcd
-        next backup    not known here yet; the leader's node makes them
+        next backup    not known here yet; they are made by the leader's node, or by the companion that records
         backup         none known to this node\
         """,
         BackupText.state(

@@ -68,7 +68,7 @@ abstract class Archive extends UnpackedInputStream {
         throw unsupported(
             " with several etcd databases, "
                 + (backup + " and " + second.get())
-                + "; store only the one to restore");
+                + "; it must hold only one");
       }
     }
     return done;

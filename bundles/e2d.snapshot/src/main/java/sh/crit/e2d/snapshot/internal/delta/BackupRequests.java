@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Requests the backups that the recorder needs, with growing pauses if they do not help. One thread
@@ -82,12 +83,17 @@ final class BackupRequests {
     times.clear();
     problem.accept(
         "waiting for a new backup, and checking again at %s: %s"
-            .formatted(pause.get().until(), why));
+            .formatted(HumanText.time(pause.get().until()), why));
     try {
       waiting.start();
     } finally {
       backupWanted.run();
     }
+  }
+
+  /** Whether this backup has ended the wait after a chain that was given up. */
+  boolean isAwaited(String newest) {
+    return pause.filter(r -> !r.subject().equals(newest)).isPresent();
   }
 
   /** Whether the chain of the newest backup was given up, and is not to be tried again yet. */

@@ -8,6 +8,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
 
 /** Finds out where, and whether, the member can continue the chains in the store. */
 record ChainEnds(Recorder.Sources sources) {
@@ -71,6 +72,9 @@ record ChainEnds(Recorder.Sources sources) {
   /** Checks that etcd can send the changes after a revision without holding up its clients. */
   void requireNear(Entry base, long reach) throws E2dException {
     long behind = sources.member().status().revision() - reach;
+    if (behind > RestoreTime.BUMP / 2) {
+      throw ChainRecording.gap(base, reach, "a restore has raised etcd's revision");
+    }
     if (behind > MAX_BEHIND) {
       throw ChainRecording.gap(
           base,

@@ -181,6 +181,7 @@ public final class Recorder {
         requests.wantFirst(cluster);
         return false;
       }
+      boolean awaited = requests.isAwaited(base.get().id());
       if (requests.isPaused(base.get().id())) {
         return false;
       }
@@ -194,6 +195,9 @@ public final class Recorder {
       }
       if (lastProblem.isEmpty()) {
         LOG.info("recording changes after revision {} of backup {}", chain.reach(), beginning);
+        if (awaited) {
+          listener.accept(session.get().restorable().summary(), "");
+        }
       }
       return true;
     }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HexId;
@@ -51,6 +52,27 @@ public final class TimedPoints {
               .formatted(time, found.revision(), found.id()));
     }
     return found;
+  }
+
+  /** Returns when the last revision of a state was written, which takes the reading of a chunk. */
+  public Optional<Instant> written(Point state) throws E2dException {
+    AtomicReference<Instant> found = new AtomicReference<>();
+    for (Chunk chunk : state.chain().chunks()) {
+      if (chunk.head().from() <= state.revision() && state.revision() < chunk.head().to()) {
+        chunks.read(
+            catalog.store(),
+            chunk.object(),
+            revision -> {
+              if (revision.number() == state.revision()) {
+                found.set(revision.observed());
+              }
+            });
+      } else if (state.revision() == chunk.head().to()
+          && state.revision() > state.chain().base().origin().revision()) {
+        found.set(chunk.head().last());
+      }
+    }
+    return Optional.ofNullable(found.get()).or(() -> state.chain().time(state.revision()));
   }
 
   /** Whether what came next has a wrong time, so that it may have come before the wanted one. */

@@ -27,6 +27,9 @@ public record OwnerRestores(NodeFiles files) {
   /** Only a restore that raises the revision skips so many between two backups. */
   private static final long JUMP = RestoreTime.BUMP / 2;
 
+  /** More revisions than a cluster makes between the readings of its index and its revision. */
+  private static final long UNLOGGED = 500_000;
+
   /** Remembers which cluster the node looks after now. One thread at a time may call. */
   public void note(long clusterId) {
     String id = HexId.format(clusterId);
@@ -55,8 +58,18 @@ public record OwnerRestores(NodeFiles files) {
         .newestOf(now.clusterId())
         .map(Entry::origin)
         .filter(
-            last -> now.term() < last.term() || now.index() < last.index() || hasJumped(last, now))
+            last ->
+                now.term() < last.term()
+                    || now.index() < last.index()
+                    || hasJumped(last, now)
+                    || outrunsItsLog(last, now))
         .isPresent();
+  }
+
+  /** Each revision takes an entry of the log, so this also shows a restore soon after another. */
+  private static boolean outrunsItsLog(Origin last, Origin now) {
+    return now.index() > 0
+        && now.revision() - last.revision() > now.index() - last.index() + UNLOGGED;
   }
 
   private static boolean hasJumped(Origin last, Origin now) {

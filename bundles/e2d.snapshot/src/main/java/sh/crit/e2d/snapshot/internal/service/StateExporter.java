@@ -55,13 +55,8 @@ record StateExporter(
 
   static final String OPERATION = "snapshot.export";
 
-  /**
-   * A state, and what the time since then has made of it.
-   *
-   * @param asOf the time of its last write; empty if it is not known
-   */
-  private record Terms(
-      Point point, Optional<Instant> asOf, long revision, Duration age, KnownLeases leases) {}
+  /** A state, and what the time since then has made of it. */
+  private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
 
   /** See {@link sh.crit.e2d.api.service.Snapshots#export}. */
   ExportView export(Catalog catalog, String id, String at, Path to, Consumer<String> lines)
@@ -78,13 +73,15 @@ record StateExporter(
     while (true) {
       Terms terms = terms(catalog, ways.next(), !(id + at).isEmpty());
       try {
+        Optional<Instant> written =
+            points.byTime(catalog, listing, clock.instant()).written(terms.point());
         long bytes = write(catalog, terms, target, progress);
         return new ExportView(
             target.toString(),
             bytes,
             terms.point().id(),
             terms.point().revision(),
-            terms.asOf().map(Instant::toString).orElse(""),
+            written.map(Instant::toString).orElse(""),
             terms.revision(),
             notes(catalog, listing, terms.point(), running));
       } catch (E2dException e) {
@@ -102,7 +99,6 @@ record StateExporter(
     RestoreTime time = new RestoreTime(now.toEpochMilli());
     return new Terms(
         point,
-        point.chain().time(point.revision()),
         time.revision(Math.max(point.revision(), RevisionMark.highest(catalog))),
         time.age(basis.asOf()),
         basis.leases());
