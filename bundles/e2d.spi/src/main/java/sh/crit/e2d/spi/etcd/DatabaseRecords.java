@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.etcd;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
@@ -35,6 +36,11 @@ public interface DatabaseRecords {
 
   /** Returns which revisions the file has. This reads only a few pages. */
   Extent extent() throws E2dException;
+
+  /** Returns the IDs of the members that the file lists; none if they are not known. */
+  default Set<Long> members() throws E2dException {
+    return Set.of();
+  }
 
   /** Visits the records of these revisions, both included, in the order of their writing. */
   void oldestFirst(long first, long last, Visitor visitor) throws E2dException;

@@ -241,6 +241,18 @@ class CompanionIT {
     Files.copy(pki.key("renewed"), strangers.key("client"), StandardCopyOption.REPLACE_EXISTING);
     Files.copy(pki.cert("renewed"), strangers.cert("client"), StandardCopyOption.REPLACE_EXISTING);
     node.awaitServing(1);
+    assertForeignDataAndLoginAreRefused(node, one, secure);
+  }
+
+  private void assertForeignDataAndLoginAreRefused(Node node, RealEtcd one, RealEtcd secure) {
+    // Both clusters are still at their first revision.
+    configure(
+        node,
+        "c",
+        "companion: {endpoints: [%s], etcdDataDir: %s}".formatted(one.clientUrl, secure.dataDir));
+    node.awaitStatus(
+        "to leave the other's data alone",
+        status -> status.get("warnings").toString().contains("may be of another cluster"));
 
     one.etcdctl("user", "add", "root:secret");
     one.etcdctl("user", "add", "guest:secret");

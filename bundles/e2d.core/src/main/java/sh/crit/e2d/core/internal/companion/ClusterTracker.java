@@ -172,11 +172,10 @@ final class ClusterTracker {
       Map<String, MemberStatus> answers, Map<String, E2dException> failures) {
     List<E2dException> causes =
         configured.stream().map(failures::get).filter(Objects::nonNull).toList();
-    Optional<E2dException> mistake = causes.stream().filter(ClusterTracker::isMistake).findFirst();
+    Optional<String> mistake =
+        causes.stream().flatMap(e -> AccessMistakes.of(e).stream()).findFirst();
     if (mistake.isPresent()) {
-      // A companion has no root password.
-      String why = mistake.get().getMessage().replaceFirst(", or [a-z ]*etcd.rootPasswordFile", "");
-      return sight(NodeStatus.REFUSED, why, "", answers, List.of());
+      return sight(NodeStatus.REFUSED, mistake.get(), "", answers, List.of());
     }
     String source =
         followed
@@ -184,17 +183,9 @@ final class ClusterTracker {
             .orElseGet(() -> answers.keySet().stream())
             .findFirst()
             .orElse("");
-    String why = causes.stream().map(e -> ": " + e.getMessage()).findFirst().orElse("");
+    String why = causes.stream().map(e -> ": " + AccessMistakes.withHint(e)).findFirst().orElse("");
     String what = answers.isEmpty() ? "no member answers" : "the cluster has no quorum";
     return sight(NodeStatus.DEGRADED, what + why, source, answers, List.of());
-  }
-
-  /** Whether the certificate or the login is the cause, which waiting does not mend. */
-  private static boolean isMistake(E2dException failure) {
-    return switch (failure.code()) {
-      case BAD_CONFIGURATION, STORAGE_UNUSABLE -> true;
-      default -> failure.getMessage().matches("(?s).*(certificate|etcd\\.user).*");
-    };
   }
 
   private ClusterSight sight(

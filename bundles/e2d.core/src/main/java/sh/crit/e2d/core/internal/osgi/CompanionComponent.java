@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -22,12 +23,14 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.core.internal.companion.CompanionAppliance;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.order.Undeletions;
@@ -55,6 +58,13 @@ public final class CompanionComponent {
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
   volatile Undeletions undeletions;
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policyOption = ReferencePolicyOption.GREEDY)
+  volatile EtcdRestore restore;
+
+  private volatile List<String> missingEtcd = List.of();
 
   private final Loop looks = new Loop("the look at the cluster", Loop.BRIEF, LOG::error);
   private final Loop watch = new Loop("the watch over loops", Loop.BRIEF, LOG::error);
@@ -87,7 +97,7 @@ public final class CompanionComponent {
                 client,
                 () -> Optional.ofNullable(snapshots),
                 () -> Optional.ofNullable(undeletions),
-                () -> warnings,
+                this::warningSources,
                 () -> FrameworkStop.begin(context),
                 InstantSource.system(),
                 System::nanoTime));
@@ -109,9 +119,27 @@ public final class CompanionComponent {
     service = context.registerService(Appliance.class, appliance, null);
   }
 
+  private List<WarningSource> warningSources() {
+    return Stream.concat(warnings.stream(), Stream.<WarningSource>of(() -> missingEtcd)).toList();
+  }
+
+  /** Only an etcd that is as new as the cluster can replay its changes. */
+  private List<String> missingEtcd(String version) {
+    EtcdRestore tools = restore;
+    try {
+      if (tools != null && !version.isEmpty()) {
+        tools.requireSupported(version);
+      }
+      return List.of();
+    } catch (E2dException e) {
+      return List.of("restore tests and exports will fail: " + e.getMessage());
+    }
+  }
+
   private void look() {
     appliance.look();
     StatusView status = appliance.status();
+    missingEtcd = missingEtcd(status.etcdVersion());
     String line =
         status.state() == NodeStatus.RUNNING
             ? "reads cluster " + status.clusterId() + " at " + status.clientUrl()

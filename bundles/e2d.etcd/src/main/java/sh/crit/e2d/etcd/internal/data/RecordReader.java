@@ -7,8 +7,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -45,6 +47,23 @@ public final class RecordReader implements DatabaseRecords {
           long finished = revisions.revision(meta.get("finishedCompactRev"), "meta");
           long last = revisions.revision(file.root(), Optional.of(meta));
           return new Extent(last, Math.max(begun, finished), finished >= begun);
+        });
+  }
+
+  @Override
+  public Set<Long> members() throws E2dException {
+    return read(
+        (file, bytes) -> {
+          Set<Long> ids = new HashSet<>();
+          Optional<BoltBucket> members = file.root().bucket("members");
+          if (members.isPresent()) {
+            members
+                .get()
+                .forEach(
+                    (key, value) ->
+                        MemberJson.parse(value).ifPresent(json -> ids.add(json.member().id())));
+          }
+          return ids;
         });
   }
 

@@ -52,6 +52,9 @@ final class ScratchStart {
   void serve(Path database, boolean hashed, Pace pace, ScratchHandle scratch)
       throws E2dException, IOException, InterruptedException {
     EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
+    if (binary.version().atLeast(3, 6)) {
+      binary.mustRun("the backup", StorageVersion.of(database));
+    }
     ScratchFiles files = scratch.files();
     String peerUrl = "https://127.0.0.1:" + ScratchProcess.freePort();
     // With a random token, this etcd and a real member would refuse each other if they ever

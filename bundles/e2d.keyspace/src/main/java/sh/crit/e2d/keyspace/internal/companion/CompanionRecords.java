@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   private final Optional<DatabaseRecords> file;
   private final DatabaseFiles databases;
   private final CopyKeeper keeper;
+  private final Look cluster;
   private final InstantSource clock;
 
   /** The cluster's revision in the last turn, which a member's file has by now. */
@@ -43,6 +45,9 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
   /** When the file last had that; empty if it never had. */
   private Optional<Instant> kept = Optional.empty();
+
+  /** Whether the file was ever found to be of this cluster. */
+  private volatile boolean compared;
 
   private volatile boolean readsFile;
   private volatile Optional<String> fileProblem = Optional.empty();
@@ -54,21 +59,28 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   }
 
   CompanionRecords(
-      Optional<Path> database, DatabaseFiles databases, CopyKeeper keeper, InstantSource clock) {
+      Optional<Path> database,
+      DatabaseFiles databases,
+      CopyKeeper keeper,
+      Look cluster,
+      InstantSource clock) {
     this.file = database.map(databases::open);
     this.databases = databases;
     this.keeper = keeper;
+    this.cluster = cluster;
     this.clock = clock;
     readsFile = file.isPresent();
   }
 
   /** Takes a turn, and returns whether the next one is due at once. */
-  boolean turn(Look cluster, Optional<StoredHistory> history) {
-    Optional<CopyKeeper.Present> now =
-        file.isPresent() ? judge(file.get(), cluster) : cluster.now();
+  boolean turn(Optional<StoredHistory> history) {
+    Optional<CopyKeeper.Present> now = file.isPresent() ? judge(file.get()) : cluster.now();
     if (readsFile) {
       keeper.close();
       return false;
+    }
+    if (now.isEmpty()) {
+      copyProblem = "no member has answered yet; e2d status tells why";
     }
     try {
       return now.isPresent() && history.isPresent() && keeper.turn(history.get(), now.get());
@@ -80,7 +92,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   }
 
   /** The file is read before the cluster is asked, so a member's file is never ahead. */
-  private Optional<CopyKeeper.Present> judge(DatabaseRecords member, Look cluster) {
+  private Optional<CopyKeeper.Present> judge(DatabaseRecords member) {
     Optional<String> problem = Optional.empty();
     long revision = 0;
     try {
@@ -89,6 +101,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
       problem = Optional.of(e.getMessage());
     }
     Optional<CopyKeeper.Present> now = cluster.now();
+    problem = problem.or(() -> now.flatMap(it -> foreign(member, it)));
     boolean lasting = problem.isPresent();
     if (!lasting && now.filter(it -> !it.endpoint().isEmpty()).isPresent()) {
       long reached = now.get().revision();
@@ -108,6 +121,26 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     fileProblem = problem;
     readsFile = !lasting;
     return now;
+  }
+
+  /** Another cluster's file may happen to have the right revision, but not the right members. */
+  private Optional<String> foreign(DatabaseRecords member, CopyKeeper.Present now) {
+    if (now.endpoint().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Set<Long> listed = member.members();
+      if (listed.isEmpty() || listed.contains(now.memberId())) {
+        compared = true;
+        return Optional.empty();
+      }
+      return Optional.of(
+          "its database does not list the member at "
+              + now.endpoint()
+              + ", so it may be of another cluster");
+    } catch (E2dException e) {
+      return Optional.of(e.getMessage());
+    }
   }
 
   /** Tells that the configured data directory is of no use. */
@@ -159,6 +192,12 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
   @Override
   public Extent extent() throws E2dException {
+    // A question may come between the cluster's first answer and the next turn.
+    if (readsFile
+        && !compared
+        && cluster.now().flatMap(now -> foreign(file.orElseThrow(), now)).isPresent()) {
+      readsFile = false;
+    }
     return source().extent();
   }
 

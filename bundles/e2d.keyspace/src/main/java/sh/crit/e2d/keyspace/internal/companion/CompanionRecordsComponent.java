@@ -77,6 +77,7 @@ public final class CompanionRecordsComponent {
             Optional.of(config.database()).filter(file -> !file.isEmpty()).map(Path::of),
             databases,
             new CopyKeeper(databases, changes, directory, clock),
+            this::present,
             clock);
     thread = Optional.of(DaemonThreads.start("e2d-keys", () -> run(records, directory)));
     services =
@@ -94,7 +95,7 @@ public final class CompanionRecordsComponent {
     try (records) {
       loop.repeat(
           Duration.ZERO,
-          woken -> records.turn(this::present, Optional.ofNullable(stored)) ? Duration.ZERO : PAUSE,
+          woken -> records.turn(Optional.ofNullable(stored)) ? Duration.ZERO : PAUSE,
           PAUSE);
     }
   }
@@ -115,12 +116,13 @@ public final class CompanionRecordsComponent {
       if (!url.isEmpty()) {
         EtcdCluster.MemberStatus member = cluster.status(url, DEADLINE);
         return Optional.of(
-            new CopyKeeper.Present(member.clusterId(), url, member.revision(), time));
+            new CopyKeeper.Present(
+                member.clusterId(), url, member.memberId(), member.revision(), time));
       }
     } catch (E2dException e) {
       LOG.debug("the cluster's revision is not known", e);
     }
-    return Optional.of(new CopyKeeper.Present(id, "", 0, time));
+    return Optional.of(new CopyKeeper.Present(id, "", 0, 0, time));
   }
 
   @Deactivate

@@ -49,7 +49,7 @@ final class CopyKeeper implements AutoCloseable {
    * @param endpoint of a member that answers; empty for none
    * @param revision of that member at the given time
    */
-  record Present(long clusterId, String endpoint, long revision, Instant time) {}
+  record Present(long clusterId, String endpoint, long memberId, long revision, Instant time) {}
 
   CopyKeeper(DatabaseFiles databases, EtcdChanges changes, Path directory, InstantSource clock) {
     this.databases = databases;

@@ -39,6 +39,7 @@ import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
 import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.spi.snapshot.Backups;
@@ -61,6 +62,22 @@ record StateExporter(
   /** See {@link sh.crit.e2d.api.service.Snapshots#export}. */
   ExportView export(Catalog catalog, String id, String at, Path to, Consumer<String> lines)
       throws E2dException {
+    try {
+      return exportFound(catalog, id, at, to, lines);
+    } catch (E2dException e) {
+      if (!e.getMessage().contains(Restore.KEY_REMEDY)) {
+        throw e;
+      }
+      // To the owner of Kubernetes, the cluster's CA is another one.
+      String remedy =
+          "; give --key with the file that e2d had in tls.caKey when it made the backup";
+      throw new E2dException(
+          e.code(), OPERATION, e.subject(), e.getMessage().replace(Restore.KEY_REMEDY, remedy), e);
+    }
+  }
+
+  private ExportView exportFound(
+      Catalog catalog, String id, String at, Path to, Consumer<String> lines) throws E2dException {
     Path target = to.toAbsolutePath().normalize();
     Unpacker.requireNew(target, "file");
     Unpacker.deleteLeftovers(target);

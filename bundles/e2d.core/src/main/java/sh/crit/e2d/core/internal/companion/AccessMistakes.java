@@ -1,0 +1,54 @@
+package sh.crit.e2d.core.internal.companion;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.E2dException;
+
+/** Tells in a companion's terms why etcd does not let it in. */
+final class AccessMistakes {
+  /** What Java says of a failed handshake, and what that means. The first that fits counts. */
+  private static final List<Map.Entry<String, String>> HANDSHAKES =
+      List.of(
+          Map.entry(
+              "PKIX path building|trust anchor",
+              "etcd's certificate is not signed by the authority in companion.caCert"),
+          Map.entry(
+              "(?i)subject alternative|No name matching",
+              "etcd's certificate is not valid for this address; use one that it names in companion.endpoints"),
+          Map.entry(
+              "certificate_expired|expired_certificate",
+              "etcd refuses the certificate in companion.cert, because it has expired"),
+          Map.entry(
+              "unknown_ca|bad_certificate|certificate_required|certificate_unknown|unsupported_certificate",
+              "etcd needs a client certificate of its own authority in companion.cert and companion.key"));
+
+  private AccessMistakes() {}
+
+  /** Returns the cause if that is the certificate or the login, which waiting does not mend. */
+  static Optional<String> of(E2dException failure) {
+    String text = failure.getMessage();
+    for (Map.Entry<String, String> known : HANDSHAKES) {
+      if (Pattern.compile(known.getKey()).matcher(text).find()) {
+        return Optional.of(failure.subject() + ": " + known.getValue());
+      }
+    }
+    boolean mistake =
+        switch (failure.code()) {
+          case BAD_CONFIGURATION, STORAGE_UNUSABLE -> true;
+          default -> text.contains("certificate") || text.contains("etcd.user");
+        };
+    // A companion has no root password.
+    return mistake
+        ? Optional.of(text.replaceFirst(", or [a-z ]*etcd.rootPasswordFile", ""))
+        : Optional.empty();
+  }
+
+  /** A port with TLS only closes a plain connection, as a member does that is ending. */
+  static String withHint(E2dException failure) {
+    String text = failure.getMessage();
+    boolean plain = text.startsWith("http://") && text.contains("connection ended");
+    return plain ? text + "; if etcd uses TLS, write https://" : text;
+  }
+}
