@@ -62,6 +62,18 @@ class ConsistencyMonitorTest {
     first.putMany("before", 10);
     first.put(KEY, "right-value".getBytes(UTF_8));
     first.putMany("after", 10);
+    loadClasses();
+  }
+
+  /** The first calls of a JVM may miss their deadlines, and then a scan has no result. */
+  private static void loadClasses() {
+    List<ComparedNode> all = new ArrayList<>();
+    ETCDS.forEach(etcd -> all.add(new ComparedNode(etcd, all)));
+    try {
+      await().atMost(Duration.ofMinutes(1)).until(() -> all.get(0).compare().size() == 3);
+    } finally {
+      all.forEach(ComparedNode::close);
+    }
   }
 
   @AfterAll
