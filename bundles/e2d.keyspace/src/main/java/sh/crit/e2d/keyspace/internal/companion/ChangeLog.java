@@ -109,7 +109,7 @@ final class ChangeLog implements AutoCloseable {
   }
 
   private static Bytes take(ByteBuffer in, int length) {
-    Bytes bytes = Bytes.of(in.array(), in.position(), length);
+    Bytes bytes = Bytes.of(in.array(), in.arrayOffset() + in.position(), length);
     in.position(in.position() + length);
     return bytes;
   }
