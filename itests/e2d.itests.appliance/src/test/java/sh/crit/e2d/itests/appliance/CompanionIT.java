@@ -111,7 +111,7 @@ class CompanionIT {
     await().atMost(Node.PATIENCE).until(() -> node.ask("usage").exit() == 0);
     confirm(node, "undelete", "--prefix", "/app/", "--file", before.toString());
     etcd.etcdctl(
-        "put", "/lock", "held", "--lease", etcd.etcdctl("lease", "grant", "8").split(" ")[1]);
+        "put", "/lock", "held", "--lease", etcd.etcdctl("lease", "grant", "8").split(" ", -1)[1]);
     long good = etcd.status().revision();
     assertEquals(7, good, "only the clients and the order have written");
     awaitStored(good);
