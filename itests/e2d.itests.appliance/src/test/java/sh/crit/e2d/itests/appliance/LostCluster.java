@@ -6,7 +6,10 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Set;
@@ -15,6 +18,7 @@ import java.util.stream.Stream;
 
 /** A cluster of three that repeatedly loses everything, and makes backups in between. */
 final class LostCluster implements AutoCloseable {
+  private static final int ATTEMPTS = 10;
   private final ThreeNodes nodes;
   private boolean sound = true;
   private String place = "";
@@ -126,10 +130,20 @@ final class LostCluster implements AutoCloseable {
     }
   }
 
+  /** A running node may add and rename files meanwhile, so that an attempt can fail. */
   static void delete(Path tree) throws IOException {
-    try (Stream<Path> all = Files.walk(tree)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
+    for (int attempt = 1; ; attempt++) {
+      try (Stream<Path> all = Files.walk(tree)) {
+        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+          Files.deleteIfExists(path);
+        }
+        return;
+      } catch (NoSuchFileException gone) {
+        return;
+      } catch (DirectoryNotEmptyException | UncheckedIOException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
       }
     }
   }
