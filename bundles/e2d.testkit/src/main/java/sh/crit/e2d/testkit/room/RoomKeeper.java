@@ -20,16 +20,15 @@ public final class RoomKeeper implements TestExecutionListener {
 
   @Override
   public synchronized void executionStarted(TestIdentifier test) {
-    String file = System.getProperty("e2d.test.room", "");
-    if (file.isEmpty()
-        || holder != null
-        || !(test.getSource().orElse(null) instanceof ClassSource source)) {
+    if (holder != null || !(test.getSource().orElse(null) instanceof ClassSource source)) {
       return;
     }
-    Seats wanted = source.getJavaClass().getAnnotation(Seats.class);
+    Booking booking = Booking.of(source.getJavaClass());
+    Booking.begin(booking);
+    String file = System.getProperty("e2d.test.room", "");
     int size = Integer.getInteger("e2d.test.seats", Room.seatsOfThisMachine());
     try {
-      seats = new Room(Path.of(file), size).take(wanted == null ? 1 : wanted.value());
+      seats = file.isEmpty() ? () -> {} : new Room(Path.of(file), size).take(booking.seats());
       holder = test;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -7,21 +7,22 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * How much of the machine a test class needs. A class without this annotation takes one seat, which
- * is enough for one etcd or one appliance.
+ * How much of the machine a test class needs at its peak. A seat is one running appliance with its
+ * etcd, or a like load, such as a browser. A class without this annotation takes one seat, and a
+ * class that needs more than the machine has runs alone.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Seats {
-  /** Three appliances, which mostly wait for timers and elections. */
-  int CLUSTER = 2;
+  /** A cluster of three. */
+  int CLUSTER = 3;
 
-  /** A whole processor, for a test that computes or builds, or keeps a cluster under load. */
-  int PROCESSOR = 3;
+  /** The seats of one processor, for a test that computes or builds. */
+  int PROCESSOR = 2;
 
-  /** Two clusters under load. */
-  int LARGE_CLUSTER = 4;
+  /** The whole machine, however large it is. */
+  int ALONE = Integer.MAX_VALUE;
 
   /** The number of seats. */
   int value();

@@ -40,6 +40,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.testkit.cloud.RealApiServer;
+import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * The packed chart with helm 3 and 4, and a real API server that enforces the restricted Pod
@@ -47,6 +48,7 @@ import sh.crit.e2d.testkit.cloud.RealApiServer;
  * written anew.
  */
 @Tag("long")
+@Seats(Seats.PROCESSOR)
 class ChartIT {
   @TempDir static Path dir;
   private static RealApiServer server;

@@ -29,9 +29,11 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
+import sh.crit.e2d.testkit.room.Seats;
 
 /** Companions of plain etcds that e2d has not started, and the commands that need no node. */
 @Tag("long")
+@Seats(Seats.CLUSTER)
 class CompanionIT {
 
   private static final String HOST = "127.0.0.1";

@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.testkit.room.Seats;
 
 /** Updates and restores bundles of a cluster of three while clients write to all nodes. */
+@Tag("long")
 @Seats(Seats.CLUSTER)
 class HotSwapIT {
   private static final String NEXT = "99.0.0";

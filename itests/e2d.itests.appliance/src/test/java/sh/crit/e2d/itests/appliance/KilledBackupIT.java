@@ -25,12 +25,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * An appliance is killed while it writes a chunk, and while it writes a backup. Everything that was
  * stored before stays intact, incomplete objects are never offered, and their remains are deleted.
  */
 @Tag("long")
+@Seats(Seats.PROCESSOR + 1)
 class KilledBackupIT {
   private static final int VALUES = 8;
   private static final int VALUE_BYTES = 700_000;

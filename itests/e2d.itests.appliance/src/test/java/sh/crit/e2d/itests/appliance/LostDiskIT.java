@@ -21,12 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.testkit.cloud.RealS3;
+import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * One node backs up to a real S3 server, loses its disk and restores. That three nodes agree on
  * what they are offered is shown by {@link RestoreIT}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Seats(2)
 class LostDiskIT {
   private Path dir;
   private RealS3 server;

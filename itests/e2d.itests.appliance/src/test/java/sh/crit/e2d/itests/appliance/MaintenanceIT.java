@@ -18,7 +18,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * itests/benchmarks/maintenance} shows the same with a large database, and measures times.
  */
 @Tag("long")
-@Seats(Seats.PROCESSOR)
+@Seats(Seats.CLUSTER + 1)
 class MaintenanceIT {
   @Test
   void threeMembersAreDefragmentedWithOneHandOver(@TempDir Path dir) throws Exception {

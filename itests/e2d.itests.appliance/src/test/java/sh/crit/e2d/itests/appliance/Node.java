@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -26,6 +28,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
+import sh.crit.e2d.testkit.room.Booking;
 
 /** One appliance on one loopback address, controlled by its commands like a user does. */
 final class Node implements AutoCloseable {
@@ -35,6 +38,9 @@ final class Node implements AutoCloseable {
   /** Asking costs a node more than waiting does, so a long wait asks less often. */
   private static final PollInterval POLL =
       (count, before) -> Duration.ofMillis(Math.min(100L * count, 800));
+
+  /** The nodes of this JVM that were started, and not closed since. */
+  private static final Set<Node> STARTED = ConcurrentHashMap.newKeySet();
 
   static {
     Awaitility.setDefaultPollInterval(POLL);
@@ -178,6 +184,7 @@ final class Node implements AutoCloseable {
 
   /** Runs {@code bin/e2d run} in the foreground of a child process. */
   void run() {
+    takeSeat();
     try {
       ProcessBuilder builder = new ProcessBuilder(program("e2d"), "run", "-c", config().toString());
       builder.environment().keySet().removeIf(k -> k.startsWith("E2D_") || k.startsWith("OS_"));
@@ -194,6 +201,16 @@ final class Node implements AutoCloseable {
     }
   }
 
+  private void takeSeat() {
+    long others = STARTED.stream().filter(node -> !node.equals(this) && node.runs()).count();
+    Booking.current().require((int) others + 1);
+    STARTED.add(this);
+  }
+
+  private boolean runs() {
+    return (foreground != null && foreground.isAlive()) || appliance().isPresent();
+  }
+
   /** Waits for the end of an appliance that gives up, and returns its exit code. */
   int awaitExit() {
     return await(host + " to end")
@@ -203,6 +220,10 @@ final class Node implements AutoCloseable {
   }
 
   Commands.Result bin(String command, String... arguments) {
+    String verb = command.equals("e2d") && arguments.length > 0 ? arguments[0] : command;
+    if (verb.equals("start") || verb.equals("run")) {
+      takeSeat();
+    }
     List<String> line = new ArrayList<>(List.of(program(command)));
     line.addAll(List.of(arguments));
     line.addAll(List.of("-c", config().toString()));
@@ -351,6 +372,7 @@ final class Node implements AutoCloseable {
   /** Leaves no process behind, whatever happened. */
   @Override
   public void close() {
+    STARTED.remove(this);
     appliance().ifPresent(Node::kill9);
     etcd().ifPresent(Node::kill9);
     if (foreground != null) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.testkit.room.Seats;
 
 @Tag("long")
-@Seats(2)
+@Seats(Seats.CLUSTER)
 class ReportIT {
   /** It looks like any word, and is short, so that only its place tells that it is a secret. */
   private static final String SECRET = "zebra";

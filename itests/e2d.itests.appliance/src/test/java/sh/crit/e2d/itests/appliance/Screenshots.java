@@ -15,11 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.cloud.RealS3;
+import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * Makes the pictures of the manual from a real cluster. No build runs it; {@code
  * itests/tools/screenshots} does.
  */
+@Seats(Seats.CLUSTER + 1)
 class Screenshots {
   @TempDir Path dir;
 

@@ -39,7 +39,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * its figures.
  */
 @Tag("long")
-@Seats(Seats.LARGE_CLUSTER)
+@Seats(2 * Seats.CLUSTER)
 class StandbyIT {
 
   private static final int RATE = Integer.getInteger("e2d.standby.rate", 50);

@@ -39,7 +39,7 @@ import sh.crit.e2d.testkit.room.Seats;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
-@Seats(Seats.PROCESSOR)
+@Seats(Seats.CLUSTER + 1)
 class StatusPageIT {
   private static final long PROMISED_MILLIS = 2000;
 

@@ -15,7 +15,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * {@code itests/chaos} draws from everything.
  */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Seats(Seats.ALONE)
 class ChaosIT {
   /** Most have silent clients, because on busy cores requests delay the restart. */
   private static final List<String> DEADLOCKS =

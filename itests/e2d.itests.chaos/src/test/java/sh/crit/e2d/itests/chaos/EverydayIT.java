@@ -12,7 +12,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * has machines without IPv4, and addresses that change.
  */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Seats(Seats.ALONE)
 class EverydayIT {
   @Test
   void becomeOneClusterThatIsBackedUpAndRestored() throws Exception {

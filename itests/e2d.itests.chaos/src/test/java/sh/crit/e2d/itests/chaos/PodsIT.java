@@ -11,7 +11,7 @@ import sh.crit.e2d.testkit.room.Seats;
 
 /** One case of {@code itests/checks/chart}, with a tenth of the waits of DNS and the kubelet. */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Seats(Seats.ALONE)
 class PodsIT {
   @Test
   void aBadUpdateAndItsRollbackCostOnePodAndNoWrite() throws Exception {

@@ -31,7 +31,7 @@ import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
-@Seats(Seats.PROCESSOR)
+@Seats(Seats.ALONE)
 class BrokenBrainSimTest {
   private static final long SEEDS = 300;
 

@@ -30,7 +30,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * results.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Seats(Seats.PROCESSOR)
+@Seats(Seats.ALONE)
 class ClusterSimTest {
   private static final int HUNDRED = 100;
 

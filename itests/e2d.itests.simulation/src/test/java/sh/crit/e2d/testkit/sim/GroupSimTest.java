@@ -23,7 +23,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * schedules, and {@code -De2d.sim.story=NAME} only those of one story.
  */
 @Tag("long")
-@Seats(Seats.PROCESSOR)
+@Seats(Seats.ALONE)
 class GroupSimTest {
   private record Played(GroupPlan plan, boolean helped, Optional<Violation> violation) {
     static Played of(GroupPlan plan, Variant variant) {

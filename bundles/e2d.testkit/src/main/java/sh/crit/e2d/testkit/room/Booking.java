@@ -1,0 +1,29 @@
+package sh.crit.e2d.testkit.room;
+
+/** The seats that a test class has declared, against which a harness checks what it starts. */
+public record Booking(String testClass, int seats) {
+  private static volatile Booking current = new Booking("code outside of a test class", 1);
+
+  static Booking of(Class<?> testClass) {
+    Seats declared = testClass.getAnnotation(Seats.class);
+    return new Booking(testClass.getSimpleName(), declared == null ? 1 : declared.value());
+  }
+
+  static void begin(Booking booking) {
+    current = booking;
+  }
+
+  /** Returns the booking of the class that runs in this JVM. */
+  public static Booking current() {
+    return current;
+  }
+
+  /** Fails unless the class has declared a seat for each of these appliances. */
+  public void require(int appliances) {
+    if (appliances > seats) {
+      throw new AssertionError(
+          "%s would run %d appliances at once, but has seats for %d; stop one first, or declare @Seats(%d)"
+              .formatted(testClass, appliances, seats, appliances));
+    }
+  }
+}
