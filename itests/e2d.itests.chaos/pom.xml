@@ -62,7 +62,6 @@
         <configuration>
           <systemPropertyVariables>
             <e2d.distribution.dir>${maven.multiModuleProjectDirectory}/distribution/target/e2d-${project.version}</e2d.distribution.dir>
-            <e2d.chart>${maven.multiModuleProjectDirectory}/distribution/src/chart/e2d</e2d.chart>
             <e2d.chaos.reports>${project.build.directory}/chaos-reports</e2d.chaos.reports>
           </systemPropertyVariables>
         </configuration>

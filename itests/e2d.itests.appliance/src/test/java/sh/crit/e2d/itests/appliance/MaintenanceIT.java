@@ -30,9 +30,11 @@ class MaintenanceIT {
         Node leader = cluster.leader();
         client.start();
 
-        Commands.Result done = nodes.get(1).ask("defrag", "--all");
+        Commands.Result done = nodes.get(1).bin("e2d", "defrag", "--all");
 
         assertEquals(0, done.exit(), done.err());
+        assertEquals(
+            3, done.out().lines().filter(l -> l.contains("bytes before")).count(), done.out());
         long end = System.nanoTime();
         await("a renewal").atMost(Node.PATIENCE).until(() -> client.isRenewedSince(end));
         Disturbance seen = client.endPeriod();

@@ -154,22 +154,12 @@ class OrdersIT {
     cluster.assertWhole();
   }
 
-  @Test
-  @Order(4)
-  void defragmentsOneDatabaseAfterTheOther() {
-    Commands.Result all = nodes.get(1).bin("e2d", "defrag", "--all");
-
-    assertEquals(0, all.exit(), all.err());
-    assertEquals(3, all.out().lines().filter(l -> l.contains("bytes before")).count(), all.out());
-    cluster.assertWhole();
-  }
-
   private static long pid(Node node) {
     return node.etcd().orElseThrow().pid();
   }
 
   @Test
-  @Order(5)
+  @Order(4)
   void theLeaderRestartsByOrder() {
     Node leader = cluster.leader();
     long before = pid(leader);
@@ -184,7 +174,7 @@ class OrdersIT {
 
   /** While the cluster serves all the time: whoever writes goes to another member. */
   @Test
-  @Order(6)
+  @Order(5)
   void aChangedConfigurationIsTakenOverByOneAfterTheOther() throws IOException {
     Path other = Files.copy(Distribution.newestEtcd(), dir.resolve("etcd"));
 
@@ -210,7 +200,7 @@ class OrdersIT {
 
   /** What it says would have cost the node its data, had the data been to blame. */
   @Test
-  @Order(7)
+  @Order(6)
   void anEtcdThatDoesNotComeUpGivesWayToTheFormerOne() throws IOException {
     Node node = cluster.all().get(1);
     Path broken = dir.resolve("broken");
@@ -240,7 +230,7 @@ class OrdersIT {
 
   /** From here on there is a store, for backups that have a reason and no others. */
   @Test
-  @Order(8)
+  @Order(7)
   void aDeadMemberIsRemovedAfterABackupAndTakenInAgain() {
     configure(
         "snapshot: {file: \"%s\", interval: 0}%n"
@@ -264,7 +254,7 @@ class OrdersIT {
   }
 
   @Test
-  @Order(9)
+  @Order(8)
   void aMemberIsRemovedAfterABackupOnAnyNodeAndJoinsAnew() {
     Node follower = follower();
     Node leader = cluster.leader();
@@ -287,7 +277,7 @@ class OrdersIT {
   }
 
   @Test
-  @Order(10)
+  @Order(9)
   void withoutTheStoreAnOrderIsRefusedUnlessTheOperatorSaysSo() throws IOException {
     Path away = store.resolveSibling("away");
     Files.move(store, away);
@@ -310,7 +300,7 @@ class OrdersIT {
   }
 
   @Test
-  @Order(11)
+  @Order(10)
   void aClusterWithUsersIsLookedAfter() throws IOException {
     Node dead = follower();
     Node leader = cluster.leader();
@@ -331,7 +321,7 @@ class OrdersIT {
 
   /** It has no quorum, and backs up its own data. */
   @Test
-  @Order(12)
+  @Order(11)
   void aSurvivorGoesOnAloneWhenTheOthersAreGoneForGood() {
     Node survivor = cluster.leader();
     long revision = write(survivor, "before the loss");
@@ -358,7 +348,7 @@ class OrdersIT {
 
   /** A node tells of an order that it never got, as a stranger in the plain gossip could. */
   @Test
-  @Order(13)
+  @Order(12)
   void anOrderThatEtcdDoesNotConfirmStopsNothing() throws IOException {
     Node liar = follower();
     List<Node> others = nodes.stream().filter(n -> n != liar).toList();

@@ -11,42 +11,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The installation as a system service. */
+/** The files of a system service. {@code itests/checks/packages} runs it under systemd. */
 @Tag("long")
 class SystemPackagesIT {
   private static final Path TARGET = Distribution.home().getParent();
   private static final Path TOP = Distribution.sources();
-  private static final long CONTAINER_MINUTES = 12;
 
   @TempDir Path dir;
-
-  /** Runs in a container with its own systemd, on an overlay over this machine's files. */
-  @Test
-  void installsUpgradesAndRemovesAllThreeWithoutHarmToEtcd() throws Exception {
-    assumeTrue("root".equals(System.getProperty("user.name")), "only root can boot a container");
-    for (String program : List.of("systemd-nspawn", "dpkg-deb", "rpm")) {
-      assumeTrue(there(program), program + " is not installed");
-    }
-    Path told = dir.resolve("told");
-    Process check =
-        new ProcessBuilder(TOP.resolve("itests/checks/packages").toString())
-            .redirectErrorStream(true)
-            .redirectOutput(told.toFile())
-            .start();
-    try {
-      assertTrue(check.waitFor(CONTAINER_MINUTES, TimeUnit.MINUTES), () -> read(told));
-    } finally {
-      // Its own trap unmounts everything.
-      check.destroy();
-    }
-    assertEquals(0, check.exitValue(), () -> read(told));
-  }
 
   @Test
   void anUpgradeReplacesAvailablePluginsAndKeepsOthers() throws IOException {
@@ -139,13 +115,5 @@ class SystemPackagesIT {
   private static boolean there(String program) {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      return e.toString();
-    }
   }
 }
