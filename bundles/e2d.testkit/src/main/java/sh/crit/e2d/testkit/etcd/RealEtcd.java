@@ -62,7 +62,7 @@ public final class RealEtcd implements AutoCloseable {
     this(binaries, name, dataDir, "http");
   }
 
-  private RealEtcd(EtcdBinaries binaries, String name, Path dataDir, String scheme) {
+  public RealEtcd(EtcdBinaries binaries, String name, Path dataDir, String scheme) {
     this.binaries = binaries;
     this.name = name;
     this.dataDir = dataDir;

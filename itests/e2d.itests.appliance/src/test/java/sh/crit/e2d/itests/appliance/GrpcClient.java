@@ -47,7 +47,10 @@ final class GrpcClient implements AutoCloseable {
    * @param pki the files of {@code certs init}; empty without TLS
    */
   GrpcClient(Node node, Optional<Path> pki) throws IOException, GeneralSecurityException {
-    URI url = URI.create(node.clientUrl());
+    this(URI.create(node.clientUrl()), pki);
+  }
+
+  GrpcClient(URI url, Optional<Path> pki) throws IOException, GeneralSecurityException {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(url.getHost(), url.getPort())
             .directExecutor()

@@ -70,21 +70,25 @@ final class Node implements AutoCloseable {
 
   /** Writes a new configuration. */
   void configure(String settings) {
+    configureOnly(
+        "dataDir: %s%nhost: %s%nclientAddr: %s:%d%npeerAddr: %s:%d%ngossipAddr: %s:%d%n%s%n"
+            .formatted(
+                dataDir(),
+                host,
+                host,
+                ports.client(),
+                host,
+                ports.peer(),
+                host,
+                ports.gossip(),
+                settings));
+  }
+
+  /** Writes a configuration to which nothing is added. */
+  void configureOnly(String text) {
     try {
       Files.createDirectories(dir);
-      Files.writeString(
-          config(),
-          "dataDir: %s%nhost: %s%nclientAddr: %s:%d%npeerAddr: %s:%d%ngossipAddr: %s:%d%n%s%n"
-              .formatted(
-                  dataDir(),
-                  host,
-                  host,
-                  ports.client(),
-                  host,
-                  ports.peer(),
-                  host,
-                  ports.gossip(),
-                  settings));
+      Files.writeString(config(), text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -92,13 +96,8 @@ final class Node implements AutoCloseable {
 
   /** Writes the configuration of a companion, which has no addresses of its own. */
   Node asCompanion(String settings) {
-    try {
-      Files.writeString(
-          config(), "dataDir: %s%nlisten: {web: off}%n%s%n".formatted(dataDir(), settings));
-      return this;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    configureOnly("dataDir: %s%nlisten: {web: off}%n%s%n".formatted(dataDir(), settings));
+    return this;
   }
 
   /** Uses its own copy of the appliance from now on. */
@@ -151,6 +150,10 @@ final class Node implements AutoCloseable {
     await(host + " to be without " + file)
         .atMost(PATIENCE)
         .until(() -> ask("plugins").out().startsWith("[") && plugin(file).isEmpty());
+  }
+
+  String host() {
+    return host;
   }
 
   Path config() {

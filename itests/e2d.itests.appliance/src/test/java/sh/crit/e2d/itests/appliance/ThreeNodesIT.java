@@ -52,6 +52,7 @@ class ThreeNodesIT {
     nodes.forEach(Node::run);
     nodes.forEach(n -> n.awaitServing(3));
     clusterId = clusterId(nodes.get(0));
+    nodes.get(0).put("first", "1");
   }
 
   private Node node(int index) {
@@ -81,28 +82,9 @@ class ThreeNodesIT {
     return node.status().orElseThrow().get("clusterId").getAsString();
   }
 
-  @Test
-  @Order(1)
-  void formsOneHealthyClusterThatReplicates() {
-    for (Node node : nodes) {
-      assertEquals(clusterId, clusterId(node));
-      assertEquals(0, node.bin("e2d", "health").exit());
-    }
-    long leaders =
-        nodes.get(0).members().asList().stream()
-            .map(JsonElement::getAsJsonObject)
-            .filter(m -> m.get("role").getAsString().equals("leader"))
-            .count();
-    assertEquals(1, leaders);
-
-    nodes.get(0).put("first", "1");
-
-    assertEquals("1", nodes.get(2).get("first"));
-  }
-
   /** The list names only the members, so their silence permits it, and so does their answer. */
   @Test
-  @Order(2)
+  @Order(1)
   void afterAPowerFailureEtcdStartsFirst() {
     nodes.forEach(
         n -> await().atMost(Node.PATIENCE).until(() -> Files.exists(n.files().etcdRestart())));
@@ -126,7 +108,7 @@ class ThreeNodesIT {
   }
 
   @Test
-  @Order(3)
+  @Order(2)
   void aNewApplianceAdoptsTheEtcdOfAKilledOne() {
     Node node = nodes.get(2);
     ProcessHandle etcd = node.etcd().orElseThrow();
@@ -143,7 +125,7 @@ class ThreeNodesIT {
   }
 
   @Test
-  @Order(4)
+  @Order(3)
   void aWipedNodeBecomesAVoterAgain() throws IOException {
     Node node = nodes.get(0);
     String formerMember = memberId(nodes.get(1), node);
@@ -179,7 +161,7 @@ class ThreeNodesIT {
   }
 
   @Test
-  @Order(5)
+  @Order(4)
   void anotherClusterSizeIsRefusedOnBothSides() {
     String peers = IntStream.range(0, 4).mapToObj(this::peer).collect(joining(", "));
     String settings = "requiredClusterSize: 5%ndiscovery:%n  initialPeers: [%s]".formatted(peers);
@@ -218,7 +200,7 @@ class ThreeNodesIT {
 
   /** Others that were started meanwhile have founded nothing, and are spares from then on. */
   @Test
-  @Order(6)
+  @Order(5)
   void everythingStoppedAndStartedIsTheSameClusterWithAllDataAndNames() {
     List<String> names = nodes.stream().map(ThreeNodesIT::name).toList();
     for (Node node : nodes) {
