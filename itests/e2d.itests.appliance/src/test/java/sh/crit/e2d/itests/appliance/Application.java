@@ -20,6 +20,7 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
@@ -31,11 +32,10 @@ import java.util.function.Consumer;
 
 /**
  * A program that knows all members, and uses them as etcd's own client does: eight writers, a watch
- * of their keys, and a lock on a lease of 3 s. No write is repeated.
+ * of their keys, and a lock on a lease. No write is repeated.
  */
 final class Application implements AutoCloseable {
-  static final long LEASE_SECONDS = 3;
-
+  private static final long RENEWAL_MILLIS = 1000;
   private static final int WRITERS = 8;
   private static final int VALUE = 20_000;
   private static final long RECONNECT_MILLIS = 500;
@@ -88,10 +88,10 @@ final class Application implements AutoCloseable {
   }
 
   /** Takes the lock, and begins to watch and to write. */
-  void start() {
+  void start(Duration lockLife) {
     long lease =
         LeaseGrpc.newBlockingStub(channel)
-            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build())
+            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(lockLife.toSeconds()).build())
             .getID();
     var locked = kv(20).put(put("lock", bytes("held")).setLease(lease).build()).getHeader();
     period.set(new Disturbance(locked.getRaftTerm()));
@@ -100,7 +100,7 @@ final class Application implements AutoCloseable {
     keepAlive();
     watch();
     LeaseKeepAliveRequest renewal = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-    every(LEASE_SECONDS * 1000 / 3, () -> renewals.onNext(renewal));
+    every(RENEWAL_MILLIS, () -> renewals.onNext(renewal));
     for (int writer = 0; writer < WRITERS; writer++) {
       String key = "written/" + writer;
       every(20, () -> write(key));

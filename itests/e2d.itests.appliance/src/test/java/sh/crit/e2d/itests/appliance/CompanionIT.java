@@ -112,19 +112,17 @@ class CompanionIT {
     assertTrue(node.ask("defrag").err().contains("somebody else runs"));
     await().atMost(Node.PATIENCE).until(() -> node.ask("usage").exit() == 0);
     confirm(node, "undelete", "--prefix", "/app/", "--file", before.toString());
-    etcd.etcdctl(
-        "put", "/lock", "held", "--lease", etcd.etcdctl("lease", "grant", "8").split(" ", -1)[1]);
+    String lease = etcd.etcdctl("lease", "grant", "8").split(" ", -1)[1];
+    etcd.etcdctl("put", "/lock", "held", "--lease", lease);
     long good = etcd.status().revision();
     assertEquals(7, good, "only the clients and the order have written");
-    awaitStored(good);
+    awaitStored(good, () -> etcd.etcdctl("lease", "keep-alive", "--once", lease));
     Instant second = Instant.now();
     etcd.delete("/app/1");
     // The lease runs out.
     awaitStored(good + 2);
 
-    etcd.putMany("/last/", 1);
-    // This gives the watch a moment, which is much less than the interval of changes.
-    etcd.etcdctl("get", "/last/0");
+    putAndAwaitItsEvent(etcd);
     etcd.kill();
     FileTree.delete(etcd.dataDir);
     etcd.foundAlone().awaitSettled();
@@ -153,6 +151,22 @@ class CompanionIT {
     Path newest = dir.resolve("newest.db");
     export(newest).orFail();
     assertQuestionsToFiles(file, newest);
+  }
+
+  /** Returns when etcd has sent the change, without waiting for the companion to store it. */
+  private static void putAndAwaitItsEvent(RealEtcd etcd) {
+    List<String> before = sentToWatchers(etcd);
+    etcd.putMany("/last/", 1);
+    await("the event to be sent")
+        .atMost(Node.PATIENCE)
+        .until(() -> !sentToWatchers(etcd).equals(before));
+  }
+
+  private static List<String> sentToWatchers(RealEtcd etcd) {
+    return etcd.get("/metrics")
+        .lines()
+        .filter(line -> line.startsWith("grpc_server_msg_sent_total{grpc_method=\"Watch\""))
+        .toList();
   }
 
   /** Restores the member with another token, so that the cluster gets another ID. */
@@ -317,13 +331,19 @@ class CompanionIT {
   }
 
   private void awaitStored(long revision) {
+    awaitStored(revision, () -> {});
+  }
+
+  private void awaitStored(long revision, Runnable meanwhile) {
     String reach = "changes are stored up to revision " + revision + ",";
     await(reach)
         .atMost(Node.PATIENCE)
         .until(
-            () ->
-                nodes.stream()
-                    .anyMatch(node -> node.ask("snapshot", "status").out().contains(reach)));
+            () -> {
+              meanwhile.run();
+              return nodes.stream()
+                  .anyMatch(node -> node.ask("snapshot", "status").out().contains(reach));
+            });
   }
 
   private static void confirm(Node node, String... order) {

@@ -26,7 +26,11 @@ final class Disturbance {
           "terms");
 
   /** A write; its failure is empty if it succeeded. */
-  private record Write(long begin, long nanos, String failure) {}
+  private record Write(long begin, long nanos, String failure) {
+    boolean wasOpenAt(long time) {
+      return time - begin >= 0 && time - begin <= nanos;
+    }
+  }
 
   private final long begin = System.nanoTime();
   private final List<Write> writes = new ArrayList<>();
@@ -85,6 +89,15 @@ final class Disturbance {
   /** The writes that failed, except those that etcd dropped in a hand-over. */
   synchronized List<String> failures() {
     return undropped().stream().map(Write::failure).filter(why -> !why.isEmpty()).toList();
+  }
+
+  /** As {@link #failures}, but a write may also have waited for a hand-over of any length. */
+  synchronized List<String> failuresWithoutHandOver() {
+    return undropped().stream()
+        .filter(write -> handOvers.stream().noneMatch(write::wasOpenAt))
+        .map(Write::failure)
+        .filter(why -> !why.isEmpty())
+        .toList();
   }
 
   /** How many writes took over a second, with the same exception. */

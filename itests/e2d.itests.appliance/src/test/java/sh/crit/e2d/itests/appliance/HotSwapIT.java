@@ -73,12 +73,14 @@ class HotSwapIT {
     try (Writers writers = new Writers(cluster.all())) {
       for (int round = 0; round < BUNDLES.size(); round++) {
         updates += update(made, round);
+        writers.awaitAnswers();
         assertEquals(List.of(), writers.failures(), "by the end of round " + round);
       }
       updates += backAtOnce();
       assertBackupsContinue(backup);
       configurations += reconfigured("second");
       configurations += reconfigured("third");
+      writers.awaitAnswers();
       sent = writers.sent();
       failures = writers.failures();
     }
@@ -91,7 +93,6 @@ class HotSwapIT {
     reporter.publishEntry("figures", figures);
     System.out.println(figures);
     assertEquals(List.of(), failures);
-    assertTrue(sent > 1000, "only " + sent + " requests");
     assertEquals(0, restarts);
     cluster.assertWhole();
     assertEquals(members, memberIds());

@@ -7,6 +7,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -25,7 +26,7 @@ public final class MaintenanceBench {
         Application client = new Application(List.of(arguments).subList(2, arguments.length))) {
       int megabytes = Integer.parseInt(arguments[1]);
       client.fill(megabytes, megabytes / 10);
-      client.start();
+      client.start(Duration.ofSeconds(3));
       out.append(Disturbance.HEADING).append("  lock\n").flush();
       for (String name = in.readLine(); name != null; name = in.readLine()) {
         String figures = client.endPeriod().line(name);

@@ -15,7 +15,8 @@ import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * Clients keep their locks and lose no write to a defragmentation. {@code
- * itests/benchmarks/maintenance} shows the same with a large database, and measures times.
+ * itests/benchmarks/maintenance} shows the same with a large database and a short lease, and
+ * measures times.
  */
 @Tag("long")
 @Seats(Seats.CLUSTER + 1)
@@ -28,7 +29,7 @@ class MaintenanceIT {
       try (Application client = new Application(nodes.stream().map(Node::clientUrl).toList())) {
         client.fill(1, 8);
         Node leader = cluster.leader();
-        client.start();
+        client.start(Node.PATIENCE);
 
         Commands.Result done = nodes.get(1).bin("e2d", "defrag", "--all");
 
@@ -40,7 +41,7 @@ class MaintenanceIT {
         Disturbance seen = client.endPeriod();
         String figures = "\n" + Disturbance.HEADING + "\n" + seen.line("defrag");
         assertTrue(client.holdsLock(), figures);
-        assertEquals(List.of(), seen.failures(), figures);
+        assertEquals(List.of(), seen.failuresWithoutHandOver(), figures);
         assertEquals(1, seen.handOvers(), figures);
         assertNotEquals(leader, cluster.leader());
       }

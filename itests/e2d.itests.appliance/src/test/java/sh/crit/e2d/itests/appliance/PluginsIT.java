@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -100,14 +99,14 @@ class PluginsIT {
     ProcessHandle etcd = serve();
     // etcd serves before the bundles that it does not need are there.
     await()
-        .atMost(Duration.ofMinutes(2))
+        .atMost(Node.PATIENCE)
         .until(
             () -> node.bin("e2d", "plugins").orFail(),
             own -> own.contains("discovery static") && own.contains("discovery aws/tags"));
 
     // What an earlier test configured may still count for a moment.
     await()
-        .atMost(Duration.ofMinutes(2))
+        .atMost(Node.PATIENCE)
         .until(
             () -> node.bin("e2d", "discover"),
             found -> found.out().contains(" static") && !found.out().contains("test/peers"));

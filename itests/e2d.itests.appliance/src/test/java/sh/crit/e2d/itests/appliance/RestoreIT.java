@@ -94,6 +94,14 @@ class RestoreIT {
     node.etcdctl("put", "--lease=" + granted.split(" ", 3)[1], key, "held").orFail();
   }
 
+  /** Afterwards, all leases of this length in earlier backups have run out. */
+  private static void awaitEndOfANewLease(Node node, int seconds) {
+    String id = node.etcdctl("lease", "grant", Integer.toString(seconds)).orFail().split(" ", 3)[1];
+    await("the lease to run out")
+        .atMost(Node.PATIENCE)
+        .until(() -> node.etcdctl("lease", "timetolive", id).out().contains("already expired"));
+  }
+
   private static List<String> withoutLock(String content) {
     String lock = Base64.getEncoder().encodeToString("lock".getBytes(StandardCharsets.UTF_8));
     return content.lines().filter(line -> !line.contains('"' + lock + '"')).toList();
@@ -110,12 +118,11 @@ class RestoreIT {
     Node node = cluster.first();
     lease(node, "lasting", 36_000);
     lease(node, "lock", 10);
-    Instant runsOut = Instant.now().plusSeconds(12);
     String before = cluster.fillAndBackUp();
     String id = cluster.clusterId();
 
+    awaitEndOfANewLease(node, 10);
     cluster.loseAll();
-    await().atMost(Node.PATIENCE).until(() -> Instant.now().isAfter(runsOut));
     cluster.runAndServe();
 
     assertEquals(withoutLock(before), withoutLock(cluster.content()));

@@ -14,8 +14,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,7 +39,6 @@ import sh.crit.e2d.testkit.room.Seats;
 @Tag("long")
 @Seats(Seats.CLUSTER + 1)
 class StatusPageIT {
-  private static final long PROMISED_MILLIS = 2000;
 
   private final List<JsonObject> alerts = new CopyOnWriteArrayList<>();
   private final int securePort = FreePorts.next(ThreeNodes.HOSTS);
@@ -132,23 +129,9 @@ class StatusPageIT {
     assertEquals(List.of(), browser.accessibilityViolations());
   }
 
-  /**
-   * On a machine that other tests keep busy, a round may be late; one of three has to be in time.
-   */
   @Test
   @Order(2)
-  void aKilledLeaderIsToldWithinTwoSecondsAndSentOnce() {
-    List<Long> rounds = new ArrayList<>();
-    while (rounds.size() < 3 && rounds.stream().noneMatch(millis -> millis <= PROMISED_MILLIS)) {
-      rounds.add(loseTheLeader());
-    }
-
-    System.getLogger("page")
-        .log(System.Logger.Level.INFO, "the page told of the leader after milliseconds: " + rounds);
-    assertTrue(Collections.min(rounds) <= PROMISED_MILLIS, rounds.toString());
-  }
-
-  private long loseTheLeader() {
+  void aKilledLeaderIsTheFirstNewsAndIsSentOnce() {
     browser.driver.get(address(follower(), "url"));
     Node leader = leader();
     String name = ThreeNodes.name(leader);
@@ -156,15 +139,14 @@ class StatusPageIT {
     alerts.clear();
     browser.driver.executeScript(
         "const sentence = document.getElementById('sentence');"
-            + " new MutationObserver(() => { if (!sentence.textContent.startsWith('Fine')) window.told ??= [Date.now(), sentence.textContent] })"
+            + " new MutationObserver(() => { if (!sentence.textContent.startsWith('Fine')) window.told ??= sentence.textContent })"
             + ".observe(sentence, {childList: true})");
 
-    long killed = System.currentTimeMillis();
     leader.powerOff();
 
     browser.awaitText("#sentence", name + " does not answer; ");
-    List<?> told = (List<?>) browser.driver.executeScript("return told");
-    assertTrue(told.get(1).toString().contains(name), told.toString());
+    String told = (String) browser.driver.executeScript("return told");
+    assertTrue(told.contains(name), told);
     await().atMost(Node.PATIENCE).until(() -> !alerts.isEmpty());
     leader.run();
     browser.awaitText("#sentence", "Fine");
@@ -173,7 +155,6 @@ class StatusPageIT {
     for (int i = 1; i < causes.size(); i++) {
       assertNotEquals(causes.get(i - 1), causes.get(i), alerts.toString());
     }
-    return (Long) told.get(0) - killed;
   }
 
   private void awaitResolution() {

@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -18,14 +22,14 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Clients that continuously write to each node, without retries. */
 final class Writers implements AutoCloseable {
-  private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final Duration BETWEEN = Duration.ofMillis(100);
 
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicLong sent = new AtomicLong();
+  private final Set<String> answered = ConcurrentHashMap.newKeySet();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final List<Thread> threads = new ArrayList<>();
-  private final HttpClient client = HttpClient.newBuilder().connectTimeout(DEADLINE).build();
+  private final HttpClient client = HttpClient.newBuilder().connectTimeout(Node.PATIENCE).build();
 
   Writers(List<Node> nodes) {
     for (Node node : nodes) {
@@ -39,6 +43,7 @@ final class Writers implements AutoCloseable {
     try {
       for (long i = 0; !ended.await(BETWEEN.toMillis(), TimeUnit.MILLISECONDS); i++) {
         put(url, "written/" + url, Long.toString(i));
+        answered.add(url);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -49,7 +54,7 @@ final class Writers implements AutoCloseable {
     String body = "{\"key\": \"%s\", \"value\": \"%s\"}".formatted(base64(key), base64(value));
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(url + "/v3/kv/put"))
-            .timeout(DEADLINE)
+            .timeout(Node.PATIENCE)
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
     sent.incrementAndGet();
@@ -65,6 +70,14 @@ final class Writers implements AutoCloseable {
 
   private static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Waits until one more write to each node has succeeded or failed. */
+  void awaitAnswers() {
+    answered.clear();
+    await("a write to each node")
+        .atMost(Node.PATIENCE)
+        .until(() -> answered.size() == threads.size());
   }
 
   long sent() {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs short commands of the system, such as ip and kill, to their end. */
 public final class Commands {
-  private static final long DEADLINE_SECONDS = 60;
+  private static final long DEADLINE_SECONDS = 180;
 
   private Commands() {}
 

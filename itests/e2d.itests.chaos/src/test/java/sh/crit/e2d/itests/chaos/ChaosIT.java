@@ -11,8 +11,8 @@ import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * A few minutes of crossings. The commit gives the seed, which chooses the crossings, their victims
- * and their times. The lists hold only what is short and bears other tests on the same cores;
- * {@code itests/chaos} draws from everything.
+ * and their times. The lists hold only what is short and bears a slow machine; {@code itests/chaos}
+ * draws from everything.
  */
 @Tag("long")
 @Seats(Seats.ALONE)
@@ -32,8 +32,11 @@ class ChaosIT {
           "--set size=1,family=ipv6,tls=on --play full-disk,new-addresses,grow-and-shrink",
           "--set family=ipv6,checks=on --play wipe,one-way,kill-both");
 
-  /** Other tests run at the same time, so no bound for quiet cores applies. */
-  private static final String SLACK = "4";
+  /**
+   * This makes each bound of these crossings longer than a minute, so that it only guards against
+   * hanging. {@code itests/chaos} judges the times.
+   */
+  private static final String SLACK = "9";
 
   @BeforeAll
   static void requireNamespaces() {

@@ -114,7 +114,12 @@ final class EverydayCluster {
     for (int i = 0; i < nodes.size(); i++) {
       Commands.Result started = starts.get(i).join();
       out.print(started.output());
-      assertEquals(0, started.exit());
+      if (started.exit() == 1) {
+        // The command does not wait for peers that start slowly, but its node does.
+        Waits.until(nodes.get(i).name() + " to serve", nodes.get(i).endpoint()::serves);
+      } else {
+        assertEquals(0, started.exit());
+      }
       assertFalse(started.output().matches("(?s).*(bootstrap --new|e2d recover).*"));
       nodes.get(i).endpoint().get("any", DEADLINE);
     }

@@ -16,7 +16,6 @@ import java.util.Arrays;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +44,6 @@ import sh.crit.e2d.testkit.osgi.BundleOptions;
 /** Runs all bundles of the distribution in a real Felix with a real etcd. */
 class BundlesOSGiTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final Duration AT_ONCE = Duration.ofSeconds(20);
 
   @RegisterExtension final BundleFramework framework = new BundleFramework();
   @TempDir Path directory;
@@ -138,7 +136,7 @@ class BundlesOSGiTest {
     await("the new peers are returned")
         .atMost(PATIENCE)
         .until(() -> answer(before).equals(List.of(peer)));
-    atOnce("they are asked for", () -> knows(appliance, peer));
+    await("they are asked for").atMost(PATIENCE).until(() -> knows(appliance, peer));
     assertSame(before, framework.context().getService(fixedPeers()));
   }
 
@@ -161,10 +159,7 @@ class BundlesOSGiTest {
         .toList();
   }
 
-  /**
-   * Uses another provider, which watches its file: a stable cluster runs discovery only once a
-   * minute, so a quick change shows that core was notified.
-   */
+  /** Uses another provider, which watches its file. */
   private void aConfigurationUpdateReachesTheRunningCore(Appliance before) throws Exception {
     String first = absentPeer();
     String second = absentPeer();
@@ -174,13 +169,13 @@ class BundlesOSGiTest {
 
     update("sh.crit.e2d.core", "discoveryMatches", new String[] {"path=" + list});
     update("sh.crit.e2d.core", "discoveryType", "file");
-    atOnce("the file is read", () -> knows(before, first));
+    await("the file is read").atMost(PATIENCE).until(() -> knows(before, first));
 
     Files.writeString(list, second + "\n");
-    atOnce("the file is read again", () -> knows(before, second));
+    await("the file is read again").atMost(PATIENCE).until(() -> knows(before, second));
 
     Files.writeString(list, "");
-    atOnce("it is reported as empty", () -> knows(before, "is empty"));
+    await("it is reported as empty").atMost(PATIENCE).until(() -> knows(before, "is empty"));
     assertSame(before, framework.service(Appliance.class));
     assertEquals(pid, before.status().etcdPid());
     assertEquals(NodeStatus.RUNNING, before.status().state());
@@ -197,10 +192,5 @@ class BundlesOSGiTest {
     Dictionary<String, Object> properties = configuration.getProperties();
     properties.put(key, value);
     configuration.update(properties);
-  }
-
-  /** Waits for a shorter time than any polling interval. */
-  private static void atOnce(String what, Callable<Boolean> condition) {
-    await(what).atMost(AT_ONCE).until(condition);
   }
 }

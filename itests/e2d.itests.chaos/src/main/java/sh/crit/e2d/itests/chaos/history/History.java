@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Records the clients' answers, and finds contradictions. Safe for several threads.
@@ -18,6 +19,7 @@ import java.util.Set;
  * a greater one. No two writes have the same revision; otherwise there are two clusters.
  */
 public final class History {
+  private final LongSupplier nanos;
   private final List<Ack> acks = new ArrayList<>();
   private final List<Ack> before = new ArrayList<>();
   private final Set<Long> revisions = new HashSet<>();
@@ -30,8 +32,18 @@ public final class History {
   private long unknown;
   private long reads;
   private long givenUp;
-  private long lastAckNanos = System.nanoTime();
+  private long lastAckNanos;
   private long longestGapNanos;
+
+  /** Creates an empty history, which measures its gaps in real time. */
+  public History() {
+    this(System::nanoTime);
+  }
+
+  History(LongSupplier nanos) {
+    this.nanos = nanos;
+    this.lastAckNanos = nanos.getAsLong();
+  }
 
   /** Returns the highest revision of any answer so far; called before a request. */
   synchronized long highest() {
@@ -55,7 +67,7 @@ public final class History {
     take(header);
     acks.add(new Ack(key, header.getRevision()));
     written++;
-    long now = System.nanoTime();
+    long now = nanos.getAsLong();
     longestGapNanos = Math.max(longestGapNanos, now - lastAckNanos);
     lastAckNanos = now;
   }
@@ -168,7 +180,7 @@ public final class History {
 
   /** Returns the longest time without an acknowledged write since the last call. */
   public synchronized Duration longestGap() {
-    long gap = Math.max(longestGapNanos, System.nanoTime() - lastAckNanos);
+    long gap = Math.max(longestGapNanos, nanos.getAsLong() - lastAckNanos);
     longestGapNanos = 0;
     return Duration.ofNanos(gap);
   }

@@ -20,6 +20,8 @@ final class StatusPoller implements AutoCloseable {
   /** Each question starts a JVM, so there is about one in this time for the whole cluster. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
+  private static final Duration PAUSE_ON_BUSY_CORES = Duration.ofSeconds(8);
+
   private final Stage stage;
   private final Excuses excuses;
   private final List<Repeater> askers = new ArrayList<>();
@@ -28,7 +30,7 @@ final class StatusPoller implements AutoCloseable {
     this.stage = stage;
     this.excuses = excuses;
     List<ChaosNode> nodes = stage.cluster().known();
-    Duration step = PAUSE.multipliedBy(stage.slack());
+    Duration step = stage.slack() > 1 ? PAUSE_ON_BUSY_CORES : PAUSE;
     Duration pause = step.multipliedBy(nodes.size());
     for (int i = 0; i < nodes.size(); i++) {
       ChaosNode node = nodes.get(i);

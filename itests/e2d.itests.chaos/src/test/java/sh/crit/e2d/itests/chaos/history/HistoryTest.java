@@ -12,7 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class HistoryTest {
-  private final History history = new History();
+  private long nanos;
+  private final History history = new History(() -> nanos);
 
   private static ResponseHeader header(long cluster, long revision) {
     return ResponseHeader.newBuilder().setClusterId(cluster).setRevision(revision).build();
@@ -164,12 +165,9 @@ class HistoryTest {
   @Test
   void aGapThatIsStillOpenCounts() {
     history.longestGap();
-    long start = System.nanoTime();
-    while (System.nanoTime() - start < Duration.ofMillis(30).toNanos()) {
-      Thread.onSpinWait();
-    }
+    nanos += Duration.ofMillis(30).toNanos();
 
-    assertTrue(history.longestGap().toMillis() >= 30);
-    assertTrue(history.longestGap().toMillis() >= 30, "it has not ended yet");
+    assertEquals(Duration.ofMillis(30), history.longestGap());
+    assertEquals(Duration.ofMillis(30), history.longestGap(), "it has not ended yet");
   }
 }

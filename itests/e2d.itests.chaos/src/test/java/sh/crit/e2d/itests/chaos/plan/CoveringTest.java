@@ -79,6 +79,6 @@ class CoveringTest {
 
   @Test
   void senselessPairsNameFaultsThatExist() {
-    Senseless.mentioned().forEach(FaultCatalog::named);
+    Senseless.mentioned().forEach(name -> assertEquals(name, FaultCatalog.named(name).name()));
   }
 }
