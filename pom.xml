@@ -28,10 +28,11 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The older etcd of the distribution, which the tests of the bundles run against. -->
+    <!-- The etcd of the quickstart and of the bundles' tests. Held back to what Debian has, so that they need no Go. -->
     <etcd.version>3.5.30</etcd.version>
-    <!-- The etcd for new clusters. Debian does not have it, so it is built with Go. -->
-    <etcd.newer.version>3.6.17</etcd.newer.version>
+    <!-- The two etcds of the archive, the packages and the image, which are built with Go. New clusters get the newer one. -->
+    <etcd.older.version>3.5.37</etcd.older.version>
+    <etcd.newer.version>3.6.18</etcd.newer.version>
     <!-- A directory with etcd, etcdctl and etcdutl; given as -De2d.etcd.dir=…, nothing is fetched. -->
     <e2d.etcd.dir>${maven.multiModuleProjectDirectory}/target/etcd/${etcd.version}</e2d.etcd.dir>
     <!-- Heap of each JVM that runs a module's tests: memory growing with the data must show. -->
@@ -50,6 +51,8 @@
     <!-- For modules in which only the long tests compute. -->
     <e2d.test.longOptions>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</e2d.test.longOptions>
 
+    <!-- Shipped libraries have their newest release, unless a comment says why not. Jars of which no code runs in e2d, such as
+         annotations, common protos and tcnative, keep the version that their library asks for. So does the kXML within Felix. -->
     <osgi.core.version>8.0.0</osgi.core.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <felix.framework.version>7.0.5</felix.framework.version>
@@ -64,27 +67,40 @@
     <osgi.converter.version>1.0.9</osgi.converter.version>
     <osgi.promise.version>1.3.0</osgi.promise.version>
     <osgi.function.version>1.2.0</osgi.function.version>
-    <parsson.version>1.1.7</parsson.version>
+    <parsson.version>1.1.9</parsson.version>
     <gogo.runtime.version>1.1.6</gogo.runtime.version>
     <gogo.command.version>1.1.2</gogo.command.version>
     <gogo.jline.version>1.1.8</gogo.jline.version>
-    <jline.version>3.30.6</jline.version>
+    <!-- Held back: Gogo does not accept JLine 4. -->
+    <jline.version>3.30.17</jline.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <jackson.version>2.21.4</jackson.version>
-    <netty.version>4.2.15.Final</netty.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- Held back: jetcd and gRPC are generated for 3.25, and bring it into the programs that use e2db. -->
+    <protobuf.version>3.25.9</protobuf.version>
+    <!-- Held back: jetcd needs vertx-grpc, which uses internals of Vert.x and could not be had for 5.2. -->
+    <vertx.version>5.1.10</vertx.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <jackson.version>2.23.1</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
-    <snakeyaml.version>2.4</snakeyaml.version>
-    <gson.version>2.13.1</gson.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <gson.version>2.15.0</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <commons.compress.version>1.28.0</commons.compress.version>
-    <zstd.version>1.5.7-6</zstd.version>
-    <aws.version>2.41.28</aws.version>
+    <commons.codec.version>1.23.0</commons.codec.version>
+    <commons.io.version>2.22.0</commons.io.version>
+    <commons.lang.version>3.22.0</commons.lang.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <!-- Held back: url-connection-client could not be had in a later version. -->
+    <aws.version>2.61.5</aws.version>
+    <!-- Held back: no later version could be had. The SDK's core accepts clients that are older than itself. -->
+    <aws.imds.version>2.42.2</aws.imds.version>
     <s3proxy.version>4.1.0</s3proxy.version>
-    <prometheus.version>1.3.6</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <uplot.version>1.6.30</uplot.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
 
     <junit.version>5.13.4</junit.version>
     <jmh.version>1.37</jmh.version>
@@ -165,6 +181,15 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>imds</artifactId><version>${aws.imds.version}</version></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-javalite</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons.codec.version}</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons.io.version}</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>${commons.lang.version}</version></dependency>
       <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId><version>${jgroups.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>

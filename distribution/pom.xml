@@ -18,7 +18,7 @@
     <e2d.cds>true</e2d.cds>
     <!-- -De2d.packages=false leaves .deb and .rpm out. -->
     <e2d.packages>true</e2d.packages>
-    <!-- With true, the appliance has only the older etcd, and the build needs no Go. -->
+    <!-- With true, the appliance has only Debian's etcd 3.5, and the build needs no Go. -->
     <e2d.etcd.newer.skip>false</e2d.etcd.newer.skip>
     <e2d.system>${project.build.directory}/system</e2d.system>
     <debArchitecture>amd64</debArchitecture>
@@ -158,6 +158,7 @@
                 <argument>${project.basedir}/src/build/add-etcd</argument>
                 <argument>${project.build.directory}/e2d-${project.version}</argument>
                 <argument>${etcd.newer.version}</argument>
+                <argument>${etcd.older.version}</argument>
               </arguments>
             </configuration>
           </execution>

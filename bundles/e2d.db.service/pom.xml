@@ -15,7 +15,7 @@
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.db</artifactId></dependency>
     <!-- Of scope runtime there, so bnd would not see what it is to embed. -->
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf-lite</artifactId><version>1.82.0</version></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf-lite</artifactId></dependency>
     <dependency><groupId>io.perfmark</groupId><artifactId>perfmark-api</artifactId><version>0.27.0</version></dependency>
     <!-- In the appliance its framework has these: for the record of its cluster, and for the commands. -->
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId><scope>provided</scope></dependency>

@@ -15,11 +15,11 @@
     <e2d.repository>file://${user.home}/.e2d/repository</e2d.repository>
 
     <!-- What the appliance shares with its plugins, and what e2d itself is built with. -->
-    <gson.version>2.13.1</gson.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <gson.version>2.15.0</gson.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <junit.version>5.13.4</junit.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <bnd.version>7.3.0</bnd.version>
     <compiler.version>3.14.0</compiler.version>
     <resources.version>3.3.1</resources.version>

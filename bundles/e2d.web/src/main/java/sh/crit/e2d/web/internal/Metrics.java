@@ -31,7 +31,7 @@ import sh.crit.e2d.web.internal.monitor.Sources;
 final class Metrics {
   private final Sources sources;
   private final String version;
-  private final PrometheusTextFormatWriter writer = new PrometheusTextFormatWriter(false);
+  private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
 
   Metrics(Sources sources, String version) {
     this.sources = sources;
