@@ -54,6 +54,8 @@ enter_namespaces() { # options of unshare, arguments of the script
   IN_NAMESPACES=$$ exec unshare --map-root-user "$1" "$BASH" "$0" "${@:2}"
 }
 
+pom_property() { sed -n "s|.*<$1>\(.*\)</$1>.*|\1|p" "$top/pom.xml"; } # name
+
 now() { date +%s%N; }
 
 ms_since() { echo $((($(now) - $1) / 1000000)); } # result of "now"

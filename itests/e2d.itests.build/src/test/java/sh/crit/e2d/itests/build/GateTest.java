@@ -1,0 +1,144 @@
+package sh.crit.e2d.itests.build;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Runs {@code .ci/run} and {@code itests/check} in a project whose jobs only note that they ran.
+ */
+class GateTest {
+  private static final String SKIP = "echo 'cannot run: no tool'; exit 2";
+
+  @TempDir Path directory;
+  private Path project;
+  private Script script;
+
+  @BeforeEach
+  void makeProject() throws IOException {
+    project = directory.resolve("project");
+    script =
+        new Script(directory).with("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+    script.program("git", "[ $1 != rev-list ] || echo 2");
+    for (String file :
+        List.of(".ci/run", "itests/check", "itests/lib/base.sh", "itests/lib/jobs.sh")) {
+      program(file, "");
+      Files.write(project.resolve(file), Files.readAllBytes(Script.root().resolve(file)));
+    }
+    for (String tool :
+        "check-shell check-page check-go fetch fetch-debian fetch-emulators list-skipped"
+            .split(" ", -1)) {
+      program(".ci/" + tool, "");
+    }
+    program("itests/tools/build-release", "");
+    program("bundles/b/src/test/java/SlowTest.java", "@Tag(\"long\")");
+    Files.createDirectories(project.resolve("itests/i/src/test/java"));
+    Files.writeString(
+        project.resolve("itests/jobs"),
+        "gate 1 main\nrotation 200 even\nrotation 900 odd\nfull 1 huge\n");
+    for (String name : List.of("main", "even", "odd", "huge")) {
+      check(name, "");
+    }
+    maven("tests=\"1\"", "");
+  }
+
+  @Test
+  void takesTurnsAndTellsWhatItLeftOut() throws Exception {
+    String said = run(0, "quick slow main even");
+    assertTrue(said.contains("of checks): odd.") && said.contains("full run: huge."), said);
+    run(0, "quick slow main odd", "--turn", "3");
+  }
+
+  @Test
+  void stopsAtALinter() throws Exception {
+    program(".ci/check-page", "exit 1");
+    run(1, "");
+  }
+
+  @Test
+  void failsWithACheckOfTheRotation() throws Exception {
+    check("even", "exit 2");
+    assertTrue(run(1, "quick slow main even").contains("FAILED   even"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tests=\"2\" failures=\"1\", '', quick slow main even",
+    "tests=\"1\" errors=\"1\", '', quick slow main even",
+    "tests=\"1\", rm -r bundles/b/target, quick slow main even",
+    "tests=\"1\", exit 1, quick slow"
+  })
+  void failsWithALongTestOrItsBuild(String counts, String trouble, String expected)
+      throws Exception {
+    maven(counts, trouble);
+    run(1, expected);
+  }
+
+  @Test
+  void failsIfAMainJobIsSkipped() throws Exception {
+    check("main", SKIP);
+    run(1, "quick slow main even");
+  }
+
+  @Test
+  void needsOneCheckOfTheRotationThatRuns() throws Exception {
+    check("even", SKIP);
+    run(0, "quick slow main even odd");
+    check("odd", SKIP);
+    run(1, "quick slow main even odd");
+  }
+
+  @Test
+  void goesOnWithAFullRunUntilAFileChanges() throws Exception {
+    check("odd", SKIP);
+    run(1, "quick slow main even odd huge", "--full");
+    check("odd", "");
+    run(0, "odd", "--full");
+    script.program("git", "[ $1 != diff ] || echo changed");
+    run(0, "quick slow main even odd huge", "--full");
+  }
+
+  @Test
+  void refusesACheckThatWouldNeverRun() throws Exception {
+    check("forgotten", "");
+    assertTrue(run(2, "").contains("itests/jobs lacks the check forgotten"));
+  }
+
+  private String run(int code, String expected, String... arguments) throws Exception {
+    Path ran = Files.writeString(project.resolve("ran"), "");
+    Script.Outcome outcome = script.run(project.resolve(".ci/run").toString(), arguments);
+    String said = outcome.out() + outcome.err();
+    assertEquals(code, outcome.code(), said);
+    assertEquals(expected, String.join(" ", Files.readAllLines(ran)), said);
+    return said;
+  }
+
+  private void maven(String counts, String trouble) throws IOException {
+    program(
+        "mvnw",
+        """
+        case $* in *verify) echo quick >> ran; exit ;; *SlowTest*) echo slow >> ran ;; *) exit ;; esac
+        mkdir -p bundles/b/target/surefire-reports
+        %s
+        echo '<testsuite %s/>' > bundles/b/target/surefire-reports/TEST-SlowTest.xml || true
+        """
+            .formatted(trouble, counts));
+  }
+
+  private void check(String name, String end) throws IOException {
+    program("itests/checks/" + name, "echo " + name + " >> ran\n" + end);
+  }
+
+  private void program(String file, String text) throws IOException {
+    Script.executable(project.resolve(file), text);
+  }
+}
