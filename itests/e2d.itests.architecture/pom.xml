@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.itests.architecture</artifactId>
   <name>e2d.itests.architecture</name>
-  <description>Holds the layer table and the house rules</description>
+  <description>Holds the layer table, the house rules and the comparison with the released API</description>
 
   <dependencies>
     <!-- Every bundle: named here, each is built before it is checked. A bundle left out is found by LayersTest. -->
@@ -54,5 +54,6 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.probes</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

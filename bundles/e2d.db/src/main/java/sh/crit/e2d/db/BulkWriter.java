@@ -1,11 +1,14 @@
 package sh.crit.e2d.db;
 
+import org.osgi.annotation.versioning.ProviderType;
+
 /**
  * Writes many rows. Collects rows, and writes them in transactions that are as large as etcd
  * allows. Each transaction is atomic, all of them together are not. For one thread.
  *
  * @param <T> the row
  */
+@ProviderType
 public interface BulkWriter<T> extends AutoCloseable {
   /**
    * Adds a row; see {@link E2dbTable#insert}. The number that {@link Increment} gives it is not

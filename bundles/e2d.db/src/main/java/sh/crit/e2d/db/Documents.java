@@ -3,12 +3,14 @@ package sh.crit.e2d.db;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A table that is read without its class, by its description in etcd; for shells and tools. Rows
  * are documents as they are stored, with {@link #ENCRYPTED} in place of encrypted values.
  * Read-only. Safe for use by several threads.
  */
+@ProviderType
 public interface Documents {
   /** Replaces an encrypted value in a document. */
   String ENCRYPTED = "(encrypted)";

@@ -2,6 +2,7 @@ package sh.crit.e2d.db;
 
 import java.time.Duration;
 import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.internal.DefaultE2db;
 import sh.crit.e2d.db.lock.Locks;
 
@@ -19,6 +20,7 @@ import sh.crit.e2d.db.lock.Locks;
  * }
  * }</pre>
  */
+@ProviderType
 public interface E2db extends AutoCloseable {
   /**
    * Connects when first used.

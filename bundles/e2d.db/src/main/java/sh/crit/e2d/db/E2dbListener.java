@@ -3,9 +3,11 @@ package sh.crit.e2d.db;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** Is told of each finished call that reads or writes rows, for metrics, traces and logs. */
 @FunctionalInterface
+@ConsumerType
 public interface E2dbListener {
   /**
    * Runs in the thread that made the call, before it returns, and so should be quick and not use

@@ -3,6 +3,7 @@ package sh.crit.e2d.db;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.cache.Cache;
 import sh.crit.e2d.db.cache.Live;
 
@@ -13,6 +14,7 @@ import sh.crit.e2d.db.cache.Live;
  *
  * @param <T> the row
  */
+@ProviderType
 public interface E2dbTable<T> {
   /** Returns the name of the table. */
   String name();

@@ -2,6 +2,7 @@ package sh.crit.e2d.db;
 
 import java.io.Serializable;
 import java.util.function.Function;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A field, given as a reference to the method that reads it: {@code User::email} of a record,
@@ -12,4 +13,5 @@ import java.util.function.Function;
  * @param <V> the field's type
  */
 @FunctionalInterface
+@ConsumerType
 public interface Property<T, V> extends Function<T, V>, Serializable {}

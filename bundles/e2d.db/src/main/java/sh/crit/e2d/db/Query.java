@@ -3,6 +3,7 @@ package sh.crit.e2d.db;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.watch.Watch;
 
 /**
@@ -15,6 +16,7 @@ import sh.crit.e2d.db.watch.Watch;
  *
  * @param <T> the row
  */
+@ProviderType
 public interface Query<T> {
   /** Keeps only rows that match this filter too. */
   Query<T> where(Filter<T> filter);

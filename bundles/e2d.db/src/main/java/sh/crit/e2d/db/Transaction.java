@@ -1,11 +1,14 @@
 package sh.crit.e2d.db;
 
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.lock.HeldLock;
 
 /**
  * Several operations that are applied together or not at all, isolated from all other transactions
  * (serializable). Usable until its work returns; threads that share it take turns.
  */
+@ProviderType
 public interface Transaction {
   /**
    * Returns the table inside of this transaction.
@@ -24,6 +27,7 @@ public interface Transaction {
 
   /** The work of a transaction. It may run several times, so it should have no other effects. */
   @FunctionalInterface
+  @ConsumerType
   interface Work<R, X extends Exception> {
     /** Runs the work. */
     R run(Transaction transaction) throws X;
@@ -31,6 +35,7 @@ public interface Transaction {
 
   /** As {@link Work}, without a result. */
   @FunctionalInterface
+  @ConsumerType
   interface Action<X extends Exception> {
     /** Runs the work. */
     void run(Transaction transaction) throws X;

@@ -3,6 +3,7 @@ package sh.crit.e2d.api.service;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Vitals;
@@ -15,6 +16,7 @@ import sh.crit.e2d.api.model.Vitals;
  * few seconds. Errors: if etcd cannot be reached, the result shows that; there is no exception,
  * unless the method declares one.
  */
+@ProviderType
 public interface Appliance {
   /** The state of this node. */
   StatusView status();

@@ -2,12 +2,14 @@ package sh.crit.e2d.api.service;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
  * The certificates of clients that the cluster remembers, in order to warn before they end. It is
  * registered on nodes that have an authority. Any thread may call it.
  */
+@ProviderType
 public interface ClientCertificates {
   /**
    * How the warnings about remembered certificates begin. Their words change only with their cause.

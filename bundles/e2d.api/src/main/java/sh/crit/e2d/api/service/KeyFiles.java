@@ -3,6 +3,7 @@ package sh.crit.e2d.api.service;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p>Any thread may call, and an interrupt cancels the call. A file that is damaged or is no
  * snapshot causes SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED.
  */
+@ProviderType
 public interface KeyFiles {
 
   /** Like {@link KeyUsage#count}. */

@@ -1,12 +1,14 @@
 package sh.crit.e2d.api.service;
 
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
  * Tells what was created, changed and deleted, from etcd's own history and from the store. Any
  * thread may call, and an interrupt cancels the call.
  */
+@ProviderType
 public interface KeyHistory {
 
   /**

@@ -1,11 +1,13 @@
 package sh.crit.e2d.api.service;
 
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
  * Tells what fills the database of this node's member, and what is written to it. Keys and prefixes
  * are the harmless text that commands print and accept. The empty prefix means all keys.
  */
+@ProviderType
 public interface KeyUsage {
   /** The beginning of the warning that names what fills the database. Alerts repeat it. */
   String WARNING = "what fills etcd's database: ";

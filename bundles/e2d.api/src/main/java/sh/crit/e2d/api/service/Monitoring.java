@@ -1,6 +1,7 @@
 package sh.crit.e2d.api.service;
 
 import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -8,6 +9,7 @@ import sh.crit.e2d.api.error.E2dException;
  *
  * <p>Threading: any thread.
  */
+@ProviderType
 public interface Monitoring {
   /**
    * Where the status page is served.

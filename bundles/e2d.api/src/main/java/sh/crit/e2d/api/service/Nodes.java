@@ -2,6 +2,7 @@ package sh.crit.e2d.api.service;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -10,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
  *
  * <p>Threading: any thread; blocks until the nodes have answered or timed out.
  */
+@ProviderType
 public interface Nodes {
   /**
    * Runs the checks of all nodes at the same time: all members of the cluster and all nodes that

@@ -3,6 +3,7 @@ package sh.crit.e2d.api.service;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -11,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
  *
  * <p>Threading and errors: as {@link Snapshots}.
  */
+@ProviderType
 public interface RecoveryBundles {
   /**
    * A recovery bundle that was read back.

@@ -3,6 +3,7 @@ package sh.crit.e2d.api.service;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Collects what somebody needs who is asked to help. An OSGi service, registered while e2d.keyspace
@@ -10,6 +11,7 @@ import java.util.List;
  *
  * <p>Threading: any thread.
  */
+@ProviderType
 public interface Reports {
   /**
    * What one node has given to a report.

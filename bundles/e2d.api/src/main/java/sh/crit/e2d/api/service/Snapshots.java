@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
@@ -18,6 +19,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * WRONG_KEY and SNAPSHOT_UNSUPPORTED for an unusable backup, STORAGE_UNUSABLE and UNREACHABLE for
  * the store, PRECONDITION_FAILED for operations that would cause damage.
  */
+@ProviderType
 public interface Snapshots {
   /** The state of backups on this node, without using the store. */
   State state();

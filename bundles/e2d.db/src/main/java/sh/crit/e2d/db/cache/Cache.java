@@ -3,6 +3,7 @@ package sh.crit.e2d.db.cache;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
@@ -11,6 +12,7 @@ import sh.crit.e2d.db.E2dbException;
  *
  * @param <T> the row
  */
+@ProviderType
 public interface Cache<T> extends View<T>, AutoCloseable {
   /**
    * Runs several reads at one revision. The cache applies no changes meanwhile, so the work should

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
@@ -12,6 +13,7 @@ import sh.crit.e2d.db.E2dbException;
  *
  * @param <T> the row
  */
+@ProviderType
 public interface Live<T> extends Supplier<T>, AutoCloseable {
   /**
    * Returns the current row without a request. While etcd cannot be reached, it is the last known

@@ -2,6 +2,7 @@ package sh.crit.e2d.db.cache;
 
 import java.util.List;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.Query;
 
@@ -11,6 +12,7 @@ import sh.crit.e2d.db.Query;
  *
  * @param <T> the row
  */
+@ProviderType
 public interface View<T> {
   /** Returns the revision of etcd whose state the rows have. */
   long revision();

@@ -1,12 +1,14 @@
 package sh.crit.e2d.db.codec;
 
 import java.util.Map;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Converts documents to bytes. A document is a map in a stable order whose values are text, {@code
  * Long}, {@code BigInteger} beyond its range, {@code Double}, {@code Boolean}, lists, and such
  * maps; null is left out. Used by several threads at once.
  */
+@ConsumerType
 public interface DocumentCodec {
   /**
    * The name of the codec. It is stored in each table's description, and a table can only be opened

@@ -2,6 +2,7 @@ package sh.crit.e2d.db.lock;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
@@ -9,6 +10,7 @@ import sh.crit.e2d.db.E2dbException;
  *
  * <p>The leader holds a lock with a value; the description of {@link Locks} applies to it.
  */
+@ProviderType
 public interface Election {
   /**
    * Waits to become the leader, in the order of the calls.

@@ -1,11 +1,13 @@
 package sh.crit.e2d.db.lock;
 
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A lock that was acquired, until it is closed or lost. A thread of its own renews it. Safe for use
  * by several threads.
  */
+@ProviderType
 public interface HeldLock extends AutoCloseable {
   /** Returns the name of the lock. */
   String name();

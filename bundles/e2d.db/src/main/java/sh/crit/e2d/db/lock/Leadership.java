@@ -1,8 +1,10 @@
 package sh.crit.e2d.db.lock;
 
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /** The leadership in an election, until it is closed or lost. */
+@ProviderType
 public interface Leadership extends HeldLock {
   /**
    * Changes the value that the others see.

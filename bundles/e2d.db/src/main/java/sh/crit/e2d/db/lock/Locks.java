@@ -2,6 +2,7 @@ package sh.crit.e2d.db.lock;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
@@ -14,6 +15,7 @@ import sh.crit.e2d.db.E2dbException;
  * into a transaction with {@link sh.crit.e2d.db.Transaction#holding}, and pass {@link
  * HeldLock#token} to every other system that is changed.
  */
+@ProviderType
 public interface Locks {
   /**
    * Waits for a lock, in the order of the calls. Locks are not reentrant: the owner is the returned

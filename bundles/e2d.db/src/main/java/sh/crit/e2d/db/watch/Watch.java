@@ -2,6 +2,7 @@ package sh.crit.e2d.db.watch;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
@@ -14,6 +15,7 @@ import sh.crit.e2d.db.E2dbException;
  *
  * @param <T> the row
  */
+@ProviderType
 public interface Watch<T> extends AutoCloseable {
   /**
    * Waits for the next changes. It may take a second longer to find that no member answers, and as

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -15,6 +16,7 @@ import sh.crit.e2d.api.error.E2dException;
  * for files that do not belong together, STORAGE_UNUSABLE for files that cannot be read or written;
  * the message names the file and never the content of a key. <b>Cancellation.</b> Local work only.
  */
+@ProviderType
 public interface CertificateFiles {
   /**
    * Creates the missing ones of {@code ca}, {@code server}, {@code peer} and {@code client}, each a

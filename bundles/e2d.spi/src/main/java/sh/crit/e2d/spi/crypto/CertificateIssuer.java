@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link CertificateFiles}.
  */
+@ProviderType
 public interface CertificateIssuer {
   /** Why a text cannot be the name of a client, in words that follow it; empty if it can. */
   static Optional<String> problemOfName(String name) {

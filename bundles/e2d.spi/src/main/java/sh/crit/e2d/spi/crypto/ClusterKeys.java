@@ -3,6 +3,7 @@ package sh.crit.e2d.spi.crypto;
 import java.nio.file.Path;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
  * with BAD_CONFIGURATION for a file without a private key, STORAGE_UNUSABLE for one that cannot be
  * read; the message names the file and never its content. <b>Cancellation.</b> Local work only.
  */
+@ProviderType
 public interface ClusterKeys {
   /**
    * Derives a secret from the CA's private key, the same whatever PEM encoding the key is in.

@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.crypto;
 
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.CertificateView;
 
@@ -13,6 +14,7 @@ import sh.crit.e2d.api.service.CertificateView;
  * missing ones are issued in the background. <b>Threading.</b> Any thread. <b>Errors.</b> See the
  * methods. <b>Cancellation.</b> Local work only.
  */
+@ProviderType
 public interface NodeCertificates {
   /**
    * The subject of certificates that e2d issues, by which it recognizes them later.

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -18,6 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
  * SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED; other {@link IOException}s are those of the stream
  * below. <b>Cancellation.</b> Close the stream.
  */
+@ProviderType
 public interface SnapshotCipher {
   /**
    * A new SHA-256 digest for verifying backups. It gives the same result as the JDK's, with the

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
@@ -29,6 +30,7 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * an empty or partial answer for a failure; a failure may carry a {@link PartialAnswer}. Messages
  * contain no secrets. <b>Cancellation.</b> Must end by the deadline and when interrupted.
  */
+@ConsumerType
 public interface DiscoveryProvider {
   /** The service property that names the type. */
   String TYPE_PROPERTY = "e2d.discovery.type";
@@ -122,6 +124,7 @@ public interface DiscoveryProvider {
 
   /** An active watch. */
   @FunctionalInterface
+  @ConsumerType
   interface Watching extends AutoCloseable {
     /** Nothing is reported after this. */
     @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
@@ -38,6 +39,7 @@ public final class MachineCensus {
 
   /** Lists the machines that match. */
   @FunctionalInterface
+  @ConsumerType
   public interface Lister {
     /** Calls {@link PeerSearch#describe} for each of them. */
     void list(PeerSearch search) throws E2dException;
@@ -45,6 +47,7 @@ public final class MachineCensus {
 
   /** Asks the platform for one machine. */
   @FunctionalInterface
+  @ConsumerType
   public interface Lookup {
     /**
      * Whether the platform says in its own words that there is no such machine. A bare status 404

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.discovery;
 
 import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 
 /**
@@ -9,6 +10,7 @@ import sh.crit.e2d.api.service.DoctorView.Finding;
  *
  * <p><b>Threading.</b> Any thread; blocks for seconds. <b>Errors.</b> None: a failure is a finding.
  */
+@ProviderType
 public interface PlatformCheck {
   /** Returns the findings under the name of this node; none if the provider checks nothing. */
   List<Finding> findings(String node);

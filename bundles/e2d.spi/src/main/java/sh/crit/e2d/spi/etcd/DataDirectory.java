@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.etcd;
 
 import java.nio.file.Path;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.DataDescriptor;
 
@@ -11,6 +12,7 @@ import sh.crit.e2d.api.model.DataDescriptor;
  * <b>Errors.</b> If the directory cannot be read, the descriptor has the state CORRUPT or UNKNOWN;
  * there is no exception. <b>Cancellation.</b> None; the time for reading grows with the log files.
  */
+@ProviderType
 public interface DataDirectory {
   /**
    * Describes the directory. While etcd is using it, the parts of the answer may be from different

@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
 
@@ -25,6 +27,7 @@ import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
  *
  * <p><b>Cancellation.</b> An interrupt ends a call with CANCELLED.
  */
+@ProviderType
 public interface DatabaseRecords {
   /** Returns a reader of another file, such as an unpacked backup. */
   DatabaseRecords of(Path database);
@@ -68,6 +71,7 @@ public interface DatabaseRecords {
   record Extent(long revision, long compacted, boolean settled) {}
 
   /** Takes records one by one. */
+  @ConsumerType
   interface Visitor {
     /**
      * Handles a record, and returns whether it wants the next.
@@ -78,6 +82,7 @@ public interface DatabaseRecords {
   }
 
   /** A value that is not copied unless it is asked for. */
+  @ProviderType
   interface Value {
     /** Returns the value, which is empty for a deletion. */
     Bytes read() throws E2dException;

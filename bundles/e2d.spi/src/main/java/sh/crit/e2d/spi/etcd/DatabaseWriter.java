@@ -3,6 +3,7 @@ package sh.crit.e2d.spi.etcd;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.DoubleConsumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -16,6 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
  * not fit the state, or uses a lease that was not granted; STORAGE_UNUSABLE for the disk.
  * <b>Cancellation.</b> Interrupt the thread; the error is CANCELLED.
  */
+@ProviderType
 public interface DatabaseWriter extends EtcdChanges.Replay {
   /** The revision of the database, or the last one that was applied. */
   long revision();

@@ -1,5 +1,6 @@
 package sh.crit.e2d.spi.etcd;
 
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -10,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
  * at any moment, the member has either its former database or the complete new one.
  * <b>Cancellation.</b> By {@link #abandon} or by interrupting the thread.
  */
+@ProviderType
 public interface Defragmenter {
   /**
    * Checks, while etcd may still run, that {@link #run} has all that it needs. Changes nothing.

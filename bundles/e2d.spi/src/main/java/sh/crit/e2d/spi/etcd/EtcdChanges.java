@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -14,6 +15,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, errors, cancellation</b> as {@link EtcdCluster}. <b>Threading.</b> Any thread; a
  * feed or a replay is used by one thread at a time; only {@code close} may be called by any.
  */
+@ProviderType
 public interface EtcdChanges {
   /**
    * Opens a feed of all changes of all keys from a revision on, which may lie in the future.
@@ -63,6 +65,7 @@ public interface EtcdChanges {
   Replay replay(String endpoint, Duration deadline) throws E2dException;
 
   /** A stream of changes, which must be closed. It buffers only a few megabytes. */
+  @ProviderType
   interface Feed extends AutoCloseable {
     /**
      * The next revision with all its changes, in the order in which they were made.
@@ -78,6 +81,7 @@ public interface EtcdChanges {
   }
 
   /** Applies changes; must be closed. */
+  @ProviderType
   interface Replay extends AutoCloseable {
     /** Makes it keep all leases and old revisions, whatever room they take. Call it first. */
     default void keepEverything() {}

@@ -3,6 +3,7 @@ package sh.crit.e2d.spi.etcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
@@ -17,6 +18,7 @@ import sh.crit.e2d.api.model.Member;
  * unhealthy cluster, learner not ready, too many learners), NOT_FOUND (no such member), FAILED.
  * <b>Cancellation.</b> Every call ends by its deadline; interrupting the thread ends it sooner.
  */
+@ProviderType
 public interface EtcdCluster {
   /**
    * Proves the quorum with a linearizable read and reads the membership.

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -14,6 +15,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}; a stream belongs to
  * one thread at a time.
  */
+@ProviderType
 public interface EtcdContent {
   /**
    * Opens a snapshot of one member's database, with etcd's hash at its end. Data is requested as it
@@ -73,6 +75,7 @@ public interface EtcdContent {
   }
 
   /** A snapshot that is being received; must be closed. */
+  @ProviderType
   interface Snapshot extends AutoCloseable {
     /**
      * The content. If the connection breaks, reading fails with an {@link java.io.IOException}; the

@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.etcd;
 
 import java.util.List;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -10,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}. Each call has its
  * own deadline, and may be repeated after any failure.
  */
+@ProviderType
 public interface EtcdKeys {
   /** The most keys in one call, as this node's etcd is configured. */
   int mostKeys();

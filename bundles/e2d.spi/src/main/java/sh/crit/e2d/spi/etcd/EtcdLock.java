@@ -3,6 +3,7 @@ package sh.crit.e2d.spi.etcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}. A call that fails
  * may have taken the lock nevertheless; then the lock expires.
  */
+@ProviderType
 public interface EtcdLock {
   /** The lock's key in etcd. A key without a lease belongs to nobody and is replaced. */
   String KEY = "/_e2d/lock/orders";
@@ -52,6 +54,7 @@ public interface EtcdLock {
   }
 
   /** The lock as its holder uses it; one thread at a time. */
+  @ProviderType
   interface Hold extends AutoCloseable {
     /**
      * Extends the lock by its full life from now.

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.etcd;
 
 import java.time.Duration;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdProcessState;
@@ -23,6 +24,7 @@ import sh.crit.e2d.api.model.EtcdProcessState;
  * <p><b>Cancellation.</b> {@link #start} returns as soon as the process is executed; {@link #stop}
  * ends by its timeout.
  */
+@ProviderType
 public interface EtcdProcess {
   /**
    * Executes etcd. Fails without starting anything if it is running.
@@ -102,6 +104,7 @@ public interface EtcdProcess {
   Subscription onChange(Runnable listener);
 
   /** A subscription that ends when closed. */
+  @ProviderType
   interface Subscription extends AutoCloseable {
     @Override
     void close();

@@ -3,6 +3,7 @@ package sh.crit.e2d.spi.etcd;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
@@ -16,6 +17,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * <p><b>Lifecycle, threading, errors</b> as {@link EtcdProcess}, whose {@link EtcdProcess#start}
  * executes this program. <b>Cancellation.</b> Every method ends within seconds.
  */
+@ProviderType
 public interface EtcdProgram {
   /**
    * How the running etcd differs from what would be started now; {@link Difference#NONE} if none is

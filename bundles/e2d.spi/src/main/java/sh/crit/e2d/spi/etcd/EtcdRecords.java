@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.etcd;
 
 import java.time.Duration;
 import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -11,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}, except that reading
  * the file takes as long as the disk does.
  */
+@ProviderType
 public interface EtcdRecords {
   /**
    * Digests records in the file of this node's etcd, which may be running.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ballot;
@@ -20,6 +21,7 @@ import sh.crit.e2d.api.model.Ballot;
  * <b>Cancellation.</b> Interrupt the thread: the tool is stopped, its output is removed, and the
  * error is CANCELLED.
  */
+@ProviderType
 public interface EtcdRestore {
   /** Creates the data; it is durable when this returns. */
   void restore(Order order) throws E2dException;
@@ -161,6 +163,7 @@ public interface EtcdRestore {
    * An etcd that runs until it is closed, which removes all its files. It is ended when it has done
    * no work for minutes.
    */
+  @ProviderType
   interface Scratch extends AutoCloseable {
     /** The deadline for calls of it, which fail by its end when it makes no progress. */
     Duration NO_DEADLINE = Duration.ofDays(7);

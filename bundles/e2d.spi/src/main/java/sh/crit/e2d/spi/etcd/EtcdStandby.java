@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -19,6 +20,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}; each call has a
  * deadline of some seconds. A {@link Mirror} or {@link Leases} belongs to one thread at a time.
  */
+@ProviderType
 public interface EtcdStandby {
 
   /** The prefix of the keys for role and position. A restore keeps them, unlike {@code /_e2d/}. */
@@ -145,6 +147,7 @@ public interface EtcdStandby {
   record LocalChange(Bytes key, long revision, boolean expired) {}
 
   /** Applies changes. Several nodes may do so at once: each revision is applied once, in order. */
+  @ProviderType
   interface Mirror {
 
     /**
@@ -171,6 +174,7 @@ public interface EtcdStandby {
   }
 
   /** Keeps the leases of a standby alive, because only the primary ends them. */
+  @ProviderType
   interface Leases extends AutoCloseable {
 
     /** Finds new leases, and connects again after a failure. Called about once a second. */

@@ -3,6 +3,7 @@ package sh.crit.e2d.spi.etcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -11,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle.</b> As that of {@link EtcdCluster}. <b>Threading.</b> Any thread. <b>Errors.</b>
  * See the methods. <b>Cancellation.</b> Interrupt the thread.
  */
+@ProviderType
 public interface EtcdStatistics {
   /**
    * The status that a member gave when it was last asked, by anybody in this appliance. Returns at

@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.etcd;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -10,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}. Each call needs a
  * quorum.
  */
+@ProviderType
 public interface EtcdUsers {
   /**
    * Whether etcd lets the owner of a certificate read all keys. That is so while authentication is

@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.etcd;
 
 import java.time.Instant;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle.</b> Must be closed. <b>Threading.</b> One thread at a time. <b>Errors and
  * cancellation</b> as {@link DatabaseRecords}.
  */
+@ProviderType
 public interface MemberRemains extends AutoCloseable {
   /** Returns how far the database had come when it was opened. */
   Applied applied();

@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.gossip;
 
 import java.util.List;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
@@ -19,6 +20,7 @@ import sh.crit.e2d.api.model.PeerSighting;
  * silence proves nothing. Duties: a provider never invents, merges or re-dates sightings, and never
  * reports this node itself.
  */
+@ProviderType
 public interface Gossip {
   /** Sets the state that this node publishes; sent at once and again at intervals. */
   void publish(NodeInfo self);
@@ -55,6 +57,7 @@ public interface Gossip {
   record State(boolean joined, boolean secured, String problem) {}
 
   /** A subscription that ends when closed. */
+  @ProviderType
   interface Subscription extends AutoCloseable {
     @Override
     void close();

@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeInfo;
 
@@ -21,6 +23,7 @@ import sh.crit.e2d.api.model.NodeInfo;
  * secured. {@link Outcome#SILENT} does not show whether the peer has done what it was asked for.
  * Control characters in texts arrive as {@code ?}, except line ends in answers.
  */
+@ProviderType
 public interface Questions {
   /** The maximum length of a question or an answer, in bytes of UTF-8. */
   int MAX_BYTES = 64 * 1024;
@@ -74,6 +77,7 @@ public interface Questions {
 
   /** Answers the questions of a topic. */
   @FunctionalInterface
+  @ConsumerType
   interface Responder {
     /**
      * Answers a question.
@@ -95,6 +99,7 @@ public interface Questions {
 
   /** Answers the questions of a topic with bytes. */
   @FunctionalInterface
+  @ConsumerType
   interface BytesResponder {
     /**
      * Answers a question.

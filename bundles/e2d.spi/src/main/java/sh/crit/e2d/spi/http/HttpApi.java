@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.concurrent.Backoff;
@@ -58,18 +59,21 @@ public final class HttpApi implements AutoCloseable {
   private volatile Runnable counter = () -> {};
 
   /** Creates the request for each connection, with a valid token. */
+  @ConsumerType
   public interface Source {
     /** The request for the whole object; not null. */
     HttpRequest request() throws E2dException;
   }
 
   /** The same for a part of the object. */
+  @ConsumerType
   public interface Ranges {
     /** The request with this value of the header {@code Range}; not null. */
     HttpRequest request(String range) throws E2dException;
   }
 
   /** Converts an answer without the requested content to an error. */
+  @ConsumerType
   public interface Refusal {
     /** The error; never null. */
     E2dException of(Reply reply);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.Objects;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -19,6 +20,7 @@ public final class ResumingStream extends InputStream {
   private static final long PROGRESS = 16L << 20;
 
   /** Opens a connection at a position, with its own attempts. */
+  @ConsumerType
   public interface Connections {
     /** The content from there on; closing it must not wait for the rest. */
     InputStream from(long position) throws E2dException;

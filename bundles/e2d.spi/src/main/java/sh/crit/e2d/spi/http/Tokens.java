@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
@@ -20,6 +21,7 @@ public final class Tokens {
   private long endNanos;
 
   /** Issues tokens. */
+  @ConsumerType
   public interface Issuer {
     /** Returns a new token; not null. */
     Token issue() throws E2dException;

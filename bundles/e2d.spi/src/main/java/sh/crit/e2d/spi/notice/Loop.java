@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Work that is done in turns for as long as its bundle runs. Nothing that a turn throws ends the
@@ -65,6 +66,7 @@ public final class Loop implements AutoCloseable {
   private volatile boolean closed;
 
   /** A turn that chooses the pause after it. */
+  @ConsumerType
   public interface PacedTurn {
     /**
      * Does the work, and returns the pause before the next turn.

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Writes lines that the appliance can do without, such as its log, in their order and on a thread
@@ -56,6 +57,7 @@ public final class SideChannel implements WarningSource {
 
   /** Writes one line, and may block. */
   @FunctionalInterface
+  @ConsumerType
   public interface Write {
     /** Writes it. */
     void run() throws IOException;

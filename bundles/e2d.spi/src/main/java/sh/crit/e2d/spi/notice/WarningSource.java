@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.notice;
 
 import java.util.List;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Reports problems that an operator should solve although the node works. Any bundle can register
@@ -13,6 +14,7 @@ import java.util.List;
  *
  * <p><b>Errors.</b> None: a source that cannot find out reports that as a warning.
  */
+@ConsumerType
 public interface WarningSource {
   /**
    * The current warnings, each one line with the problem and its solution, without secrets.

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.order;
 
 import java.util.List;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -22,6 +23,7 @@ public record PreparedOrder(String basis, List<String> effects, Action action, b
   }
 
   /** The action of an order. */
+  @ConsumerType
   public interface Action {
     /** Carries out the order and describes what was done. */
     List<String> run() throws E2dException;

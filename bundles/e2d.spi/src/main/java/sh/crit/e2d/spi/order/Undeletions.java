@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.order;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Order;
 
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.service.Order;
  * and need not read it again. <b>Threading.</b> Any thread; a call is refused while another is at
  * work. <b>Cancellation.</b> An interrupt ends the work between two transactions.
  */
+@ProviderType
 public interface Undeletions {
   /**
    * Plans the order.

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.pods;
 
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.PodSet;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
@@ -13,6 +14,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
  * <b>Errors.</b> {@link E2dException}, without secrets. <b>Cancellation.</b> Calls end by the
  * query's deadline and when interrupted.
  */
+@ProviderType
 public interface Orchestrator {
   /** The set as it is now; empty if the query names none, or if it is being deleted. */
   Optional<PodSet> read(Query query) throws E2dException;

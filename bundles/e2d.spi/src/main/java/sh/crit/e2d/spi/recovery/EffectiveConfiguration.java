@@ -4,8 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** The configuration of a running node, for use on another machine. An OSGi service; any thread. */
+@ProviderType
 public interface EffectiveConfiguration {
   /** The folder of the files that a document names, relative to the document. */
   String FOLDER = "pki";

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -13,6 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
  * passphrase, SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED for other files and newer formats,
  * STORAGE_UNUSABLE for the disk.
  */
+@ProviderType
 public interface RecoveryFiles {
   /** The name of the store's published object in the directory of {@link #unpack}. */
   String STORE_NAME = "etcd.snapshot";

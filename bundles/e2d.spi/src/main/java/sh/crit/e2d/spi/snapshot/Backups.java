@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.RestoreTrace;
@@ -18,6 +19,7 @@ import sh.crit.e2d.spi.etcd.KnownLeases;
  * SNAPSHOT_UNSUPPORTED and WRONG_KEY for a backup that cannot be used. <b>Cancellation.</b>
  * Interrupt the thread.
  */
+@ProviderType
 public interface Backups {
   /**
    * The newest backup that can be restored, without those that this process has found unusable.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.storage.Condition;
@@ -15,6 +16,7 @@ import sh.crit.e2d.spi.storage.Condition;
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link Backups}. Each URL is one like
  * {@code snapshot.file}. A {@link Tail} belongs to one thread at a time.
  */
+@ProviderType
 public interface Replication {
 
   /** The backups of a store. */
@@ -68,6 +70,7 @@ public interface Replication {
   record Changes(List<EtcdChanges.Revision> revisions, Map<Long, Long> ttls) {}
 
   /** The changes of one history, as they arrive. */
+  @ProviderType
   interface Tail {
 
     /**

@@ -3,12 +3,14 @@ package sh.crit.e2d.spi.snapshot;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
  * Reads snapshot files of any origin. It needs no configuration. Any thread may call, and an
  * interrupt cancels the call.
  */
+@ProviderType
 public interface SnapshotFiles {
 
   /** Whether a file begins like a database with nothing around it, which can be read in place. */

@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
@@ -17,6 +19,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
  * <p><b>Lifecycle, errors, cancellation</b> as {@link Backups}. <b>Threading.</b> Any thread may
  * open a {@link Reading}, which one thread uses and closes.
  */
+@ProviderType
 public interface StoredHistory {
 
   /**
@@ -31,6 +34,7 @@ public interface StoredHistory {
   Reading followed(String url) throws E2dException;
 
   /** The history as it was listed. Changes that prove unreadable drop out of it. */
+  @ProviderType
   interface Reading extends AutoCloseable {
 
     /** Returns the backups that are not known to be bad, in the order of their revisions. */
@@ -66,6 +70,7 @@ public interface StoredHistory {
   }
 
   /** Receives revisions. */
+  @ConsumerType
   interface Receiver {
     void revision(EtcdChanges.Revision revision) throws E2dException;
   }

@@ -2,6 +2,7 @@ package sh.crit.e2d.spi.standby;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
@@ -15,6 +16,7 @@ import sh.crit.e2d.spi.snapshot.Backups;
  *
  * <p><b>Threading.</b> Methods may be called from any thread.
  */
+@ProviderType
 public interface StandbyControl extends StandbyOrders, AutoCloseable {
   /** The local etcd, which starts read-only where the cluster's role says so. */
   EtcdProcess process();

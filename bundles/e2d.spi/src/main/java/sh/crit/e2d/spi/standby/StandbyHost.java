@@ -2,10 +2,12 @@ package sh.crit.e2d.spi.standby;
 
 import java.util.List;
 import java.util.concurrent.Future;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** What a {@link StandbyControl} needs from core. Methods may be called from any thread. */
+@ProviderType
 public interface StandbyHost {
   /** The client URL of this node's etcd. */
   String clientUrl();

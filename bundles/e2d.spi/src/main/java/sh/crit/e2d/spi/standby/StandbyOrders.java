@@ -1,9 +1,11 @@
 package sh.crit.e2d.spi.standby;
 
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
 /** Plans the orders that change a cluster's role. */
+@ProviderType
 public interface StandbyOrders {
 
   /** Plans a takeover; with force it does not wait for the other cluster or its store. */

@@ -1,5 +1,6 @@
 package sh.crit.e2d.spi.standby;
 
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.files.NodeFiles;
 
 /**
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.files.NodeFiles;
  *
  * <p><b>Threading.</b> Methods may be called from any thread, and return at once.
  */
+@ProviderType
 public interface Standbys {
   /**
    * The prefix of the ID of a backup that is in the followed store, and not in the cluster's own.

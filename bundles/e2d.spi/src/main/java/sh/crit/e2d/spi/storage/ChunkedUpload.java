@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
@@ -34,6 +35,7 @@ public final class ChunkedUpload implements Upload {
    * <p><b>Threading.</b> One thread at a time, except for {@link #clear}, which another thread may
    * call during an upload when the store is closed.
    */
+  @ConsumerType
   public interface Chunks {
     /** Sends a chunk of the full size; at least one more byte follows. */
     void send(byte[] chunk) throws E2dException;

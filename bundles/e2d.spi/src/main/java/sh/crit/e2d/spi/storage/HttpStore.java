@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.http.HttpApi;
@@ -76,6 +77,7 @@ public abstract class HttpStore implements Store {
   }
 
   /** Makes the requests for a list. */
+  @ConsumerType
   public interface Paging {
     /** The request for a page; {@code next} is empty for the first. */
     HttpRequest.Builder request(String next) throws E2dException;

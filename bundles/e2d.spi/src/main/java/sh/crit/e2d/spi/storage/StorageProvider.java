@@ -1,5 +1,6 @@
 package sh.crit.e2d.spi.storage;
 
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <b>Errors.</b> {@link E2dException} with BAD_CONFIGURATION for an invalid URL, with a correct
  * example. <b>Cancellation.</b> {@link #open} sends no request and returns at once.
  */
+@ConsumerType
 public interface StorageProvider {
   /** The service property that lists the URL schemes, an array of texts. */
   String SCHEMES_PROPERTY = "e2d.storage.schemes";

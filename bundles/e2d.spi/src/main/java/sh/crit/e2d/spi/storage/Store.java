@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -18,6 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
  * an {@link IOException} and never ends early. <b>Cancellation.</b> A call ends if there is no
  * progress for some time, or if its thread is interrupted; the total time is not limited.
  */
+@ConsumerType
 public interface Store extends AutoCloseable {
   /** The name of the object that the store was opened with. */
   String newest();

@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.storage;
 
 import java.io.OutputStream;
+import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -9,6 +10,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Threading.</b> One thread at a time. <b>Cancellation.</b> {@link #close} without {@link
  * #complete} ends the upload and removes its data.
  */
+@ConsumerType
 public interface Upload extends AutoCloseable {
   /** Receives the content; need not be closed. If it fails, the upload has failed. */
   OutputStream stream();

@@ -3,6 +3,8 @@ package sh.crit.e2d.spi.vitals;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Compares the data of this node's member with that of the other voters.
@@ -11,6 +13,7 @@ import java.util.concurrent.Future;
  * methods return at once, and so must listeners. <b>Errors.</b> None; what cannot be compared
  * neither agrees nor differs. <b>Cancellation.</b> A comparison goes on when nobody waits for it.
  */
+@ProviderType
 public interface DataComparison {
   /**
    * Asks for a comparison that begins after this call.
@@ -35,6 +38,7 @@ public interface DataComparison {
   record Contradiction(long clusterId, long memberId, String name) {}
 
   /** Learns of members that differ. */
+  @ConsumerType
   interface Listener {
     /**
      * Takes a contradiction that this node has confirmed.

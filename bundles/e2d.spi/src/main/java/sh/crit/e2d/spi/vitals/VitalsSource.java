@@ -1,5 +1,6 @@
 package sh.crit.e2d.spi.vitals;
 
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.model.Vitals;
 
 /**
@@ -9,6 +10,7 @@ import sh.crit.e2d.api.model.Vitals;
  * thread. <b>Errors.</b> None; what cannot be measured is unknown. <b>Cancellation.</b> Not needed.
  */
 @FunctionalInterface
+@ProviderType
 public interface VitalsSource {
   /** The latest figures. Returns at once, also while the disk stands still. */
   Vitals vitals();

@@ -1,0 +1,50 @@
+package sh.crit.e2d.itests.architecture;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Users may implement a {@link ConsumerType}. A {@link ProviderType} is for e2d to implement, and
+ * bnd ties a bundle that does so to one minor version of the package.
+ */
+class InterfaceRolesTest {
+
+  @ParameterizedTest
+  @ValueSource(strings = {"api", "spi", "db"})
+  void everyExportedInterfaceSaysWhoImplementsIt(String bundle) {
+    List<JavaClass> interfaces =
+        CodeBase.SHIPPED.stream()
+            .filter(type -> CodeBase.bundleOf(type).filter(bundle::equals).isPresent())
+            .filter(type -> type.isInterface() && !type.isAnnotation() && exported(type))
+            .filter(type -> !type.reflect().isSealed())
+            .toList();
+    assertFalse(interfaces.isEmpty());
+    assertEquals(
+        List.of(),
+        interfaces.stream()
+            .filter(
+                type ->
+                    type.isAnnotatedWith(ConsumerType.class)
+                        == type.isAnnotatedWith(ProviderType.class))
+            .map(JavaClass::getName)
+            .toList(),
+        "each needs either @ConsumerType, if users may implement it, or @ProviderType");
+  }
+
+  private static boolean exported(JavaClass type) {
+    return (type.getModifiers().contains(JavaModifier.PUBLIC)
+            || type.getModifiers().contains(JavaModifier.PROTECTED))
+        && type.getEnclosingClass()
+            .map(InterfaceRolesTest::exported)
+            .orElseGet(() -> type.getPackage().isAnnotatedWith(Export.class));
+  }
+}
