@@ -11,10 +11,4 @@
   <artifactId>e2d.api</artifactId>
   <name>e2d.api</name>
   <description>The immutable model, the error codes and the services that bundles share</description>
-
-  <build>
-    <plugins>
-      <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-baseline-maven-plugin</artifactId></plugin>
-    </plugins>
-  </build>
 </project>
