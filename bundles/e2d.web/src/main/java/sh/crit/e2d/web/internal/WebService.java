@@ -65,7 +65,8 @@ final class WebService implements Monitoring, AutoCloseable {
                 receivers(config),
                 Duration.ofMillis(config.alertAfterMillis()),
                 config.alertMassDeletions()),
-            clock);
+            clock,
+            System::nanoTime);
     PageAccess access =
         new PageAccess(tokens, new KeyReaders(sources, System::nanoTime), config.keyNames());
     answers = new Answers(sources, version, CACHED);

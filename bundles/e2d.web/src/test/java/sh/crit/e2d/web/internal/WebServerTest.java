@@ -55,7 +55,8 @@ class WebServerTest {
             sources,
             new Monitor.Setup(
                 "1.2.3", new NodeFiles(dir), Duration.ZERO, false, List.of(), Duration.ZERO, false),
-            InstantSource.system());
+            InstantSource.system(),
+            System::nanoTime);
     monitor.start();
     PageAccess access =
         new PageAccess(

@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,7 @@ final class LeaseKeeper implements AutoCloseable {
 
   private final List<Call> calls;
   private final Runnable hangUp;
+  private final LongSupplier nanos;
   private final ScheduledThreadPoolExecutor thread;
   private volatile boolean failed;
 
@@ -55,9 +57,11 @@ final class LeaseKeeper implements AutoCloseable {
    * Keeps no lease yet.
    *
    * @param hangUp closes the channel, which ends its calls
+   * @param nanos a monotonic clock
    */
-  LeaseKeeper(Channel channel, Runnable hangUp) {
+  LeaseKeeper(Channel channel, Runnable hangUp, LongSupplier nanos) {
     this.hangUp = hangUp;
+    this.nanos = nanos;
     thread =
         new ScheduledThreadPoolExecutor(
             1,
@@ -91,7 +95,7 @@ final class LeaseKeeper implements AutoCloseable {
   /** Keeps a lease alive that was just granted. */
   void add(long lease, long ttlSeconds) {
     leases.add(lease);
-    renewals.add(Renewal.of(lease, ttlSeconds));
+    renewals.add(Renewal.of(lease, ttlSeconds, nanos));
   }
 
   /** Stops renewing a lease; must be called before the lease is revoked. */
@@ -133,21 +137,21 @@ final class LeaseKeeper implements AutoCloseable {
   }
 
   /**
-   * When a lease must be renewed, by {@link System#nanoTime}.
+   * When a lease must be renewed, by the keeper's clock.
    *
    * @param at the earliest time
    * @param end when the lease expires
    */
-  private record Renewal(long lease, long at, long end) implements Delayed {
-    static Renewal of(long lease, long ttlSeconds) {
-      long now = System.nanoTime();
+  private record Renewal(long lease, long at, long end, LongSupplier nanos) implements Delayed {
+    static Renewal of(long lease, long ttlSeconds, LongSupplier nanos) {
+      long now = nanos.getAsLong();
       long ttl = TimeUnit.SECONDS.toNanos(ttlSeconds);
-      return new Renewal(lease, now + ttl / 3, now + ttl);
+      return new Renewal(lease, now + ttl / 3, now + ttl, nanos);
     }
 
     @Override
     public long getDelay(TimeUnit unit) {
-      return unit.convert(at - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return unit.convert(at - nanos.getAsLong(), TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -181,7 +185,7 @@ final class LeaseKeeper implements AutoCloseable {
     @Override
     public void onNext(LeaseKeepAliveResponse answer) {
       if (answer.getTTL() > 0) {
-        renewals.add(Renewal.of(answer.getID(), answer.getTTL()));
+        renewals.add(Renewal.of(answer.getID(), answer.getTTL(), nanos));
       } else if (has(answer.getID())) {
         LOGGER.debug("lease {} has expired although it was kept alive", answer.getID());
       }
@@ -200,7 +204,7 @@ final class LeaseKeeper implements AutoCloseable {
     public void onCompleted() {
       failed = true;
       if (!free) {
-        renewals.add(Renewal.of(renewing, RETRY_SECONDS));
+        renewals.add(Renewal.of(renewing, RETRY_SECONDS, nanos));
       }
       ended = true;
       free = true;

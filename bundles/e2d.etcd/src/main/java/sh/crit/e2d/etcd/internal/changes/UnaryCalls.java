@@ -30,7 +30,7 @@ record UnaryCalls(String operation, String url, ChannelPool channels, Duration d
   /** Starts a keeper of leases with a client of its own. */
   LeaseKeeper keeper() throws E2dException {
     MemberClient client = channels.open(url, Deadline.after(deadline));
-    return new LeaseKeeper(client.channel(), client::close);
+    return new LeaseKeeper(client.channel(), client::close, System::nanoTime);
   }
 
   GetResponse get(ByteString key, GetOption.Builder option) throws E2dException {

@@ -2,7 +2,6 @@ package sh.crit.e2d.etcd.internal.changes;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
@@ -11,11 +10,13 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Keeps very many leases alive without unnecessary messages. */
@@ -24,15 +25,26 @@ class LeaseKeeperTest {
   private static final long LONG = 3600;
 
   private final Line line = new Line();
+  private final AtomicLong nanos = new AtomicLong();
 
   @Test
   void leasesAreRenewedInTime() {
-    try (LeaseKeeper keeper = new LeaseKeeper(line, () -> {})) {
-      long begin = System.nanoTime();
+    try (LeaseKeeper keeper = new LeaseKeeper(line, () -> {}, nanos::get)) {
       keeper.add(LONG);
       keeper.add(SHORT);
-      await().until(() -> Collections.frequency(line.asked, SHORT) >= 4);
-      assertTrue(System.nanoTime() - begin > 1_500_000_000L, "not more often than needed");
+      await().until(() -> line.asked.size() == 2);
+      for (int round = 1; round <= 3; round++) {
+        nanos.addAndGet(Duration.ofSeconds(SHORT).toNanos() / 3 - 1);
+        // A new lease is renewed at once, which shows that the keeper has seen the time.
+        long witness = LONG + round;
+        keeper.add(witness);
+        await().until(() -> line.asked.contains(witness));
+        assertEquals(round, Collections.frequency(line.asked, SHORT), "not more often than needed");
+
+        nanos.incrementAndGet();
+        int renewals = round + 1;
+        await().until(() -> Collections.frequency(line.asked, SHORT) == renewals);
+      }
       assertEquals(1, Collections.frequency(line.asked, LONG));
     }
   }
@@ -40,7 +52,7 @@ class LeaseKeeperTest {
   @Test
   void eachCallHasOneRenewalUnderWay() {
     line.waits = true;
-    try (LeaseKeeper keeper = new LeaseKeeper(line, () -> {})) {
+    try (LeaseKeeper keeper = new LeaseKeeper(line, () -> {}, nanos::get)) {
       for (long lease = 1; lease <= 100; lease++) {
         keeper.add(LONG + lease);
       }

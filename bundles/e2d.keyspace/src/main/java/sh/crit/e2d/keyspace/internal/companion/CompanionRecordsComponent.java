@@ -76,7 +76,7 @@ public final class CompanionRecordsComponent {
         new CompanionRecords(
             Optional.of(config.database()).filter(file -> !file.isEmpty()).map(Path::of),
             databases,
-            new CopyKeeper(databases, changes, directory, clock),
+            new CopyKeeper(databases, changes, directory, clock, System::nanoTime),
             this::present,
             clock);
     thread = Optional.of(DaemonThreads.start("e2d-keys", () -> run(records, directory)));

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.etcd.DatabaseFiles;
@@ -38,10 +39,11 @@ final class CopyKeeper implements AutoCloseable {
   private final EtcdChanges changes;
   private final Path directory;
   private final InstantSource clock;
+  private final LongSupplier nanos;
   private volatile Optional<BackupCopy> copy = Optional.empty();
   private Optional<EtcdChanges.Feed> feed = Optional.empty();
   private String watched = "";
-  private Instant asked = Instant.EPOCH;
+  private long askedNanos;
 
   /**
    * The cluster as the node sees it.
@@ -51,11 +53,18 @@ final class CopyKeeper implements AutoCloseable {
    */
   record Present(long clusterId, String endpoint, long memberId, long revision, Instant time) {}
 
-  CopyKeeper(DatabaseFiles databases, EtcdChanges changes, Path directory, InstantSource clock) {
+  CopyKeeper(
+      DatabaseFiles databases,
+      EtcdChanges changes,
+      Path directory,
+      InstantSource clock,
+      LongSupplier nanos) {
     this.databases = databases;
     this.changes = changes;
     this.directory = directory;
     this.clock = clock;
+    this.nanos = nanos;
+    askedNanos = nanos.getAsLong() - RETRY.toNanos();
   }
 
   Optional<BackupCopy> copy() {
@@ -72,7 +81,7 @@ final class CopyKeeper implements AutoCloseable {
       }
       if (feed.isEmpty() ? isDue(RETRY) : isOutgrown() && isDue(RENEWAL)) {
         endWatch();
-        asked = clock.instant();
+        askedNanos = nanos.getAsLong();
         readStore(history, now);
         watch(now);
       }
@@ -90,7 +99,7 @@ final class CopyKeeper implements AutoCloseable {
   }
 
   private boolean isDue(Duration pause) {
-    return Duration.between(asked, clock.instant()).abs().compareTo(pause) >= 0;
+    return nanos.getAsLong() - askedNanos >= pause.toNanos();
   }
 
   private boolean isOutgrown() {
@@ -146,8 +155,8 @@ final class CopyKeeper implements AutoCloseable {
   }
 
   private void follow(EtcdChanges.Feed from, BackupCopy to, Present now) throws E2dException {
-    long end = System.nanoTime() + TURN.toNanos();
-    for (long left = TURN.toNanos(); left > 0; left = end - System.nanoTime()) {
+    long end = nanos.getAsLong() + TURN.toNanos();
+    for (long left = TURN.toNanos(); left > 0; left = end - nanos.getAsLong()) {
       Optional<EtcdChanges.Revision> next = from.next(Duration.ofNanos(left));
       if (next.isPresent() && next.get().number() == to.revision() + 1) {
         to.append(next.get());

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.http.EtcdPage;
@@ -28,6 +29,7 @@ final class EtcdHeadStart {
   private final NodeFiles files;
   private final Optional<InetSocketAddress> client;
   private final Duration most;
+  private final LongSupplier nanos;
   private final boolean over;
 
   /**
@@ -37,9 +39,15 @@ final class EtcdHeadStart {
    * @param most the longest delay
    */
   EtcdHeadStart(NodeFiles files, Optional<InetSocketAddress> client, Duration most) {
+    this(files, client, most, System::nanoTime);
+  }
+
+  EtcdHeadStart(
+      NodeFiles files, Optional<InetSocketAddress> client, Duration most, LongSupplier nanos) {
     this.files = files;
     this.client = client;
     this.most = most;
+    this.nanos = nanos;
     this.over = etcdRuns();
   }
 
@@ -50,11 +58,11 @@ final class EtcdHeadStart {
 
   /** Returns when etcd serves, when it takes too long, or when the start is cancelled. */
   void await(BooleanSupplier givenUp) {
-    long begin = System.nanoTime();
+    long begin = nanos.getAsLong();
     long executed = 0;
     while (!over && !givenUp.getAsBoolean() && !longer(most, begin)) {
       if (executed == 0 && etcdRuns()) {
-        executed = System.nanoTime();
+        executed = nanos.getAsLong();
       }
       if (executed != 0 && (client.isPresent() ? answers() : longer(USUAL, executed))) {
         return;
@@ -89,7 +97,7 @@ final class EtcdHeadStart {
     }
   }
 
-  private static boolean longer(Duration time, long since) {
-    return System.nanoTime() - since > time.toNanos();
+  private boolean longer(Duration time, long since) {
+    return nanos.getAsLong() - since > time.toNanos();
   }
 }

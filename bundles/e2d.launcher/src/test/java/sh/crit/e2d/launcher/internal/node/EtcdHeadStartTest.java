@@ -3,7 +3,6 @@ package sh.crit.e2d.launcher.internal.node;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
@@ -18,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,10 +91,11 @@ class EtcdHeadStartTest {
 
   @Test
   void waitingNodeContinues() {
-    long begin = System.nanoTime();
-    assertTimeoutPreemptively(
-        LONG, () -> new EtcdHeadStart(files, Optional.empty(), MAX).await(() -> false));
-    assertTrue(System.nanoTime() - begin > Duration.ofSeconds(1).toNanos());
+    AtomicLong seconds = new AtomicLong();
+    new EtcdHeadStart(
+            files, Optional.empty(), MAX, () -> Duration.ofSeconds(seconds.get()).toNanos())
+        .await(() -> seconds.incrementAndGet() > 20);
+    assertEquals(MAX.toSeconds() + 1, seconds.get());
     assertFalse(Files.exists(files.etcdPid()));
   }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,7 @@ public final class Monitor implements AutoCloseable {
   private final String version;
   private final String dataDir;
   private final InstantSource clock;
+  private final LongSupplier nanos;
   private final ExecutorService pool =
       new ThreadPoolExecutor(
           0,
@@ -112,7 +114,7 @@ public final class Monitor implements AutoCloseable {
   private Optional<BackupMonitor.Summary> summary = Optional.empty();
   private boolean sampled;
   private PlanView plan;
-  private long planNanos = System.nanoTime() - PLAN_NANOS;
+  private long planNanos;
   private WeakReference<Rendered> rendered = new WeakReference<>(null);
 
   /**
@@ -136,11 +138,13 @@ public final class Monitor implements AutoCloseable {
   private record Rendered(String changes, String json) {}
 
   /** Does nothing until {@link #start}. */
-  public Monitor(Sources sources, Setup setup, InstantSource clock) {
+  public Monitor(Sources sources, Setup setup, InstantSource clock, LongSupplier nanos) {
     this.sources = sources;
     this.version = setup.version();
     this.dataDir = setup.files().dataDir().toString();
     this.clock = clock;
+    this.nanos = nanos;
+    planNanos = nanos.getAsLong() - PLAN_NANOS;
     since = clock.instant();
     String remedy = "check the disk of " + setup.files().history();
     files =
@@ -149,15 +153,14 @@ public final class Monitor implements AutoCloseable {
             lines -> LOG.warn("{} lines of the history were dropped", lines));
     Executor writer = write -> files.offer(LINE_BYTES, write::run);
     timeline = new TimelineStore(setup.files().history(), writer);
-    sampler = new Sampler(sources, calls, timeline, clock);
-    peers = new PeerReports(sources, calls, timeline::add);
+    sampler = new Sampler(sources, calls, timeline, clock, nanos);
+    peers = new PeerReports(sources, calls, timeline::add, nanos);
     backups = new BackupMonitor(setup.backupInterval(), setup.backupAuto(), calls, clock);
     events = new EventRecorder(timeline, peers::share, clock.millis());
     sent = new SentAlerts(setup.files().history().resolve("alerts.json"), writer);
-    alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, System::nanoTime);
+    alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, nanos);
     deletionAlerts =
-        Optional.of(new DeletionAlerts(alerter, sent, System::nanoTime))
-            .filter(any -> setup.alertDeletions());
+        Optional.of(new DeletionAlerts(alerter, sent, nanos)).filter(any -> setup.alertDeletions());
   }
 
   /**
@@ -286,9 +289,9 @@ public final class Monitor implements AutoCloseable {
   }
 
   private Overview.Details details(Appliance appliance, ClusterState cluster, List<Peer> others) {
-    if (System.nanoTime() - planNanos >= PLAN_NANOS) {
+    if (nanos.getAsLong() - planNanos >= PLAN_NANOS) {
       plan = appliance.plan();
-      planNanos = System.nanoTime();
+      planNanos = nanos.getAsLong();
     }
     Map<String, Vitals> vitals = new TreeMap<>();
     others.stream()
@@ -375,7 +378,7 @@ public final class Monitor implements AutoCloseable {
                     Optional.of(Headline.fine("no verified backup is late"))
                         .filter(fine -> proven));
     List<Alert> alerts = new ArrayList<>();
-    if (!ends.explain(cluster, trusted, System.nanoTime())) {
+    if (!ends.explain(cluster, trusted, nanos.getAsLong())) {
       alerts.add(alert(Alert.CLUSTER, new Diagnosis(cluster).withoutLateBackup(), cluster));
     }
     backup

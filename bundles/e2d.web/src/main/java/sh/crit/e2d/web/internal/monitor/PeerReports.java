@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.NodeInfo;
@@ -44,6 +45,7 @@ final class PeerReports implements AutoCloseable {
   private final Sources sources;
   private final Executor calls;
   private final Consumer<TimelineEvent> events;
+  private final LongSupplier nanos;
   private final Map<String, Contact> byInstance = new ConcurrentHashMap<>();
   private final String run = UUID.randomUUID().toString();
   private final Deque<TimelineEvent> outbox = new ArrayDeque<>();
@@ -77,11 +79,13 @@ final class PeerReports implements AutoCloseable {
 
   /**
    * @param events gets those of other nodes, on any thread
+   * @param nanos the monotonic clock by which gossip dates its sightings
    */
-  PeerReports(Sources sources, Executor calls, Consumer<TimelineEvent> events) {
+  PeerReports(Sources sources, Executor calls, Consumer<TimelineEvent> events, LongSupplier nanos) {
     this.sources = sources;
     this.calls = calls;
     this.events = events;
+    this.nanos = nanos;
   }
 
   /** Sets what other nodes are told. */
@@ -123,7 +127,7 @@ final class PeerReports implements AutoCloseable {
    * @param asks whether to ask them for new reports, which a later call returns
    */
   List<Peer> poll(boolean asks) {
-    long now = System.nanoTime();
+    long now = nanos.getAsLong();
     Map<String, PeerSighting> newest = new TreeMap<>();
     for (PeerSighting each : sources.gossip().map(Gossip::sightings).orElse(List.of())) {
       newest.merge(

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,7 @@ final class Sampler {
   private final Executor calls;
   private final TimelineStore timeline;
   private final InstantSource clock;
+  private final LongSupplier nanos;
   private final LatencyMeter meter = new LatencyMeter();
   private final LoadMeter loadMeter = new LoadMeter();
   private final Loop loop =
@@ -57,9 +59,9 @@ final class Sampler {
   private volatile boolean running;
   private Object signs = "";
   private long revision;
-  private long begunNanos = System.nanoTime() - AT_REST;
+  private long begunNanos;
   private Optional<Reading> point = Optional.empty();
-  private long metricsNanos = System.nanoTime() - METRICS_AT_REST;
+  private long metricsNanos;
 
   /**
    * The node's status.
@@ -75,11 +77,19 @@ final class Sampler {
   /** This node's etcd at the last point of the time line. */
   private record Reading(long nanos, long pid, Optional<MemberStatus> own) {}
 
-  Sampler(Sources sources, Executor calls, TimelineStore timeline, InstantSource clock) {
+  Sampler(
+      Sources sources,
+      Executor calls,
+      TimelineStore timeline,
+      InstantSource clock,
+      LongSupplier nanos) {
     this.sources = sources;
     this.calls = calls;
     this.timeline = timeline;
     this.clock = clock;
+    this.nanos = nanos;
+    begunNanos = nanos.getAsLong() - AT_REST;
+    metricsNanos = nanos.getAsLong() - METRICS_AT_REST;
   }
 
   Optional<Sample> last() {
@@ -116,12 +126,12 @@ final class Sampler {
     if (unsettled) {
       pause = UNSETTLED;
     }
-    if (running || System.nanoTime() - begunNanos < (now.equals(signs) ? pause : SOONEST)) {
+    if (running || nanos.getAsLong() - begunNanos < (now.equals(signs) ? pause : SOONEST)) {
       return false;
     }
     signs = now;
     revision = written;
-    begunNanos = System.nanoTime();
+    begunNanos = nanos.getAsLong();
     running = true;
     calls.execute(
         () -> {
@@ -147,7 +157,7 @@ final class Sampler {
       }
       last = Optional.of(new Sample(status, members));
       done.run();
-      if (point.filter(before -> System.nanoTime() - before.nanos() < BUSY - UNSETTLED).isEmpty()) {
+      if (point.filter(before -> nanos.getAsLong() - before.nanos() < BUSY - UNSETTLED).isEmpty()) {
         addPoint(status);
       }
     } catch (RuntimeException e) {
@@ -172,7 +182,7 @@ final class Sampler {
   }
 
   private void addPoint(StatusView status) {
-    Reading now = new Reading(System.nanoTime(), status.etcdPid(), own());
+    Reading now = new Reading(nanos.getAsLong(), status.etcdPid(), own());
     // A restore, which makes revisions jump, starts another process.
     Optional<Reading> before = point.filter(p -> p.pid() == now.pid() && p.own().isPresent());
     point = Optional.of(now);
@@ -202,12 +212,12 @@ final class Sampler {
 
   /** Renews latency and load, and returns the latencies since the last time. */
   private Latency measure(StatusView status) {
-    metricsNanos = System.nanoTime();
+    metricsNanos = nanos.getAsLong();
     Optional<EtcdStatistics> statistics = sources.statistics();
     try {
       if (statistics.isPresent()) {
         List<String> lines = statistics.get().metrics(status.clientUrl(), METRICS, DEADLINE);
-        load = loadMeter.next(lines, status.etcdPid(), System.nanoTime());
+        load = loadMeter.next(lines, status.etcdPid(), nanos.getAsLong());
         Latency measured = meter.next(lines);
         latency = measured.or(latency);
         return measured;

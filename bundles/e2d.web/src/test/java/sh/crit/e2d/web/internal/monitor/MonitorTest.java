@@ -71,7 +71,7 @@ class MonitorTest implements Gossip, Questions {
   }
 
   private void start(NodeReport ofPeer) {
-    new PeerReports(sources, Runnable::run, event -> {}).offer(ofPeer);
+    new PeerReports(sources, Runnable::run, event -> {}, System::nanoTime).offer(ofPeer);
     URI url =
         URI.create("http://127.0.0.1:" + alertmanager.getAddress().getPort() + "/api/v2/alerts");
     Webhook webhook = new Webhook(url, "alertmanager", InstantSource.system());
@@ -86,7 +86,8 @@ class MonitorTest implements Gossip, Questions {
                 List.of(webhook),
                 Duration.ZERO,
                 true),
-            InstantSource.system());
+            InstantSource.system(),
+            System::nanoTime);
     monitor.start();
     monitor.viewers().enter();
   }

@@ -1,8 +1,8 @@
 package sh.crit.e2d.web.internal.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -27,20 +27,21 @@ class PeerReportsTest implements Gossip, Questions {
   private final List<TimelineEvent> received = new ArrayList<>();
   private final PeerReports asker = reports();
   private Responder responder;
-  private long heardNanos = System.nanoTime();
+  private long nanos;
+  private long heardNanos;
   private Optional<Questions.Reply> instead = Optional.empty();
 
   private PeerReports reports() {
     FakeSources sources = new FakeSources();
     sources.gossip = Optional.of(this);
     sources.questions = Optional.of(this);
-    PeerReports reports = new PeerReports(sources, Runnable::run, received::add);
+    PeerReports reports = new PeerReports(sources, Runnable::run, received::add, () -> nanos);
     reports.offer(NodeReport.NONE);
     return reports;
   }
 
   private PeerReports.Peer poll(boolean asks) {
-    heardNanos = System.nanoTime();
+    heardNanos = nanos;
     return asker.poll(asks).get(0);
   }
 
@@ -69,13 +70,13 @@ class PeerReportsTest implements Gossip, Questions {
   @Test
   void aNodeIsSilentSoonAfterAnUnansweredQuestionAndUntilItSpeaks() {
     instead = Optional.of(new Questions.Reply(Outcome.SILENT, ""));
-    long begin = System.nanoTime();
     assertTrue(poll(true).heard());
 
-    await().until(() -> !asker.poll(true).get(0).heard());
+    nanos += Duration.ofSeconds(1).toNanos();
+    assertTrue(asker.poll(true).get(0).heard());
+    nanos += Duration.ofMillis(100).toNanos();
+    assertFalse(asker.poll(true).get(0).heard(), "sooner than by gossip");
 
-    assertTrue(
-        System.nanoTime() - begin < Duration.ofSeconds(6).toNanos(), "sooner than by gossip");
     assertTrue(poll(true).heard());
   }
 

@@ -1,7 +1,7 @@
 package sh.crit.e2d.web.internal.monitor;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.web.internal.FakeSources;
@@ -22,16 +23,19 @@ class SamplerTest {
   @Test
   void onlyNewsMakeItAskAgainSoon() {
     TimelineStore timeline = new TimelineStore(dir, Runnable::run);
-    Sampler sampler = new Sampler(sources, Runnable::run, timeline, InstantSource.system());
+    AtomicLong nanos = new AtomicLong();
+    Sampler sampler =
+        new Sampler(sources, Runnable::run, timeline, InstantSource.system(), nanos::get);
+    assertTrue(sampler.poll(sources, "old", false, () -> {}));
+    assertFalse(
+        sampler.poll(sources, "new", false, () -> {}), "not even news is asked for at once");
+
     // The second sample is for the news that the own etcd has answered.
-    await()
-        .until(
-            () -> sampler.poll(sources, "old", false, () -> {}) && sources.statusAsked.get() == 2);
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    assertTrue(sampler.poll(sources, "old", false, () -> {}));
 
-    await()
-        .during(Duration.ofSeconds(1))
-        .until(() -> !sampler.poll(sources, "old", false, () -> {}));
-
+    nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+    assertFalse(sampler.poll(sources, "old", false, () -> {}));
     assertTrue(sampler.poll(sources, "new", false, () -> {}));
     assertEquals(3, sources.statusAsked.get());
     assertEquals(
