@@ -89,7 +89,6 @@ class OutcomeTest {
       add(direct, seen);
       org.awaitility.Awaitility.await()
           .during(Duration.ofSeconds(1))
-          .atMost(Duration.ofSeconds(10))
           .until(() -> seen.get("late").isEmpty());
     } finally {
       worker.shutdownNow();
@@ -131,6 +130,7 @@ class OutcomeTest {
       }
       etcd.etcdctl("del", "--prefix", "/e2db/" + both.namespace() + "/mark/");
       counters.insert(new Counter("alone", 1));
+      assertEquals(new Counter("alone", 1), counters.get("alone").orElseThrow());
     } finally {
       writers.shutdownNow();
     }

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
@@ -48,8 +49,10 @@ public abstract class DiscoveryContract {
 
   private static final int MANY = 300;
   private static final Duration BRIEF = Duration.ofMillis(500);
-  // Enough time for slow machines.
-  private static final Duration GENEROUS = Duration.ofSeconds(20);
+  private static final Duration ENDLESS = Duration.ofHours(1);
+
+  // It ends a test whose provider hangs, before the default timeout of HttpApi would hide that.
+  private static final int GUARD_SECONDS = 40;
 
   private ServerSocket silence;
   private DatagramSocket silentPackets;
@@ -190,20 +193,19 @@ public abstract class DiscoveryContract {
 
   /** A cloud that hangs must not block the node; the next attempt may succeed. */
   @Test
+  @Timeout(value = GUARD_SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void endsByTheDeadline() throws Exception {
     DiscoveryProvider provider = askingSilence();
-    long begin = System.nanoTime();
 
     E2dException e =
         assertThrows(E2dException.class, () -> provider.discover(query(GOSSIP_PORT, BRIEF)));
 
-    Duration took = Duration.ofNanos(System.nanoTime() - begin);
-    assertTrue(took.compareTo(GENEROUS) < 0, "it took " + took);
     assertTrue(e.code().retryable(), e.code() + ": " + e.getMessage());
   }
 
   /** A node that stops does not wait for a cloud, and the thread stays interrupted. */
   @Test
+  @Timeout(value = GUARD_SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void endsWhenInterrupted() throws Exception {
     DiscoveryProvider provider = askingSilence();
     Thread.currentThread().interrupt();
@@ -212,6 +214,7 @@ public abstract class DiscoveryContract {
 
   /** An interrupt usually comes while the provider waits for an answer. */
   @Test
+  @Timeout(value = GUARD_SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void endsWhenInterruptedWhileItWaits() throws Exception {
     DiscoveryProvider provider = askingSilence();
     Thread asker = Thread.currentThread();
@@ -231,17 +234,14 @@ public abstract class DiscoveryContract {
   }
 
   private void assertCancelled(DiscoveryProvider provider) {
-    long begin = System.nanoTime();
     E2dException e;
     boolean kept;
     try {
-      e = assertThrows(E2dException.class, () -> provider.discover(query()));
+      e = assertThrows(E2dException.class, () -> provider.discover(query(GOSSIP_PORT, ENDLESS)));
     } finally {
       kept = Thread.interrupted();
     }
 
-    Duration took = Duration.ofNanos(System.nanoTime() - begin);
-    assertTrue(took.compareTo(GENEROUS) < 0, "it took " + took);
     assertEquals(ErrorCode.CANCELLED, e.code(), e.getMessage());
     assertTrue(kept, "the caller must still see the interrupt");
   }

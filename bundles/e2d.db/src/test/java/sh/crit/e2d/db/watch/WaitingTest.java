@@ -1,10 +1,10 @@
 package sh.crit.e2d.db.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +22,7 @@ class WaitingTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Timeout(120)
   void returnsInTimeWithoutEtcd(boolean beginsWithReset, E2dbConfig config) throws Exception {
     try (HoldingProxy proxy = new HoldingProxy(config.endpoints().get(0));
         E2db db =
@@ -30,16 +31,13 @@ class WaitingTest {
                     .withNamespace(config.namespace())
                     .withUser("ann", "a login comes before each stream")
                     .withFixedEndpoints()
-                    .withTimeout(Duration.ofMinutes(2)))) {
+                    .withTimeout(Duration.ofHours(1)))) {
       E2dbTable<Job> jobs = db.table(Job.class);
       long before = db.revision();
       jobs.insert(new Job("report"));
       try (Watch<Job> watch = beginsWithReset ? jobs.query().watch() : jobs.query().watch(before)) {
         proxy.cut();
-        assertEquals(
-            Optional.empty(),
-            assertTimeoutPreemptively(
-                Duration.ofSeconds(10), () -> watch.next(Duration.ofSeconds(1))));
+        assertEquals(Optional.empty(), watch.next(Duration.ofSeconds(1)));
 
         proxy.mend();
         Changes<Job> first = watch.next(Duration.ofSeconds(60)).orElseThrow();

@@ -2,7 +2,6 @@ package sh.crit.e2d.spi.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -10,11 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 class TokensTest {
   @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void anInterruptEndsTheWaitForTheTokenOfAnotherThread() throws Exception {
     CountDownLatch asked = new CountDownLatch(1);
     CompletableFuture<Tokens.Token> answer = new CompletableFuture<>();
@@ -28,15 +29,10 @@ class TokensTest {
     new Thread(first).start();
     asked.await();
     try {
-      assertTimeoutPreemptively(
-          Duration.ofSeconds(30),
-          () -> {
-            tokens.forget();
-            Thread.currentThread().interrupt();
-            assertEquals(
-                ErrorCode.CANCELLED, assertThrows(E2dException.class, tokens::valid).code());
-            assertTrue(Thread.interrupted());
-          });
+      tokens.forget();
+      Thread.currentThread().interrupt();
+      assertEquals(ErrorCode.CANCELLED, assertThrows(E2dException.class, tokens::valid).code());
+      assertTrue(Thread.interrupted());
     } finally {
       answer.complete(new Tokens.Token("late", Duration.ofHours(1)));
     }

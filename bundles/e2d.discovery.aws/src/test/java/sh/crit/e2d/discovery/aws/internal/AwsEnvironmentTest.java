@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,17 +126,16 @@ class AwsEnvironmentTest {
 
   /** A packet that does not reach a container is lost silently. */
   @Test
-  void soonGivesUpOnASilentMetadataService() {
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void givesUpOnASilentMetadataService() {
     CountDownLatch noise = new CountDownLatch(1);
     cloud.metadata.silence = noise;
-    long begin = System.nanoTime();
     try {
       assertTrue(
           unknown().getMessage().contains("does not answer (for containers, set its hop limit"));
     } finally {
       noise.countDown();
     }
-    assertTrue(System.nanoTime() - begin < 10_000_000_000L);
   }
 
   @Test

@@ -236,13 +236,12 @@ class DnsAddressesTest extends DiscoveryContract {
     void allOfThemTogetherHaveTheDeadline() {
       dns.silent = true;
       configure(dns.address(), "a.example,b.example,c.example,d.example,e.example,f.example");
-      long begin = System.nanoTime();
 
       E2dException e = assertThrows(E2dException.class, () -> provider.discover(of("etcd", 7)));
 
       assertEquals(ErrorCode.UNREACHABLE, e.code(), e.getMessage());
-      assertTrue(System.nanoTime() - begin < 10_000_000_000L);
       assertTrue(dns.asked.get() > 1, "a lost packet is sent again");
+      assertTrue(dns.asked.get() < 6, "no time is left to search every domain");
     }
   }
 

@@ -15,9 +15,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,16 +122,13 @@ class FileDiscoveryTest extends DiscoveryContract {
     Files.writeString(file(), "10.0.0.1\n10.0.0.2:79");
     DiscoveryProvider patient =
         new FileDiscovery(Duration.ofMillis(1), Duration.ofDays(1), Duration.ofMillis(20));
-    CompletableFuture<List<HostPort>> peers =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return patient.discover(query()).peers();
-              } catch (E2dException e) {
-                throw new IllegalStateException(e);
-              }
-            });
-    assertThrows(TimeoutException.class, () -> peers.get(100, TimeUnit.MILLISECONDS));
+    FutureTask<List<HostPort>> peers = new FutureTask<>(() -> patient.discover(query()).peers());
+    Thread reader = new Thread(peers);
+    reader.start();
+    // It pauses once it has read the incomplete line.
+    while (reader.isAlive() && reader.getState() != Thread.State.TIMED_WAITING) {
+      Thread.onSpinWait();
+    }
     Files.writeString(file(), "80\n", StandardOpenOption.APPEND);
 
     assertEquals(at("10.0.0.1", "10.0.0.2"), peers.get(30, TimeUnit.SECONDS));

@@ -111,12 +111,24 @@ class PeerFilePollerTest {
   void reportsNothingWithoutAChangeOrAfterTheEnd() throws Exception {
     Path file = list("peers", "10.0.0.1");
     watch(file);
-    assertNull(told.poll(300, TimeUnit.MILLISECONDS));
-    watching.close();
+    // The notice about another file shows that there was time for some looks.
+    Path other = directory.resolve("other");
+    Watching witness = provider.watch(query(other), () -> told.add("other"));
+    try {
+      Files.createFile(other);
+      assertEquals("other", told.poll(PATIENCE, TimeUnit.SECONDS));
+    } finally {
+      witness.close();
+    }
 
+    watching.close();
     Files.writeString(file, "10.0.0.2\n", StandardOpenOption.APPEND);
 
-    assertNull(told.poll(300, TimeUnit.MILLISECONDS));
+    assertNoPollerIsLeft();
+    assertNull(told.poll());
+  }
+
+  private static void assertNoPollerIsLeft() throws InterruptedException {
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().equals("e2d-peers-file")) {
         thread.join(30_000);
@@ -126,11 +138,11 @@ class PeerFilePollerTest {
   }
 
   @Test
-  void ignoresAnInvalidPath() {
+  void ignoresAnInvalidPath() throws Exception {
     watching =
         provider.watch(
             new DiscoveryProvider.Query(Map.of(), 7980, Duration.ofSeconds(5)), () -> {});
 
-    watching.close();
+    assertNoPollerIsLeft();
   }
 }

@@ -3,7 +3,6 @@ package sh.crit.e2d.etcd.internal.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.handler.codec.http2.Http2Error;
@@ -13,6 +12,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.client.ScriptedMember.Answer;
@@ -24,6 +24,7 @@ import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
  * complete.
  */
 @Tag("long")
+@Timeout(120)
 class BrokenOffTest {
   private static final Duration TIME = Duration.ofSeconds(20);
   private static final Duration SHORT = Duration.ofSeconds(3);
@@ -46,20 +47,13 @@ class BrokenOffTest {
     return new ScriptedMember(accepted -> {}, called);
   }
 
-  private void assertAborts(String words, Duration silence, Consumer<Answer> called) {
-    try (ScriptedMember member = member(called)) {
-      IOException broken =
-          assertTimeoutPreemptively(
-              TIME,
-              () -> {
-                try (Snapshot snapshot = client.content().snapshot(member.url(), silence)) {
-                  assertEquals(2 * PART + HASH, snapshot.bytes().orElseThrow());
-                  IOException first =
-                      assertThrows(IOException.class, () -> snapshot.stream().readAllBytes());
-                  assertThrows(IOException.class, () -> snapshot.stream().read(), "for good");
-                  return first;
-                }
-              });
+  private void assertAborts(String words, Duration silence, Consumer<Answer> called)
+      throws Exception {
+    try (ScriptedMember member = member(called);
+        Snapshot snapshot = client.content().snapshot(member.url(), silence)) {
+      assertEquals(2 * PART + HASH, snapshot.bytes().orElseThrow());
+      IOException broken = assertThrows(IOException.class, () -> snapshot.stream().readAllBytes());
+      assertThrows(IOException.class, () -> snapshot.stream().read(), "for good");
       assertMessage(words, member, assertInstanceOf(E2dException.class, broken.getCause()));
       assertEquals(broken.getCause().getMessage(), broken.getMessage());
     }
@@ -102,7 +96,7 @@ class BrokenOffTest {
   }
 
   @Test
-  void aResetCallIsReported() {
+  void aResetCallIsReported() throws Exception {
     assertAborts(
         "reset the call",
         TIME,
@@ -117,12 +111,12 @@ class BrokenOffTest {
   }
 
   @Test
-  void anAnswerWithoutAStatusIsIncomplete() {
+  void anAnswerWithoutAStatusIsIncomplete() throws Exception {
     assertAborts("without a status", TIME, answer -> everything(answer).endWithoutStatus());
   }
 
   @Test
-  void aClosedConnectionIsReported() {
+  void aClosedConnectionIsReported() throws Exception {
     String words = "the connection ended";
     assertAborts(words, TIME, answer -> answer.head().message(PART, PART).hangUp());
     assertAborts(
@@ -141,7 +135,7 @@ class BrokenOffTest {
   }
 
   @Test
-  void aHangingMemberTimesOut() {
+  void aHangingMemberTimesOut() throws Exception {
     String words = "no answer in time";
     assertAborts(words, SHORT, answer -> answer.head().message(PART, PART));
     assertAborts(words, SHORT, answer -> answer.head().message(PART, PART).part(PART, 0, 500));
@@ -150,7 +144,7 @@ class BrokenOffTest {
 
   /** Other threads than the one that reads the database keep the connection alive. */
   @Test
-  void aHangingMemberThatAnswersPingsTimesOut() {
+  void aHangingMemberThatAnswersPingsTimesOut() throws Exception {
     assertAborts("no answer in time", SHORT, answer -> everything(answer).pingForEver());
   }
 }

@@ -33,10 +33,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -199,12 +199,25 @@ class ChannelPoolTest {
     assertEquals(2, connections.get());
   }
 
-  /** Otherwise each stop of an etcd would take seconds, in which it serves nobody. */
+  /** A stopping etcd waits seconds for the answer to its ping, in which it serves nobody. */
+  @Test
+  void anIdleConnectionAnswersAPing() throws Exception {
+    CompletableFuture<ScriptedMember.Answer> connection = new CompletableFuture<>();
+    try (ScriptedMember member =
+        new ScriptedMember(connection::complete, call -> call.head().message(0, 0).status(0))) {
+      client.cluster().status(member.url(), TIME);
+
+      connection.get().ping();
+
+      await().until(member::wasPingAnswered);
+    }
+  }
+
   @Test
   void anIdleConnectionLetsAMemberStop() throws Exception {
     client.cluster().status(url, TIME);
 
-    assertTrue(server.shutdown().awaitTermination(8, TimeUnit.SECONDS));
+    server.shutdown().awaitTermination();
     assertTrue(failure(TIME).getMessage().contains("refused"));
   }
 

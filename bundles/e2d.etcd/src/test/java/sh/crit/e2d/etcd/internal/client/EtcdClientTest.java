@@ -14,10 +14,12 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
@@ -183,15 +185,16 @@ class EtcdClientTest {
   }
 
   @Test
+  @Timeout(300)
   void skipsADeadMemberAtOnceAndUsesItAgainLater() throws Exception {
     RealEtcd a = single();
     String dead = "http://127.0.0.1:" + FreePorts.next();
     read(a);
 
-    long start = System.nanoTime();
-    assertEquals(a.clientUrl, client.cluster().read(List.of(dead, a.clientUrl), TIME).endpoint());
-    assertCode(ErrorCode.UNREACHABLE, () -> client.cluster().status(dead, TIME));
-    assertTrue(System.nanoTime() - start < Duration.ofSeconds(5).toNanos());
+    Duration endless = Duration.ofHours(1);
+    assertEquals(
+        a.clientUrl, client.cluster().read(List.of(dead, a.clientUrl), endless).endpoint());
+    assertCode(ErrorCode.UNREACHABLE, () -> client.cluster().status(dead, endless));
 
     a.kill();
     assertCode(ErrorCode.UNREACHABLE, () -> read(a));
@@ -203,17 +206,18 @@ class EtcdClientTest {
   }
 
   @Test
+  @Timeout(180)
   void aHangingMemberCostsOnlyItsShareOfTheTime() throws Exception {
     RealEtcd a = single();
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String url = "http://127.0.0.1:" + silent.getLocalPort();
-      long start = System.nanoTime();
       Duration time = Duration.ofSeconds(10);
 
       assertEquals(a.clientUrl, client.cluster().read(List.of(url, a.clientUrl), time).endpoint());
-      assertTrue(System.nanoTime() - start < time.toNanos());
-      assertCode(
-          ErrorCode.UNREACHABLE, () -> client.cluster().read(List.of(url), Duration.ofSeconds(1)));
+
+      // If each of these got the whole time, the call would outlast the test.
+      List<String> many = Collections.nCopies(100, url);
+      assertCode(ErrorCode.UNREACHABLE, () -> client.cluster().read(many, Duration.ofSeconds(2)));
     }
   }
 

@@ -121,22 +121,27 @@ class LockClientTest {
   @Test
   void aRenewedLockLasts() throws Exception {
     start();
-    Duration life = Duration.ofSeconds(6);
-    Hold hold = taken("n1: defrag", life);
-    long end = System.nanoTime() + life.multipliedBy(2).toNanos();
+    Hold hold = taken("n1: defrag", LIFE);
+    long aged = await().until(this::secondsLeft, left -> left < LIFE.toSeconds() - 2);
 
+    // Only a renewal adds to the time that is left.
     await()
-        .pollInterval(Duration.ofSeconds(1))
-        .atMost(PATIENCE)
         .until(
             () -> {
               hold.renew(TIME);
-              assertEquals("n1: defrag", heldBy(take("n2: defrag", LIFE)));
-              return System.nanoTime() > end;
+              return secondsLeft() > aged;
             });
 
+    assertEquals("n1: defrag", heldBy(take("n2: defrag", LIFE)));
     hold.close();
     taken("n2: defrag", LIFE).close();
+  }
+
+  /** Returns what is left of the only lease. */
+  private long secondsLeft() throws Exception {
+    String lease = EtcdTools.etcdctl(etcd.clientUrl, "lease", "list").lines().toList().get(1);
+    String times = EtcdTools.etcdctl(etcd.clientUrl, "lease", "timetolive", lease);
+    return Long.parseLong(times.strip().replaceAll(".*remaining\\((\\d+)s\\)", "$1"));
   }
 
   private boolean isRefused(String value) throws Exception {

@@ -28,6 +28,7 @@ import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2FrameStream;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2PingFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,6 +45,7 @@ final class ScriptedMember implements AutoCloseable {
 
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final Channel listener;
+  private volatile boolean pingAnswered;
 
   /**
    * Starts it.
@@ -71,6 +73,10 @@ final class ScriptedMember implements AutoCloseable {
             .channel();
   }
 
+  boolean wasPingAnswered() {
+    return pingAnswered;
+  }
+
   String url() {
     return "http://127.0.0.1:" + ((InetSocketAddress) listener.localAddress()).getPort();
   }
@@ -80,7 +86,7 @@ final class ScriptedMember implements AutoCloseable {
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
-  private static final class Actor extends ChannelInboundHandlerAdapter {
+  private final class Actor extends ChannelInboundHandlerAdapter {
     private final Consumer<Answer> accepted;
     private final Consumer<Answer> called;
 
@@ -98,11 +104,13 @@ final class ScriptedMember implements AutoCloseable {
     public void channelRead(ChannelHandlerContext context, Object frame) {
       if (frame instanceof Http2HeadersFrame headers) {
         called.accept(new Answer(context, headers.stream()));
+      } else if (frame instanceof Http2PingFrame ping && ping.ack()) {
+        pingAnswered = true;
       }
       ReferenceCountUtil.release(frame);
     }
 
-    /** // Later frames of a call that it refused are ignored. */
+    /** Later frames of a call that it refused are ignored. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       ChannelFuture unused = context.close();
@@ -177,13 +185,14 @@ final class ScriptedMember implements AutoCloseable {
       return this;
     }
 
+    void ping() {
+      send(new DefaultHttp2PingFrame(1));
+    }
+
     /** Answers pings, but sends no data. */
     void pingForEver() {
       Future<?> unused =
-          context
-              .executor()
-              .scheduleAtFixedRate(
-                  () -> send(new DefaultHttp2PingFrame(1)), 0, PING_MILLIS, TimeUnit.MILLISECONDS);
+          context.executor().scheduleAtFixedRate(this::ping, 0, PING_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Sends something other than HTTP/2. */

@@ -1,12 +1,11 @@
 package sh.crit.e2d.etcd.internal.process;
 
-import static java.util.concurrent.CompletableFuture.delayedExecutor;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,8 +27,13 @@ class ChildProcessTest {
     try {
       ChildProcess process = ChildProcess.found(handle);
       assertFalse(process.awaitEnd(Duration.ofMillis(300)));
-      var unused = CompletableFuture.runAsync(process::kill, delayedExecutor(300, MILLISECONDS));
-      assertTrue(process.awaitEnd(Duration.ofHours(1)));
+      FutureTask<Boolean> ended = new FutureTask<>(() -> process.awaitEnd(Duration.ofHours(1)));
+      Thread waiter = new Thread(ended);
+      waiter.start();
+      await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+      process.kill();
+
+      assertTrue(ended.get());
     } finally {
       handle.destroyForcibly();
     }

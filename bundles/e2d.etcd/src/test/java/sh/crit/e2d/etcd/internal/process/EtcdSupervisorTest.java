@@ -132,7 +132,7 @@ class EtcdSupervisorTest {
 
     signal("KILL", supervisor.state().pid());
 
-    assertTrue(told.await(10, TimeUnit.SECONDS));
+    assertTrue(told.await(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     assertEquals(Reason.KILLED, TestNode.awaitExit(supervisor).reason());
     assertEquals(137, supervisor.state().lastExit().orElseThrow().exitCode());
     subscription.close();

@@ -150,7 +150,7 @@ class FullDiskTest {
     node = new TestNode("a", dir.resolve("data"));
     node.space = path -> FreeSpace.UNKNOWN;
 
-    node.serving().stop(TestNode.TIMEOUT);
+    assertTrue(node.serving().state().running());
   }
 
   @Test

@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -84,8 +84,11 @@ class ControlClientTest {
     try {
       Files.createDirectories(files().home());
       ProcessRecord.of(young.pid()).orElseThrow().write(files().appliancePid());
-      CompletableFuture<Integer> code = CompletableFuture.supplyAsync(this::askStatus);
-      await().pollDelay(Duration.ofMillis(300)).until(() -> !code.isDone());
+      FutureTask<Integer> code = new FutureTask<>(this::askStatus);
+      Thread asker = new Thread(code);
+      asker.start();
+      // It pauses once its first attempt has failed.
+      await().until(() -> asker.getState() == Thread.State.TIMED_WAITING);
       try (FakeControlSocket appliance =
           new FakeControlSocket(
               files().controlSocket(), (request, to) -> FakeControlSocket.exit(to, 0))) {
@@ -97,13 +100,9 @@ class ControlClientTest {
     }
   }
 
-  private int askStatus() {
-    try {
-      return new ControlClient(files(), ClientTimeouts.USUAL, false)
-          .call(List.of("status"), true, out, err);
-    } catch (E2dException e) {
-      throw new IllegalStateException(e);
-    }
+  private int askStatus() throws E2dException {
+    return new ControlClient(files(), ClientTimeouts.USUAL, false)
+        .call(List.of("status"), true, out, err);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package sh.crit.e2d.launcher.internal.framework;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -65,7 +66,7 @@ class FrameworkHostOSGiTest {
             "Import-Package",
             "org.slf4j;version=\"[2.0,3)\",org.slf4j.spi,com.google.gson;version=\"[2.13,3)\","
                 + "org.yaml.snakeyaml;version=\"[2,3)\",org.jline.reader;version=\"[3.30,4)\"");
-    host.start(appliance.with(Map.of(), needy));
+    assertDoesNotThrow(() -> host.start(appliance.with(Map.of(), needy)), "its imports resolve");
   }
 
   @Test
@@ -107,7 +108,7 @@ class FrameworkHostOSGiTest {
             "Import-Package",
             "org.osgi.service.event,org.osgi.service.metatype");
     Files.createFile(appliance.layout().plugins().resolve("some.jar"));
-    host.start(appliance.with(Map.of(), made));
+    assertDoesNotThrow(() -> host.start(appliance.with(Map.of(), made)), "its imports resolve");
   }
 
   @Test

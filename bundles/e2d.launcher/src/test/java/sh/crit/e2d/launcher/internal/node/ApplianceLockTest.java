@@ -2,6 +2,7 @@ package sh.crit.e2d.launcher.internal.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -59,9 +60,12 @@ class ApplianceLockTest {
   @Test
   void recordOfACrashedApplianceDoesNotBlock() throws Exception {
     Files.createDirectories(files().home());
-    new ProcessRecord(ProcessHandle.current().pid(), "another boot", "java")
-        .write(files().appliancePid());
-    ApplianceLock.acquire(files()).close();
+    ProcessRecord crashed =
+        new ProcessRecord(ProcessHandle.current().pid(), "another boot", "java");
+    crashed.write(files().appliancePid());
+    ApplianceLock lock = ApplianceLock.acquire(files());
+    assertNotEquals(crashed, ProcessRecord.read(files().appliancePid()).orElseThrow());
+    lock.close();
   }
 
   @Test
