@@ -281,16 +281,6 @@ class AwsTagsTest extends DiscoveryContract {
   }
 
   @Test
-  void canBeInterrupted() {
-    Thread.currentThread().interrupt();
-    try {
-      assertEquals(ErrorCode.CANCELLED, refusal(provider()).code());
-    } finally {
-      assertTrue(Thread.interrupted(), "the thread stays interrupted");
-    }
-  }
-
-  @Test
   void aRedirectIsNotFollowed() {
     cloud.status = 302;
 

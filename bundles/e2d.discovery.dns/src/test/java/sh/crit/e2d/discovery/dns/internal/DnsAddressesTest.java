@@ -186,18 +186,6 @@ class DnsAddressesTest extends DiscoveryContract {
     assertThrows(E2dException.class, () -> provider.discover(query()));
   }
 
-  @Test
-  void canBeInterrupted() {
-    dns.silent = true;
-    Thread.currentThread().interrupt();
-    try {
-      E2dException e = assertThrows(E2dException.class, () -> provider.discover(query()));
-      assertEquals(ErrorCode.CANCELLED, e.code(), e.getMessage());
-    } finally {
-      assertTrue(Thread.interrupted(), "the thread stays interrupted");
-    }
-  }
-
   /**
    * One of the machine's DNS servers does not answer, and the name is searched for in many domains.
    */

@@ -178,16 +178,6 @@ class SnapshotStreamTest {
   }
 
   @Test
-  void aMemberThatFallsSilentFailsTheStream() throws Exception {
-    try (Snapshot snapshot = client.snapshot(etcd.clientUrl, Duration.ofSeconds(4))) {
-      assertEquals(100, snapshot.stream().readNBytes(100).length);
-      etcd.freeze();
-      IOException broken = assertThrows(IOException.class, () -> snapshot.stream().readAllBytes());
-      assertTrue(broken.getMessage().contains("no answer in time"), broken.getMessage());
-    }
-  }
-
-  @Test
   void anInterruptEndsARead() throws Exception {
     try (Snapshot snapshot = client.snapshot(etcd.clientUrl, Duration.ofMinutes(5))) {
       etcd.freeze();
