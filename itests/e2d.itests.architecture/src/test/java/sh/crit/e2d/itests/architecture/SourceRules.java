@@ -41,6 +41,13 @@ final class SourceRules {
           "\"[^\"]*\\b(clientAddr|peerAddr|gossipAddr|webAddr)\\b"
               + "|\"[^\"]* (requiredClusterSize|clusterToken)\\b");
 
+  private static final Pattern REAL_TIME =
+      Pattern.compile(
+          "(nanoTime|currentTimeMillis)\\(\\) - [a-z]"
+              + "|Duration\\.between\\(.*, Instant\\.now\\(\\)"
+              + "|assertTimeout\\w*\\("
+              + "|pollDelay\\((?!Duration\\.ZERO)");
+
   private SourceRules() {}
 
   /** Returns the names that more than one top-level type has, each with its files. */
@@ -64,6 +71,11 @@ final class SourceRules {
   /** Returns messages that name a key as only older configuration files have it. */
   static List<String> formerKeys(List<Path> sources) {
     return matches(sources, FORMER_KEY);
+  }
+
+  /** Returns lines that measure how much real time has passed, or that sleep by a delayed poll. */
+  static List<String> realTime(List<Path> sources) {
+    return matches(sources, REAL_TIME);
   }
 
   private static List<String> matches(List<Path> sources, Pattern pattern) {

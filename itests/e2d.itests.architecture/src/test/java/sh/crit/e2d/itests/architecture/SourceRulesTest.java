@@ -53,6 +53,32 @@ class SourceRulesTest {
         ":2:");
   }
 
+  /**
+   * Bounds of real time belong to the benchmarks. A test may use {@code @Timeout} against hanging.
+   */
+  @Test
+  void testsDoNotMeasureRealTime() throws IOException {
+    List<Path> tests =
+        SOURCES.stream()
+            .filter(file -> file.toString().matches(".*(Test|IT|Contract)\\.java"))
+            // It checks that reported durations fit into the time around them, however long that
+            // is.
+            .filter(file -> !file.endsWith("ListenerTest.java"))
+            // It holds the examples below.
+            .filter(file -> !file.endsWith("SourceRulesTest.java"))
+            .toList();
+    assertEquals(
+        List.of(), SourceRules.realTime(tests), "inject a clock, count, or wait for an event");
+    for (String line :
+        List.of(
+            "assertTrue(System.nanoTime() - begin < LIMIT);",
+            "Duration took = Duration.between(begin, Instant.now());",
+            "assertTimeoutPreemptively(LIMIT, call);",
+            "await().pollDelay(PAUSE).until(() -> true);")) {
+      assertReports(SourceRules::realTime, line, line);
+    }
+  }
+
   @Test
   void noMethodIsTooLong() throws IOException {
     assertEquals(List.of(), SourceRules.longMethods(SHIPPED));
