@@ -16,10 +16,10 @@ exists() { if is_test "$1"; then [ -n "${sources[$1]:-}" ]; else [ -f "$top/ites
 add_job() { all+=("$3") && when[$3]=$1 && seconds[$3]=$2; } # when, seconds, job
 
 read_jobs() {
-  local file name group time job names=()
+  local file name group time job classes=()
   while read -r file; do
     name=${file##*/} && name=${name%.java}
-    names+=("$name")
+    classes+=("$name")
     sources[$name]+=" $file"
   done < <(cd "$top" && grep -rlE '^ *@Tag\("long"\)' --include='*.java' {bundles,itests}/*/src/test/java | LC_ALL=C sort)
   while IFS=$' \t\r' read -r group time job || [ -n "$group" ]; do
@@ -28,7 +28,7 @@ read_jobs() {
     exists "$job" || die "itests/jobs: '$job' is neither a check nor a class with long tests"
     add_job "$group" "$time" "$job"
   done <"$top/itests/jobs"
-  for name in "${names[@]}"; do [ -n "${when[$name]:-}" ] || add_job rotation 12 "$name"; done
+  for name in "${classes[@]}"; do [ -n "${when[$name]:-}" ] || add_job rotation 12 "$name"; done
   for file in "$top"/itests/checks/*; do
     [ -d "$file" ] || [[ " ${all[*]%% *} " == *" ${file##*/} "* ]] || die "itests/jobs lacks the check ${file##*/}"
   done
