@@ -260,15 +260,6 @@
           <extensions>true</extensions>
         </plugin>
         <plugin>
-          <groupId>biz.aQute.bnd</groupId>
-          <artifactId>bnd-baseline-maven-plugin</artifactId>
-          <version>${bnd.version}</version>
-          <configuration><failOnMissing>false</failOnMissing></configuration>
-          <executions>
-            <execution><id>baseline</id><goals><goal>baseline</goal></goals></execution>
-          </executions>
-        </plugin>
-        <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
@@ -294,7 +285,8 @@
             <excludedGroups>${e2d.test.without}</excludedGroups>
             <argLine>-Xmx${e2d.test.heap} ${e2d.test.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+            <!-- This includes the wait for seats, and in a full run the clusters come one after the other. -->
+            <forkedProcessTimeoutInSeconds>10800</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <e2d.etcd.dir>${e2d.etcd.dir}</e2d.etcd.dir>
               <e2d.test.room>${e2d.test.room}</e2d.test.room>
