@@ -11,7 +11,9 @@ pids=()
 exec {errors}>&2
 
 # itests/check takes this line as the reason for a skip.
-die() { echo "cannot run: $1" >&"$errors"; exit 2; } # the wrong argument, or what is missing
+skip() { echo "skipped: $1" >&"$errors"; exit 2; } # what this machine lacks
+
+die() { echo "cannot run: $1" >&"$errors"; exit 2; } # the wrong argument, or what the build has not made
 
 fail() { # what is wrong
   { explain || true; echo "FAILED: $1"; } >&"$errors"
@@ -30,7 +32,7 @@ say() { printf '\n== %s %s\n' "$(date +%T)" "$*"; }
 
 require() { # programs
   local program
-  for program; do type -P "$program" >/dev/null || die "$program is not installed"; done
+  for program; do type -P "$program" >/dev/null || skip "$program is not installed"; done
 }
 
 require_count() { [[ $2 =~ ^[1-9][0-9]*$ ]] || die "$1: '$2' is not a number above 0"; } # name, value
@@ -50,7 +52,7 @@ find_appliance() {
 enter_namespaces() { # options of unshare, arguments of the script
   local refusal
   [ "${IN_NAMESPACES:-}" != $$ ] || return 0
-  refusal=$(unshare --map-root-user "$1" true 2>&1) || die "this machine allows no namespaces: $refusal"
+  refusal=$(unshare --map-root-user "$1" true 2>&1) || skip "this machine allows no namespaces: $refusal"
   IN_NAMESPACES=$$ exec unshare --map-root-user "$1" "$BASH" "$0" "${@:2}"
 }
 

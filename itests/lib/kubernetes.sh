@@ -4,7 +4,7 @@
 
 . "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
 require curl jq
-kubernetes=$("$top/.ci/fetch" kubernetes "${KUBERNETES_MINOR:-1.34}") || die 'Kubernetes cannot be fetched'
+kubernetes=$("$top/.ci/fetch" kubernetes "${KUBERNETES_MINOR:-1.34}") || skip 'Kubernetes cannot be fetched'
 kube=$work/kubernetes
 # With this, kubectl and helm reach this API server and no other.
 export KUBECONFIG=$kube/config

@@ -131,15 +131,7 @@ public final class StorageEmulator implements AutoCloseable {
         + URLEncoder.encode(signed, UTF_8);
   }
 
-  /** Waits for an installation that {@code .ci/run} has begun beside the build. */
   private static Optional<Path> installed(String file) {
-    Optional.ofNullable(System.getenv("E2D_EMULATORS_PID"))
-        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)))
-        .ifPresent(
-            fetch ->
-                await("the emulators to be installed")
-                    .atMost(PATIENCE.multipliedBy(2))
-                    .until(() -> !fetch.isAlive()));
     String cache =
         System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
     return Optional.of(Path.of(cache, "e2d", "emulators", file)).filter(Files::isExecutable);

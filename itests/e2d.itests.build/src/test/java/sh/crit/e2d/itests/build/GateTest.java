@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs {@code .ci/run} and {@code itests/check} in a project whose jobs only note that they ran.
  */
 class GateTest {
-  private static final String SKIP = "echo 'cannot run: no tool'; exit 2";
+  private static final String SKIP = "echo 'skipped: no tool'; exit 2";
 
   @TempDir Path directory;
   private Path project;
@@ -66,7 +66,7 @@ class GateTest {
 
   @Test
   void failsWithACheckOfTheRotation() throws Exception {
-    check("even", "exit 2");
+    check("even", "echo 'cannot run: there is no such case'; exit 2");
     assertTrue(run(1, "quick slow main even").contains("FAILED   even"));
   }
 
@@ -105,6 +105,15 @@ class GateTest {
     run(0, "odd", "--full");
     script.program("git", "[ $1 != diff ] || echo changed");
     run(0, "quick slow main even odd huge", "--full");
+  }
+
+  @Test
+  void forgetsAFullRunThatHasLeftAFile() throws Exception {
+    script.program("git", "[ $1 != status ] || ls left");
+    check("odd", "touch left");
+    run(1, "quick slow main even odd huge", "--full");
+    Files.delete(project.resolve("left"));
+    run(1, "quick slow main even odd huge", "--full");
   }
 
   @Test
