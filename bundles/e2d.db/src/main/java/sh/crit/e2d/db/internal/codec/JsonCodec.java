@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import sh.crit.e2d.db.codec.DocumentCodec;
 
 /** Writes and parses JSON with Jackson's streaming API, without its object mapper. */
@@ -28,6 +29,10 @@ public final class JsonCodec implements DocumentCodec {
 
   /** Documents of more bytes than this are not copied into a joint parse. */
   private static final int MAX_TOGETHER = 4 << 20;
+
+  /** Any escape of JSON. The group has the digits of a surrogate. */
+  private static final Pattern ESCAPE =
+      Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|.)");
 
   /** Names, texts and numbers may be as long as a value in etcd. */
   private final JsonFactory factory =
@@ -99,16 +104,29 @@ public final class JsonCodec implements DocumentCodec {
     }
   }
 
-  /** Older rows may have names with half of a character, which only the parser of texts accepts. */
+  /**
+   * Older rows may have names with half of a character, which Jackson accepts only unescaped and in
+   * a text.
+   */
   private Map<String, Object> decode(byte[] bytes, IOException failure) {
     try {
       CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-      try (JsonParser in = factory.createParser(text.toString())) {
+      try (JsonParser in = factory.createParser(unescapeSurrogates(text))) {
         return whole(in);
       }
     } catch (IOException e) {
       throw new IllegalArgumentException("not JSON: " + failure.getMessage(), failure);
     }
+  }
+
+  private static String unescapeSurrogates(CharSequence json) {
+    return ESCAPE
+        .matcher(json)
+        .replaceAll(
+            escape ->
+                escape.group(1) == null
+                    ? "$0"
+                    : Character.toString(Integer.parseInt(escape.group(1), 16)));
   }
 
   private static Map<String, Object> whole(JsonParser in) throws IOException {
