@@ -83,10 +83,11 @@ public interface EtcdContent {
      */
     InputStream stream();
 
-    /** The total size; known after the first byte, but not with every version of etcd. */
+    /** The total size with the hash, which is always known. */
     OptionalLong bytes();
 
-    @Override
+    /** Any thread may call this, also repeatedly. A reader then fails. */
+@Override
     void close();
   }
 

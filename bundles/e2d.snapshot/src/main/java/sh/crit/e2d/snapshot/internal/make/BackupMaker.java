@@ -385,7 +385,7 @@ public final class BackupMaker {
     begins.accept(origin.revision());
     try {
       Optional<EtcdContent.Proof> proof = member.proof(origin.revision());
-      Report report = writer.upload(catalog, object, () -> member.snapshot(origin), progress);
+      Report report = writer.upload(catalog, object, () -> SnapshotGuard.open(member, origin, settings), progress);
       Entry written = Entry.of(id, object, clock.instant(), origin, report).withProof(proof);
       progress.accept("backup " + id + " is stored; reading it back");
       reader.verify(catalog.store(), written, progress);

@@ -41,11 +41,7 @@ record BackupWriter(BackupSettings settings, Backup backup) {
       Consumer<String> progress)
       throws E2dException {
     BackupFormat form = settings.form();
-    boolean sizeNeeded = form.encrypted() && form.family() == BackupFormat.Family.E2D;
-    Path scratch = settings.files().home().resolve("snapshot");
-    ByteListener spooling = ByteListener.reporting("received", "etcd's snapshot", progress);
-    try (EtcdContent.Snapshot snapshot = from.run();
-        SnapshotStream source = SnapshotStream.of(snapshot, sizeNeeded, scratch, spooling);
+    try (EtcdContent.Snapshot source = from.run();
         Upload upload = catalog.store().write(object, source.bytes().orElse(0))) {
       String url = catalog.store().url(object);
       Backup.Order order = new Backup.Order(url, form, settings.caKey(), source.bytes());

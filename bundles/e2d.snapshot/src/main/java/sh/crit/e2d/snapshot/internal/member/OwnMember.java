@@ -228,8 +228,7 @@ public record OwnMember(
   /**
    * Opens a snapshot that includes a state, which a companion may have heard from another member.
    */
-  public EtcdContent.Snapshot snapshot(Origin state) throws E2dException {
-    String source = endpoint();
+  public EtcdContent.Snapshot snapshot(String source, Origin state) throws E2dException {
     if (!fixed) {
       EtcdCluster.MemberStatus now = cluster.status(source, DEADLINE);
       if (now.clusterId() != state.clusterId() || now.revision() < state.revision()) {

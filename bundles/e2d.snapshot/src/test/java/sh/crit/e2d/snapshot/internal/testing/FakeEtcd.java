@@ -54,7 +54,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
   /** Why it is aborted. */
   public String breaksBecause = "connection reset";
 
-  public boolean saysSize = true;
+  
   public boolean quorum = true;
   public int pages = 8;
 
@@ -93,7 +93,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
 
       @Override
       public OptionalLong bytes() {
-        return saysSize ? OptionalLong.of(bytes.length) : OptionalLong.empty();
+        return OptionalLong.of(bytes.length);
       }
 
       @Override

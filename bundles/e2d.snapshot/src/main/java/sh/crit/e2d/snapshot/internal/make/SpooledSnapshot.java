@@ -1,0 +1,151 @@
+package sh.crit.e2d.snapshot.internal.make;
+
+import org.slf4j.Logger;
+import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import java.util.OptionalLong;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+
+/**
+ * A snapshot with one reader, from which other threads can release the member: they spool the rest, or abort it. Until then the bytes pass straight through.
+ */
+final class SpooledSnapshot implements EtcdContent.Snapshot {
+  private static final Logger LOG = LoggerFactory.getLogger(SpooledSnapshot.class);
+
+  private final EtcdContent.Snapshot source;
+  private final InputStream fromMember;
+  private final InputStream toReader = stream(this::read);
+  private final AtomicLong received = new AtomicLong();
+  private final AtomicReference<E2dException> failure = new AtomicReference<>();
+
+  /** Held while the reader takes bytes from the member. It is fair, so that the spooling can begin. */
+  private final ReentrantLock direct = new ReentrantLock(true);
+
+  private volatile Spool spool;
+  private volatile boolean awaited;
+  private volatile boolean released;
+private volatile boolean ended;
+
+  private interface Reading {
+    int read(byte[] target, int offset, int length) throws IOException;
+  }
+
+  SpooledSnapshot(EtcdContent.Snapshot source) {
+    this.source = source;
+    this.fromMember = source.stream();
+  }
+
+  @Override
+  public OptionalLong bytes() {
+    return source.bytes();
+  }
+
+  /** Returns how many bytes the member has yet to send; 0 when it is released. */
+  long outstanding() {
+    return released ? 0 : source.bytes().orElseThrow() - received.get();
+  }
+
+  /** Whether this node is waiting for the member, and not the other way round. */
+  boolean awaitsMember() {
+    return awaited;
+  }
+
+  @Override
+  public InputStream stream() {
+    return toReader;
+  }
+
+  private static InputStream stream(Reading reading) {
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+      }
+
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        return reading.read(target, offset, length);
+      }
+    };
+  }
+
+  private int read(byte[] target, int offset, int length) throws IOException {
+    direct.lock();
+    try {
+      return spool == null ? receive(target, offset, length) : spool.read(target, offset, length);
+    } catch (IOException e) {
+      throw failure.get() == null ? e : new UnusableObjectException(failure.get());
+    } finally {
+      direct.unlock();
+    }
+  }
+
+  private int receive(byte[] target, int offset, int length) throws IOException {
+    if (ended) { return -1; } awaited = true;
+    try {
+      int count = fromMember.read(target, offset, length);
+      received.addAndGet(Math.max(0, count));
+      if (count < 0) { ended = true;
+        source.close();
+      }
+      return count;
+    } finally {
+      awaited = false;
+    }
+  }
+
+  boolean isSpooled() {
+    return spool != null;
+  }
+
+  /** Copies the rest into a file, as fast as the member sends it. If no file can be made, the bytes go on passing through. */
+  void spool(Path directory, LongSupplier spare) {
+    try {
+      Spool file = new Spool(directory);
+      direct.lock();
+      try {
+        spool = file;
+      } finally {
+        direct.unlock();
+      }
+      file.fill(stream(this::receive), spare); if (released) { file.close(); }
+    } catch (IOException | RuntimeException | Error e) {
+      if (isSpooled()) {
+        abort("etcd's snapshot could not be spooled to " + directory + ": " + e.getMessage());
+      } else {
+        LOG.warn("etcd's snapshot cannot be spooled to {}: {}", directory, e.toString());
+      }
+    }
+  }
+
+  /** Releases the member, and lets the reader fail with this reason. */
+  void abort(String reason) {
+    failure.compareAndSet(null, new E2dException(ErrorCode.UNREACHABLE, "snapshot.make", "etcd", reason));
+    close();
+  }
+
+  @Override
+  public void close() {
+    released = true;
+    source.close();
+    try {
+      if (spool != null) {
+        spool.close();
+      }
+    } catch (IOException e) {
+      LOG.warn("the spooled snapshot cannot be closed: {}", Failures.firstLine(e));
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package sh.crit.e2d.snapshot.internal.make;
+
+import java.time.Duration;
+import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.api.error.E2dException;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+
+/** A member is released from its snapshot whatever the store does. */
+class SnapshotGuardTest {
+  private final byte[] database = new byte[9_000_001];
+  private final ByteArrayOutputStream stored = new ByteArrayOutputStream();
+  private final Sender member = new Sender();
+  private final SpooledSnapshot snapshot = new SpooledSnapshot(member);
+  private Failures.Attempt<Long> inUse = () -> 0L;
+  private long spare = 2L * database.length;
+  private boolean maySpool = true;
+  private SnapshotGuard guard;
+  private Path spool;
+
+  private final class Sender extends FilterInputStream implements EtcdContent.Snapshot {
+    volatile boolean closed;
+    Runnable meanwhile = () -> {};
+
+    Sender() { super(new ByteArrayInputStream(database)); }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      meanwhile.run();
+      if (closed) { throw new IOException("the connection ended"); }
+      return in.read(target, offset, length);
+    }
+
+    @Override
+    public InputStream stream() { return this; }
+
+    @Override
+    public OptionalLong bytes() { return OptionalLong.of(database.length); }
+
+    @Override
+    public void close() { closed = true; }
+  }
+
+  @BeforeEach
+  void begin(@TempDir Path dir) {
+    new Random(1).nextBytes(database);
+    spool = dir.resolve("spool");
+    guard = new SnapshotGuard(snapshot, () -> inUse.run(), new SnapshotGuard.Room(spool, () -> spare, database.length));
+  }
+
+  @AfterEach
+  void end() { snapshot.close(); }
+
+  private void pass(int seconds, int bytesInEachLook) throws IOException {
+    for (long i = Duration.ofSeconds(seconds).dividedBy(SnapshotGuard.LOOK); i > 0; i--) {
+      stored.write(snapshot.stream().readNBytes(bytesInEachLook));
+      guard.look();
+      maySpool = maySpool && guard.spoolIfDue();
+      if (member.closed) { return; }
+    }
+  }
+
+  private void assertArrives() throws IOException {
+    snapshot.stream().transferTo(stored);
+    assertArrayEquals(database, stored.toByteArray());
+  }
+
+  private void assertFails(String words) {
+    assertTrue(member.closed);
+    E2dException failure = assertThrows(UnusableObjectException.class, snapshot.stream()::readAllBytes).error();
+    assertTrue(failure.getMessage().contains(words), failure.getMessage());
+    assertFalse(Failures.isStoreFull(failure));
+  }
+
+  @Test
+  void aFastStoreNeedsNoDisk() throws IOException {
+    pass(1, 1_000_000);
+    assertArrives();
+    assertFalse(guard.look() || guard.spoolIfDue() || Files.exists(spool));
+  }
+
+  @Test
+  void aStalledStoreReleasesTheMemberAndGetsAllLater() throws IOException {
+    pass(1, 1000);
+    pass(1, 0);
+    assertTrue(member.closed);
+    assertEquals(0, spool.toFile().list().length);
+    assertArrives();
+  }
+
+  @Test
+  void theReaderFollowsASpoolThatIsBeingWritten() throws IOException {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    member.meanwhile = () -> begun.complete(null);
+    var spooling = CompletableFuture.runAsync(() -> snapshot.spool(spool, () -> spare));
+    begun.join();
+    assertArrives();
+    spooling.join();
+  }
+
+  @Test
+  void aSlowLineIsSpooledWhenTheRestFitsBesideTheBackup() throws IOException {
+    spare = database.length + 5_000_000L;
+    pass(900, 1000);
+    assertFalse(member.closed);
+    pass(101, 1000);
+    assertTrue(member.closed);
+    assertArrives();
+  }
+
+  @Test
+  void aSlowLineArrivesIfNoFileCanBeMade() throws IOException {
+    Files.createFile(spool);
+    pass(100, 1000);
+    assertArrives();
+  }
+
+  @Test
+  void withoutRoomAStalledBackupGivesWay() throws IOException {
+    spare = 0;
+    pass(31, 0);
+    assertFails("the store has taken nothing");
+  }
+
+  @Test
+  void aSlowBackupGivesWayToAMemberThatStandsStill() throws IOException {
+    spare = 0;
+    inUse = () -> { throw new E2dException(ErrorCode.UNREACHABLE, "etcd.status", "", "no answer"); };
+    pass(2, 1000);
+    assertFails("defragmentation");
+  }
+
+  @Test
+  void aSlowBackupGivesWayBeforeItBloatsTheDatabase() throws IOException {
+    spare = 0;
+    inUse = () -> 1000L * stored.size();
+    pass(20, 1000);
+    assertFails("database grows");
+  }
+
+  @Test
+  void theSpoolStopsWhenOthersTakeTheRoom() throws IOException {
+    pass(1, 0);
+    member.meanwhile = () -> spare = 0;
+    snapshot.spool(spool, () -> spare);
+    assertFails("kept for etcd");
+  }
+
+  @Test
+  void aSnapshotThatBreaksOffDoesNotEndLikeAWholeOne() {
+    member.meanwhile = member::close;
+    snapshot.spool(spool, () -> spare);
+    assertFails("the connection ended");
+  }
+}
