@@ -13,5 +13,8 @@ public final class BackupProblems {
   /** How the problem begins if the backup is good, and only the changes after it are in doubt. */
   public static final String SUSPECT_CHANGES = "has changes that may be wrong: ";
 
-  private BackupProblems() {}
+  /** How the problem begins if the other members have contradicted the backup's data. */
+public static final String WRONG_DATA = "may hold wrong data: ";
+
+private BackupProblems() {}
 }

@@ -1,5 +1,7 @@
 package sh.crit.e2d.shell.internal.command;
 
+import java.util.function.Function;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -246,11 +248,11 @@ public final class Handlers {
     return backups;
   }
 
-  static String backupCluster(Services services) {
+  static String ofNewestBackup(Services services, Function<BackupView, String> field) {
     return services
         .snapshots()
         .map(each -> each.state().newest())
-        .map(BackupView::clusterId)
+        .map(field)
         .orElse("");
   }
 

@@ -232,7 +232,7 @@ class TextTest {
   void statusSaysUpToWhenWritesAreStored() {
     TextLayout screen = TextLayout.PLAIN.at(Instant.parse("2026-01-02T03:06:10Z"));
     String text =
-        StatusText.of(SampleViews.running(), "", () -> fail("the store is asked"), screen);
+        StatusText.of(SampleViews.running(), "", "", () -> fail("the store is asked"), screen);
 
     assertTrue(text.contains("server until 2026-03-02T03:04:05Z (in 58 days)\n"), text);
     assertTrue(text.contains("revision 4700, as of 2026-01-02T03:04:05Z (2 min ago)\n"), text);
@@ -240,10 +240,11 @@ class TextTest {
     StatusView later =
         SampleViews.running(
             new StatusView.SnapshotView(4700, "2026-01-02T03:04:05.051227432Z", true, 4711));
-    text = StatusText.of(later, later.clusterId(), () -> "2026-01-02T03:06:05Z", screen);
+    text = StatusText.of(later, later.clusterId(), "", () -> "2026-01-02T03:06:05Z", screen);
     assertTrue(text.contains("revision 4700, 2026-01-02T03:04:05Z (2 min ago), verified"), text);
     assertTrue(text.contains("revision 4711, as of 2026-01-02T03:06:05Z (5 s ago)\n"), text);
-    assertTrue(StatusText.of(later, "f0", () -> "", screen).contains("of a former cluster"));
+    assertFalse(StatusText.of(later, "", "may hold wrong data", () -> "", screen).contains("at least up to"));
+assertTrue(StatusText.of(later, "f0", "", () -> "", screen).contains("of a former cluster"));
     assertTrue(StatusText.of(later, screen).contains("at least up to revision 4711\n"));
   }
 

@@ -1,5 +1,7 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
+import sh.crit.e2d.api.service.BackupProblems;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -83,7 +85,7 @@ public record Entry(
   public static final String NEWER_VERSION =
       "was made by a newer version of e2d: upgrade this node";
 
-  private static final String CONTRADICTED = "may hold wrong data: ";
+  
 
   static final Comparator<Entry> LATEST_FIRST =
       Comparator.comparing(Entry::time).thenComparing(Entry::id).reversed();
@@ -223,13 +225,13 @@ public record Entry(
 
   /** Whether it may hold data that the majority contradicts. Reading it cannot disprove that. */
   public boolean isContradicted() {
-    return problem.startsWith(CONTRADICTED);
+    return problem.startsWith(BackupProblems.WRONG_DATA);
   }
 
   /** The mark is a problem, so that earlier versions avoid the backup too. */
   public Entry contradicted(String member) {
     return failed(
-        CONTRADICTED
+        BackupProblems.WRONG_DATA
             + "it was taken from member "
             + member
             + ", whose data differed from that of the other members");

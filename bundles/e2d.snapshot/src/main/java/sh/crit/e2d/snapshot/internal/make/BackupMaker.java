@@ -254,7 +254,10 @@ public final class BackupMaker {
     return otherHistory.warning(catalog, listing);
   }
 
-  private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
+  /** Tells if this cluster or its best backup may hold wrong data. May be called during a backup. */
+public Optional<String> wrongData(Listing listing) { return WrongData.problem(listing, this::marker, clock.instant()); }
+
+private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
     progress.accept(
         "revision " + last.origin().revision() + " is in backup " + last.id() + " already");
     // An agreement on later data says nothing about a value that was overwritten since.

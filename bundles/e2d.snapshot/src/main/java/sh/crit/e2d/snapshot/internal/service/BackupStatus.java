@@ -40,7 +40,7 @@ final class BackupStatus {
   private final Map<String, Instant> incidents = new LinkedHashMap<>();
   private final Map<String, String> unusable = new ConcurrentHashMap<>();
   private String reach = "";
-  private long changesRevision;
+  private long changesRevision; private boolean suspectChanges;
   private String overdueChanges = "";
   private Optional<Instant> nextTime = Optional.empty();
 
@@ -74,7 +74,7 @@ final class BackupStatus {
     DRILL("the last restore test failed: "),
     CHANGES("changes between backups are not stored: "),
     LEASES("renewals of leases are not stored, so a restore may end living ones: "),
-    PUBLISHING(""),
+    PUBLISHING(""), WRONG_DATA(""),
     READING("this node cannot read the backups: ");
 
     private final String begins;
@@ -112,9 +112,19 @@ final class BackupStatus {
     changesRevision = revision;
   }
 
-  synchronized long changesRevision() {
-    return changesRevision;
-  }
+  /** Changes that only an order restores do not count. */
+synchronized long changesRevision() { return suspectChanges ? 0 : changesRevision; }
+
+/**
+ * Records what a member that differed has left behind.
+ *
+ * @param wrongData one line about the cluster or its best backup; or empty
+ * @param changes whether those after that backup may be wrong
+ */
+synchronized void doubted(String wrongData, boolean changes) {
+  tried(Topic.WRONG_DATA, wrongData);
+  suspectChanges = changes;
+}
 
   /** Reports an incident for a day. */
   synchronized void happened(String what) {
@@ -176,8 +186,7 @@ final class BackupStatus {
     }
     return new Snapshots.State(
         url,
-        newest,
-        why,
+        newest, why.isEmpty() ? problem(Topic.WRONG_DATA) : why,
         written(nextTime.map(this::nextBackup)),
         reach,
         written(proven),

@@ -14,6 +14,7 @@ import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
 import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
 import sh.crit.e2d.snapshot.internal.delta.Point;
@@ -53,7 +54,8 @@ record RestoreTester(
       if (id.isEmpty()) {
         point.chain().requireWhole();
       }
-      Instant end = clock.instant();
+      requireUndoubted(point, catalog);
+Instant end = clock.instant();
       long millis = Duration.between(begin, end).toMillis();
       Entry.RestoreTest test =
           new Entry.RestoreTest(
@@ -76,7 +78,18 @@ record RestoreTester(
     }
   }
 
-  /** A test downloads the changes again while it applies them, so their check is not counted. */
+  /** No test can tell wrong values from right ones. The mark may have come while this one ran. */
+private static void requireUndoubted(Point point, Catalog catalog) throws E2dException {
+  Listing listing = catalog.listing();
+  Optional<String> doubt = listing.entry(point.chain().base().id()).filter(Entry::isContradicted).map(Entry::problem)
+     .or(() -> Doubts.aboutChanges(point, listing).warning());
+  if (doubt.isPresent()) {
+    throw new E2dException(ErrorCode.PRECONDITION_FAILED, "snapshot.drill", point.id(),
+      "backup %s can be restored, but %s; make a new one with e2d snapshot".formatted(point.id(), doubt.get()));
+  }
+}
+
+/** A test downloads the changes again while it applies them, so their check is not counted. */
   private void recordPace(Catalog catalog, Entry backup, RestoreSize size, RestoreMeter progress) {
     if (!backup.isForeign()) {
       new RestorePace(
