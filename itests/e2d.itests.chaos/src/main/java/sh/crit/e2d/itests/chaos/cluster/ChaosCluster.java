@@ -75,7 +75,10 @@ public final class ChaosCluster implements AutoCloseable {
     publish();
   }
 
-  /** Returns the value of a key that was set. */
+  /** Removes a key from the configuration of all nodes. */
+public void unset(String key) { settings.remove(key); publish(); }
+
+/** Returns the value of a key that was set. */
   public String get(String key) {
     return settings.get(key);
   }

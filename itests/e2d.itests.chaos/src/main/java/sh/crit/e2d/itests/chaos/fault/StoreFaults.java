@@ -1,0 +1,91 @@
+package sh.crit.e2d.itests.chaos.fault;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
+
+import static sh.crit.e2d.itests.chaos.cluster.EtcdConnection.timed;
+
+import io.etcd.jetcd.api.DefragmentRequest;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import java.nio.file.Path;
+import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.Disk;
+
+/** Stores that would cost etcd its time or its disk. Each fault has a store of its own, and returns to the usual one. */
+final class StoreFaults {
+  private static final String KEY = "snapshot.file";
+  private static final long SLOW_BYTES_A_SECOND = 2_000_000;
+
+  /** etcd needs that for the next file of its log and the one that it prepares. */
+  private static final long LAST_BYTES = 150_000_000;
+
+  private StoreFaults() {}
+
+  /** The store stalls in the middle of a backup, and somebody defragments the member by hand. */
+  static void stalled(Scene scene) {
+    ChaosNode victim = scene.leader();
+    ProcessHandle etcd = victim.etcd().orElseThrow();
+    Disk disk = victim.disk().synchronousTwin();
+    scene.atEnd(disk::remove);
+    use(scene, victim, disk.store());
+    scene.excuses().justify(victim.name(), Excuses.SICK_LEADER);
+    scene.silence(victim);
+    scene.atEnd(() -> limit(victim, disk, 0));
+    limit(victim, disk, SLOW_BYTES_A_SECOND);
+    scene.stage().clients().awaitWrite();
+    CompletableFuture<Boolean> backup = CompletableFuture.supplyAsync(() -> victim.order("snapshot"));
+    List<String> upload = List.of("find", disk.store().toString(), "-name", "*.part", "-size", "+1M");
+    Waits.until("the upload", () -> Commands.attempt(upload).output().contains(".part\n"));
+    limit(victim, disk, 1);
+    victim.endpoint().call(c -> timed(MaintenanceGrpc.newBlockingStub(c), scene.stage().bound(30)).defragment(DefragmentRequest.getDefaultInstance()));
+    requireAlive(scene, etcd);
+    limit(victim, disk, 0);
+    scene.say(backup.join() ? "the backup has arrived" : "the backup has given way");
+    Ordered.insist(victim, "snapshot", "drill");
+  }
+
+  private static void limit(ChaosNode node, Disk disk, long bytesASecond) {
+    node.limits().set("blkio.throttle.write_bps_device", disk.device() + " " + bytesASecond);
+  }
+
+  /** The backups lie on the leader's disk, which fills up while they and their tests go on. */
+  static void fillingDisk(Scene scene) {
+    ChaosNode victim = scene.leader();
+    ProcessHandle etcd = victim.etcd().orElseThrow();
+    Disk disk = victim.disk();
+    scene.atEnd(() -> Trees.delete(disk.store()));
+    use(scene, victim, disk.store());
+    scene.atEnd(disk::makeRoom);
+    for (long free = 4 * LAST_BYTES; free >= LAST_BYTES; free /= 2) {
+      disk.leave(free);
+      scene.stage().clients().awaitWrite();
+      scene.say("%d MB free: backup %s, restore test %s".formatted(free / 1_000_000, victim.order("snapshot"), victim.order("snapshot", "drill")));
+    }
+    scene.begun();
+    scene.within(60, "e2d health fails", () -> victim.e2d("health").exit() != 0);
+    requireAlive(scene, etcd);
+    disk.makeRoom();
+    Ordered.insist(victim, "snapshot", "drill");
+  }
+
+  private static void requireAlive(Scene scene, ProcessHandle etcd) {
+    if (!etcd.isAlive()) { scene.violate("etcd has ended"); }
+  }
+
+  private static void use(Scene scene, ChaosNode asked, Path directory) {
+    String usual = scene.cluster().get(KEY);
+    scene.atEnd(() -> switchTo(scene, asked, usual));
+    switchTo(scene, asked, Trees.make(directory).resolve("etcd").toUri().toString());
+  }
+
+  private static void switchTo(Scene scene, ChaosNode asked, String url) {
+    scene.cluster().set(KEY, url);
+    for (ChaosNode node : scene.members()) {
+      Waits.until(node.name() + " to use " + url, () -> node.e2d("snapshot", "status", "-o", "json").output().contains(url));
+    }
+    Ordered.insist(asked, "snapshot");
+  }
+}
