@@ -14,7 +14,7 @@ public final class BackupProblems {
   public static final String SUSPECT_CHANGES = "has changes that may be wrong: ";
 
   /** How the problem begins if the other members have contradicted the backup's data. */
-public static final String WRONG_DATA = "may hold wrong data: ";
+  public static final String WRONG_DATA = "may hold wrong data: ";
 
-private BackupProblems() {}
+  private BackupProblems() {}
 }

@@ -87,7 +87,7 @@ public interface EtcdContent {
     OptionalLong bytes();
 
     /** Any thread may call this, also repeatedly. A reader then fails. */
-@Override
+    @Override
     void close();
   }
 

@@ -1,7 +1,6 @@
 package sh.crit.e2d.shell.internal.command;
 
 import sh.crit.e2d.api.service.BackupView;
-
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.shell.internal.format.Json;
 import sh.crit.e2d.shell.internal.format.StatusText;
@@ -36,7 +35,11 @@ public final class CommandResult<T> {
   public String text(TextLayout screen, Services services) {
     return value instanceof StatusView status
         ? StatusText.of(
-            status, Handlers.ofNewestBackup(services, BackupView::clusterId), Handlers.ofNewestBackup(services, BackupView::problem), () -> Handlers.storedUntil(services), screen)
+            status,
+            Handlers.ofNewestBackup(services, BackupView::clusterId),
+            Handlers.ofNewestBackup(services, BackupView::problem),
+            () -> Handlers.storedUntil(services),
+            screen)
         : text(screen);
   }
 

@@ -1,12 +1,11 @@
 package sh.crit.e2d.shell.internal.command;
 
-import java.util.function.Function;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
@@ -249,11 +248,7 @@ public final class Handlers {
   }
 
   static String ofNewestBackup(Services services, Function<BackupView, String> field) {
-    return services
-        .snapshots()
-        .map(each -> each.state().newest())
-        .map(field)
-        .orElse("");
+    return services.snapshots().map(each -> each.state().newest()).map(field).orElse("");
   }
 
   /** The time of the last stored change. A store that hangs must hardly delay {@code status}. */

@@ -27,10 +27,14 @@ public final class StatusText {
    * Also tells the time of the last stored change, unless that is empty.
    *
    * @param backupCluster the ID of the cluster that made the last backup; empty if unknown
- * @param backupProblem what is wrong with that backup; empty if nothing is
- */
+   * @param backupProblem what is wrong with that backup; empty if nothing is
+   */
   public static String of(
-      StatusView view, String backupCluster, String backupProblem, Supplier<String> storedUntil, TextLayout screen) {
+      StatusView view,
+      String backupCluster,
+      String backupProblem,
+      Supplier<String> storedUntil,
+      TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     view.ailments().stream().findFirst().ifPresent(first -> problem(page, view, first));
     page.field("node", TextStyle.STRONG, view.node());
@@ -50,7 +54,9 @@ public final class StatusText {
     view.companion().ifPresentOrElse(part -> companion(page, view, part), () -> own(page, view));
     page.field("certificates", certificates(view, screen));
     page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
-    if (!backupProblem.isEmpty()) { page.field("safe in store", TextStyle.BAD, "nothing for certain: " + backupProblem); } else if (backupCluster.isEmpty()
+    if (!backupProblem.isEmpty()) {
+      page.field("safe in store", TextStyle.BAD, "nothing for certain: " + backupProblem);
+    } else if (backupCluster.isEmpty()
         || view.clusterId().isEmpty()
         || backupCluster.equals(view.clusterId())) {
       view.lastSnapshot().ifPresent(b -> page.field("safe in store", safe(b, storedUntil, screen)));

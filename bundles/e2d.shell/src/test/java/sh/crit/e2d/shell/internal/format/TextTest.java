@@ -243,8 +243,10 @@ class TextTest {
     text = StatusText.of(later, later.clusterId(), "", () -> "2026-01-02T03:06:05Z", screen);
     assertTrue(text.contains("revision 4700, 2026-01-02T03:04:05Z (2 min ago), verified"), text);
     assertTrue(text.contains("revision 4711, as of 2026-01-02T03:06:05Z (5 s ago)\n"), text);
-    assertFalse(StatusText.of(later, "", "may hold wrong data", () -> "", screen).contains("at least up to"));
-assertTrue(StatusText.of(later, "f0", "", () -> "", screen).contains("of a former cluster"));
+    assertFalse(
+        StatusText.of(later, "", "may hold wrong data", () -> "", screen)
+            .contains("at least up to"));
+    assertTrue(StatusText.of(later, "f0", "", () -> "", screen).contains("of a former cluster"));
     assertTrue(StatusText.of(later, screen).contains("at least up to revision 4711\n"));
   }
 

@@ -1,13 +1,12 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
-import sh.crit.e2d.api.service.BackupProblems;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
@@ -84,8 +83,6 @@ public record Entry(
   /** Why something is of no use here although it is not damaged, to be put after its URL. */
   public static final String NEWER_VERSION =
       "was made by a newer version of e2d: upgrade this node";
-
-  
 
   static final Comparator<Entry> LATEST_FIRST =
       Comparator.comparing(Entry::time).thenComparing(Entry::id).reversed();

@@ -254,10 +254,14 @@ public final class BackupMaker {
     return otherHistory.warning(catalog, listing);
   }
 
-  /** Tells if this cluster or its best backup may hold wrong data. May be called during a backup. */
-public Optional<String> wrongData(Listing listing) { return WrongData.problem(listing, this::marker, clock.instant()); }
+  /**
+   * Tells if this cluster or its best backup may hold wrong data. May be called during a backup.
+   */
+  public Optional<String> wrongData(Listing listing) {
+    return WrongData.problem(listing, this::marker, clock.instant());
+  }
 
-private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
+  private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
     progress.accept(
         "revision " + last.origin().revision() + " is in backup " + last.id() + " already");
     // An agreement on later data says nothing about a value that was overwritten since.
@@ -388,7 +392,9 @@ private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
     begins.accept(origin.revision());
     try {
       Optional<EtcdContent.Proof> proof = member.proof(origin.revision());
-      Report report = writer.upload(catalog, object, () -> SnapshotGuard.open(member, origin, settings), progress);
+      Report report =
+          writer.upload(
+              catalog, object, () -> SnapshotGuard.open(member, origin, settings), progress);
       Entry written = Entry.of(id, object, clock.instant(), origin, report).withProof(proof);
       progress.accept("backup " + id + " is stored; reading it back");
       reader.verify(catalog.store(), written, progress);

@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.make;
 
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;

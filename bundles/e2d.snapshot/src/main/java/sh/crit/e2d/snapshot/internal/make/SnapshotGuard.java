@@ -1,35 +1,41 @@
 package sh.crit.e2d.snapshot.internal.make;
 
-import java.time.Duration;
-import org.slf4j.Logger;
-import sh.crit.e2d.common.files.DiskReserve;
-import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.notice.Loop;
-import java.util.Optional;
-import org.slf4j.LoggerFactory;
-
 import java.nio.file.Path;
-import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.notice.Loop;
 
 /**
- * Keeps a backup from holding up its member. While etcd sends a snapshot, it cannot reuse the pages that it frees, and a defragmentation or a growing map waits with all locks.
+ * Keeps a backup from holding up its member. While etcd sends a snapshot, it cannot reuse the pages
+ * that it frees, and a defragmentation or a growing map waits with all locks.
  *
- * <p>When the member has waited for the store for a moment, the rest is spooled to a file. Without room for that, the backup goes on at the pace of the store for as long as it does no harm, because a cluster with a small disk and a slow line needs backups too.
+ * <p>When the member has waited for the store for a moment, the rest is spooled to a file. Without
+ * room for that, the backup goes on at the pace of the store for as long as it does no harm,
+ * because a cluster with a small disk and a slow line needs backups too.
  */
 final class SnapshotGuard {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotGuard.class);
 
-  /** The pause between two looks. Times are counted in looks, so a suspended process blames nobody. */
+  /**
+   * The pause between two looks. Times are counted in looks, so a suspended process blames nobody.
+   */
   static final Duration LOOK = Duration.ofMillis(250);
 
-  /** The member may wait so long in all. Most backups are over by then, and never touch the disk. */
+  /**
+   * The member may wait so long in all. Most backups are over by then, and never touch the disk.
+   */
   private static final Duration GRACE = Duration.ofSeconds(2);
 
   /** Stores take several megabytes at a time, for which a slow line needs a while. */
@@ -43,13 +49,12 @@ final class SnapshotGuard {
   private final SpooledSnapshot snapshot;
   private final Failures.Attempt<Long> inUse;
   private final Room room;
-  
+
   private Duration open = Duration.ZERO;
   private volatile Duration waited = Duration.ZERO;
   private Duration stalled = Duration.ZERO;
   private long outstanding;
   private long leastInUse = Long.MAX_VALUE;
-  
 
   /**
    * The place for the spool.
@@ -59,22 +64,30 @@ final class SnapshotGuard {
    */
   record Room(Path directory, LongSupplier spare, long forStore) {}
 
-  /** @param inUse asks the member how many bytes of its database are not free */
+  /**
+   * @param inUse asks the member how many bytes of its database are not free
+   */
   SnapshotGuard(SpooledSnapshot snapshot, Failures.Attempt<Long> inUse, Room room) {
     this.snapshot = snapshot;
     this.inUse = inUse;
     this.room = room;
-    
   }
 
   /** Opens a snapshot that includes a state, and guards it until the member has sent it. */
-  static EtcdContent.Snapshot open(OwnMember member, Origin state, BackupSettings settings) throws E2dException {
+  static EtcdContent.Snapshot open(OwnMember member, Origin state, BackupSettings settings)
+      throws E2dException {
     String endpoint = member.endpoint();
     SpooledSnapshot snapshot = new SpooledSnapshot(member.snapshot(endpoint, state));
     long bytes = snapshot.outstanding();
     Path directory = settings.files().home().resolve("snapshot");
-    SnapshotGuard guard = new SnapshotGuard(snapshot, () -> member.cluster().status(endpoint, BLOCKED).dbInUse(),
-        new Room(directory, () -> DiskReserve.spare(directory, bytes), settings.url().startsWith("file:") ? bytes : 0));
+    SnapshotGuard guard =
+        new SnapshotGuard(
+            snapshot,
+            () -> member.cluster().status(endpoint, BLOCKED).dbInUse(),
+            new Room(
+                directory,
+                () -> DiskReserve.spare(directory, bytes),
+                settings.url().startsWith("file:") ? bytes : 0));
     // The disk of the spool may hang together with the store, so the guard never touches it.
     repeat("guard", guard::look);
     repeat("spool", guard::spoolIfDue);
@@ -83,24 +96,30 @@ final class SnapshotGuard {
 
   private static void repeat(String name, BooleanSupplier goesOn) {
     Loop loop = new Loop("the " + name + " of a snapshot", Loop.UNLIMITED, LOG::error);
-    loop.start("e2d-snapshot-" + name, LOOK, LOOK, () -> {
-      if (!goesOn.getAsBoolean()) {
-        loop.close();
-      }
-    });
+    loop.start(
+        "e2d-snapshot-" + name,
+        LOOK,
+        LOOK,
+        () -> {
+          if (!goesOn.getAsBoolean()) {
+            loop.close();
+          }
+        });
   }
 
   /** Returns whether to try again. The rest gets smaller, so it may fit later. */
   boolean spoolIfDue() {
     long rest = snapshot.outstanding();
-    if (rest > 0 && waited.compareTo(GRACE) >= 0 && room.spare().getAsLong() >= rest + room.forStore()) {
+    if (rest > 0
+        && waited.compareTo(GRACE) >= 0
+        && room.spare().getAsLong() >= rest + room.forStore()) {
       snapshot.spool(room.directory(), room.spare());
       return false;
     }
     return rest > 0;
   }
 
-/** Returns whether the member still needs the guard. */
+  /** Returns whether the member still needs the guard. */
   boolean look() {
     long before = outstanding;
     outstanding = snapshot.outstanding();
@@ -116,21 +135,32 @@ final class SnapshotGuard {
 
   private Optional<String> harm() {
     if (stalled.compareTo(STALL) >= 0) {
-      return Optional.of(snapshot.isSpooled() ? "the disk of " + room.directory() + " hangs" : "the store has taken nothing for " + STALL.toSeconds() + " s" + remedy());
+      return Optional.of(
+          snapshot.isSpooled()
+              ? "the disk of " + room.directory() + " hangs"
+              : "the store has taken nothing for " + STALL.toSeconds() + " s" + remedy());
     }
     try {
       long now = inUse.run();
       leastInUse = Math.min(leastInUse, now);
-      boolean bloats = !snapshot.isSpooled() && waited.compareTo(GRACE) > 0 && now - leastInUse > Math.max(MIN_GROWTH, leastInUse / 10);
-      return bloats ? Optional.of("its database grows while it waits for the slow store" + remedy()) : Optional.empty();
+      boolean bloats =
+          !snapshot.isSpooled()
+              && waited.compareTo(GRACE) > 0
+              && now - leastInUse > Math.max(MIN_GROWTH, leastInUse / 10);
+      return bloats
+          ? Optional.of("its database grows while it waits for the slow store" + remedy())
+          : Optional.empty();
     } catch (E2dException e) {
       // A refusal shows that the member is at work.
-      return e.code() == ErrorCode.UNREACHABLE ? Optional.of("it does not answer, as when a defragmentation waits for the backup") : Optional.empty();
+      return e.code() == ErrorCode.UNREACHABLE
+          ? Optional.of("it does not answer, as when a defragmentation waits for the backup")
+          : Optional.empty();
     }
   }
 
   private String remedy() {
-    return "; free %s in %s, so that backups can wait there".formatted(HumanText.size(outstanding + room.forStore()), room.directory());
+    return "; free %s in %s, so that backups can wait there"
+        .formatted(HumanText.size(outstanding + room.forStore()), room.directory());
   }
 
   /** The backup's own thread may hang in the store, and tells of it only later. */

@@ -7,15 +7,18 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.LongSupplier;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongSupplier;
 
-/** A file that one thread fills while another reads it. It has no name, so nothing is left of it after a crash. */
+/**
+ * A file that one thread fills while another reads it. It has no name, so nothing is left of it
+ * after a crash.
+ */
 final class Spool implements AutoCloseable {
   private static final int BLOCK = 256 << 10;
 
-/** Others write to the disk too, so its room is checked after so many bytes. */
-private static final int CHECK = 32 * BLOCK;
+  /** Others write to the disk too, so its room is checked after so many bytes. */
+  private static final int CHECK = 32 * BLOCK;
 
   private final FileChannel file;
   private long written;
@@ -23,15 +26,25 @@ private static final int CHECK = 32 * BLOCK;
   private boolean whole;
 
   Spool(Path directory) throws IOException {
-    file = FileChannel.open(Files.createTempFile(Files.createDirectories(directory), "snapshot-", ".db"),
-        StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+    file =
+        FileChannel.open(
+            Files.createTempFile(Files.createDirectories(directory), "snapshot-", ".db"),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
   }
 
-  /** Copies a stream to its end. After a failure the caller closes this, so that the reader fails too. */
+  /**
+   * Copies a stream to its end. After a failure the caller closes this, so that the reader fails
+   * too.
+   */
   void fill(InputStream from, LongSupplier spare) throws IOException {
     byte[] block = new byte[BLOCK];
     int count;
-    do { if (written % CHECK == 0 && spare.getAsLong() == 0) { throw new IOException("the rest of that disk is kept for etcd"); }
+    do {
+      if (written % CHECK == 0 && spare.getAsLong() == 0) {
+        throw new IOException("the rest of that disk is kept for etcd");
+      }
       count = from.readNBytes(block, 0, BLOCK);
       ByteBuffer rest = ByteBuffer.wrap(block, 0, count);
       while (rest.hasRemaining()) {

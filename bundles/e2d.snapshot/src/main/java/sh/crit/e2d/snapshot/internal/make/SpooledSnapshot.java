@@ -1,24 +1,24 @@
 package sh.crit.e2d.snapshot.internal.make;
 
-import org.slf4j.Logger;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
-import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import java.util.OptionalLong;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.function.LongSupplier;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /**
- * A snapshot with one reader, from which other threads can release the member: they spool the rest, or abort it. Until then the bytes pass straight through.
+ * A snapshot with one reader, from which other threads can release the member: they spool the rest,
+ * or abort it. Until then the bytes pass straight through.
  */
 final class SpooledSnapshot implements EtcdContent.Snapshot {
   private static final Logger LOG = LoggerFactory.getLogger(SpooledSnapshot.class);
@@ -29,13 +29,15 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
   private final AtomicLong received = new AtomicLong();
   private final AtomicReference<E2dException> failure = new AtomicReference<>();
 
-  /** Held while the reader takes bytes from the member. It is fair, so that the spooling can begin. */
+  /**
+   * Held while the reader takes bytes from the member. It is fair, so that the spooling can begin.
+   */
   private final ReentrantLock direct = new ReentrantLock(true);
 
   private volatile Spool spool;
   private volatile boolean awaited;
   private volatile boolean released;
-private volatile boolean ended;
+  private volatile boolean ended;
 
   private interface Reading {
     int read(byte[] target, int offset, int length) throws IOException;
@@ -93,11 +95,15 @@ private volatile boolean ended;
   }
 
   private int receive(byte[] target, int offset, int length) throws IOException {
-    if (ended) { return -1; } awaited = true;
+    if (ended) {
+      return -1;
+    }
+    awaited = true;
     try {
       int count = fromMember.read(target, offset, length);
       received.addAndGet(Math.max(0, count));
-      if (count < 0) { ended = true;
+      if (count < 0) {
+        ended = true;
         source.close();
       }
       return count;
@@ -110,7 +116,10 @@ private volatile boolean ended;
     return spool != null;
   }
 
-  /** Copies the rest into a file, as fast as the member sends it. If no file can be made, the bytes go on passing through. */
+  /**
+   * Copies the rest into a file, as fast as the member sends it. If no file can be made, the bytes
+   * go on passing through.
+   */
   void spool(Path directory, LongSupplier spare) {
     try {
       Spool file = new Spool(directory);
@@ -120,7 +129,10 @@ private volatile boolean ended;
       } finally {
         direct.unlock();
       }
-      file.fill(stream(this::receive), spare); if (released) { file.close(); }
+      file.fill(stream(this::receive), spare);
+      if (released) {
+        file.close();
+      }
     } catch (IOException | RuntimeException | Error e) {
       if (isSpooled()) {
         abort("etcd's snapshot could not be spooled to " + directory + ": " + e.getMessage());
@@ -132,7 +144,8 @@ private volatile boolean ended;
 
   /** Releases the member, and lets the reader fail with this reason. */
   void abort(String reason) {
-    failure.compareAndSet(null, new E2dException(ErrorCode.UNREACHABLE, "snapshot.make", "etcd", reason));
+    failure.compareAndSet(
+        null, new E2dException(ErrorCode.UNREACHABLE, "snapshot.make", "etcd", reason));
     close();
   }
 

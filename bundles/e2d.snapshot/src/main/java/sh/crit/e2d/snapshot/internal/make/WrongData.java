@@ -1,18 +1,20 @@
 package sh.crit.e2d.snapshot.internal.make;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.time.Duration;
-import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-
-import java.time.Instant;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
-/** Notices that a backup which the other members have contradicted was restored, or would be. Both facts are stored, so every node knows them, also after a restart. */
+/**
+ * Notices that a backup which the other members have contradicted was restored, or would be. Both
+ * facts are stored, so every node knows them, also after a restart.
+ */
 final class WrongData {
   private static final Logger LOG = LoggerFactory.getLogger(WrongData.class);
   private static final Duration TOLD = Duration.ofDays(1);
@@ -20,20 +22,35 @@ final class WrongData {
   private WrongData() {}
 
   /** Returns the problem in one line, if there is one. */
-  static Optional<String> problem(Listing listing, Failures.Attempt<Optional<RestoreMarker>> marker, Instant now) {
+  static Optional<String> problem(
+      Listing listing, Failures.Attempt<Optional<RestoreMarker>> marker, Instant now) {
     if (listing.entries().stream().noneMatch(Entry::isContradicted)) {
       return Optional.empty();
     }
     return restored(listing, marker, now)
-        .map(e -> "this cluster was restored from backup %s, which %s; check your data. This is reported for a day".formatted(e.id(), e.problem()))
-        .or(() -> listing.newest().filter(Entry::isContradicted)
-            .map(e -> "the best backup, %s, %s; make a new one with e2d snapshot".formatted(e.id(), e.problem())));
+        .map(
+            e ->
+                "this cluster was restored from backup %s, which %s; check your data. This is reported for a day"
+                    .formatted(e.id(), e.problem()))
+        .or(
+            () ->
+                listing
+                    .newest()
+                    .filter(Entry::isContradicted)
+                    .map(
+                        e ->
+                            "the best backup, %s, %s; make a new one with e2d snapshot"
+                                .formatted(e.id(), e.problem())));
   }
 
-  private static Optional<Entry> restored(Listing listing, Failures.Attempt<Optional<RestoreMarker>> marker, Instant now) {
+  private static Optional<Entry> restored(
+      Listing listing, Failures.Attempt<Optional<RestoreMarker>> marker, Instant now) {
     try {
-      return marker.run().filter(found -> found.restored().filter(now.minus(TOLD)::isBefore).isPresent())
-          .flatMap(found -> listing.entry(found.base())).filter(Entry::isContradicted);
+      return marker
+          .run()
+          .filter(found -> found.restored().filter(now.minus(TOLD)::isBefore).isPresent())
+          .flatMap(found -> listing.entry(found.base()))
+          .filter(Entry::isContradicted);
     } catch (E2dException e) {
       LOG.debug("the member does not tell whether it was restored", e);
       return Optional.empty();

@@ -40,7 +40,8 @@ final class BackupStatus {
   private final Map<String, Instant> incidents = new LinkedHashMap<>();
   private final Map<String, String> unusable = new ConcurrentHashMap<>();
   private String reach = "";
-  private long changesRevision; private boolean suspectChanges;
+  private long changesRevision;
+  private boolean suspectChanges;
   private String overdueChanges = "";
   private Optional<Instant> nextTime = Optional.empty();
 
@@ -74,7 +75,8 @@ final class BackupStatus {
     DRILL("the last restore test failed: "),
     CHANGES("changes between backups are not stored: "),
     LEASES("renewals of leases are not stored, so a restore may end living ones: "),
-    PUBLISHING(""), WRONG_DATA(""),
+    PUBLISHING(""),
+    WRONG_DATA(""),
     READING("this node cannot read the backups: ");
 
     private final String begins;
@@ -113,18 +115,20 @@ final class BackupStatus {
   }
 
   /** Changes that only an order restores do not count. */
-synchronized long changesRevision() { return suspectChanges ? 0 : changesRevision; }
+  synchronized long changesRevision() {
+    return suspectChanges ? 0 : changesRevision;
+  }
 
-/**
- * Records what a member that differed has left behind.
- *
- * @param wrongData one line about the cluster or its best backup; or empty
- * @param changes whether those after that backup may be wrong
- */
-synchronized void doubted(String wrongData, boolean changes) {
-  tried(Topic.WRONG_DATA, wrongData);
-  suspectChanges = changes;
-}
+  /**
+   * Records what a member that differed has left behind.
+   *
+   * @param wrongData one line about the cluster or its best backup; or empty
+   * @param changes whether those after that backup may be wrong
+   */
+  synchronized void doubted(String wrongData, boolean changes) {
+    tried(Topic.WRONG_DATA, wrongData);
+    suspectChanges = changes;
+  }
 
   /** Reports an incident for a day. */
   synchronized void happened(String what) {
@@ -186,7 +190,8 @@ synchronized void doubted(String wrongData, boolean changes) {
     }
     return new Snapshots.State(
         url,
-        newest, why.isEmpty() ? problem(Topic.WRONG_DATA) : why,
+        newest,
+        why.isEmpty() ? problem(Topic.WRONG_DATA) : why,
         written(nextTime.map(this::nextBackup)),
         reach,
         written(proven),

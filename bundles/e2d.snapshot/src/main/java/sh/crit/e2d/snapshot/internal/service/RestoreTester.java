@@ -55,7 +55,7 @@ record RestoreTester(
         point.chain().requireWhole();
       }
       requireUndoubted(point, catalog);
-Instant end = clock.instant();
+      Instant end = clock.instant();
       long millis = Duration.between(begin, end).toMillis();
       Entry.RestoreTest test =
           new Entry.RestoreTest(
@@ -79,17 +79,25 @@ Instant end = clock.instant();
   }
 
   /** No test can tell wrong values from right ones. The mark may have come while this one ran. */
-private static void requireUndoubted(Point point, Catalog catalog) throws E2dException {
-  Listing listing = catalog.listing();
-  Optional<String> doubt = listing.entry(point.chain().base().id()).filter(Entry::isContradicted).map(Entry::problem)
-     .or(() -> Doubts.aboutChanges(point, listing).warning());
-  if (doubt.isPresent()) {
-    throw new E2dException(ErrorCode.PRECONDITION_FAILED, "snapshot.drill", point.id(),
-      "backup %s can be restored, but %s; make a new one with e2d snapshot".formatted(point.id(), doubt.get()));
+  private static void requireUndoubted(Point point, Catalog catalog) throws E2dException {
+    Listing listing = catalog.listing();
+    Optional<String> doubt =
+        listing
+            .entry(point.chain().base().id())
+            .filter(Entry::isContradicted)
+            .map(Entry::problem)
+            .or(() -> Doubts.aboutChanges(point, listing).warning());
+    if (doubt.isPresent()) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "snapshot.drill",
+          point.id(),
+          "backup %s can be restored, but %s; make a new one with e2d snapshot"
+              .formatted(point.id(), doubt.get()));
+    }
   }
-}
 
-/** A test downloads the changes again while it applies them, so their check is not counted. */
+  /** A test downloads the changes again while it applies them, so their check is not counted. */
   private void recordPace(Catalog catalog, Entry backup, RestoreSize size, RestoreMeter progress) {
     if (!backup.isForeign()) {
       new RestorePace(

@@ -209,8 +209,10 @@ public final class SnapshotService implements Snapshots {
         .ifPresent(problems::add);
     listing.shared(clock.instant()).ifPresent(text -> problems.add(known.url() + text));
     tools.maker().otherHistory(catalog, listing).ifPresent(problems::add);
-    status.doubted(tools.maker().wrongData(listing).orElse(""), listing.newest().filter(Entry::hasSuspectChanges).isPresent());
-status.looked(
+    status.doubted(
+        tools.maker().wrongData(listing).orElse(""),
+        listing.newest().filter(Entry::hasSuspectChanges).isPresent());
+    status.looked(
         listing
             .newest()
             .map(entry -> Views.of(catalog.store(), entry))

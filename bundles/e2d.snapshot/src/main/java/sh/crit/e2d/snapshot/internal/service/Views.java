@@ -49,7 +49,11 @@ final class Views {
         origin.clusterId() == 0 ? "" : HexId.format(origin.clusterId()),
         origin.etcdVersion(),
         entry.verified().map(Instant::toString).orElse(""),
-        entry.drilled().filter(test -> test.passed() && !entry.isContradicted()).map(d -> d.time().toString()).orElse(""),
+        entry
+            .drilled()
+            .filter(test -> test.passed() && !entry.isContradicted())
+            .map(d -> d.time().toString())
+            .orElse(""),
         entry.newerVersion().orElse(problem(entry)));
   }
 

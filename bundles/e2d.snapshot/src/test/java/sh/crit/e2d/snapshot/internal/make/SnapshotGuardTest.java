@@ -1,13 +1,5 @@
 package sh.crit.e2d.snapshot.internal.make;
 
-import java.time.Duration;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
-import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.api.error.E2dException;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,12 +13,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /** A member is released from its snapshot whatever the store does. */
 class SnapshotGuardTest {
@@ -44,41 +43,59 @@ class SnapshotGuardTest {
     volatile boolean closed;
     Runnable meanwhile = () -> {};
 
-    Sender() { super(new ByteArrayInputStream(database)); }
+    Sender() {
+      super(new ByteArrayInputStream(database));
+    }
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
       meanwhile.run();
-      if (closed) { throw new IOException("the connection ended"); }
+      if (closed) {
+        throw new IOException("the connection ended");
+      }
       return in.read(target, offset, length);
     }
 
     @Override
-    public InputStream stream() { return this; }
+    public InputStream stream() {
+      return this;
+    }
 
     @Override
-    public OptionalLong bytes() { return OptionalLong.of(database.length); }
+    public OptionalLong bytes() {
+      return OptionalLong.of(database.length);
+    }
 
     @Override
-    public void close() { closed = true; }
+    public void close() {
+      closed = true;
+    }
   }
 
   @BeforeEach
   void begin(@TempDir Path dir) {
     new Random(1).nextBytes(database);
     spool = dir.resolve("spool");
-    guard = new SnapshotGuard(snapshot, () -> inUse.run(), new SnapshotGuard.Room(spool, () -> spare, database.length));
+    guard =
+        new SnapshotGuard(
+            snapshot,
+            () -> inUse.run(),
+            new SnapshotGuard.Room(spool, () -> spare, database.length));
   }
 
   @AfterEach
-  void end() { snapshot.close(); }
+  void end() {
+    snapshot.close();
+  }
 
   private void pass(int seconds, int bytesInEachLook) throws IOException {
     for (long i = Duration.ofSeconds(seconds).dividedBy(SnapshotGuard.LOOK); i > 0; i--) {
       stored.write(snapshot.stream().readNBytes(bytesInEachLook));
       guard.look();
       maySpool = maySpool && guard.spoolIfDue();
-      if (member.closed) { return; }
+      if (member.closed) {
+        return;
+      }
     }
   }
 
@@ -89,7 +106,8 @@ class SnapshotGuardTest {
 
   private void assertFails(String words) {
     assertTrue(member.closed);
-    E2dException failure = assertThrows(UnusableObjectException.class, snapshot.stream()::readAllBytes).error();
+    E2dException failure =
+        assertThrows(UnusableObjectException.class, snapshot.stream()::readAllBytes).error();
     assertTrue(failure.getMessage().contains(words), failure.getMessage());
     assertFalse(Failures.isStoreFull(failure));
   }
@@ -147,7 +165,10 @@ class SnapshotGuardTest {
   @Test
   void aSlowBackupGivesWayToAMemberThatStandsStill() throws IOException {
     spare = 0;
-    inUse = () -> { throw new E2dException(ErrorCode.UNREACHABLE, "etcd.status", "", "no answer"); };
+    inUse =
+        () -> {
+          throw new E2dException(ErrorCode.UNREACHABLE, "etcd.status", "", "no answer");
+        };
     pass(2, 1000);
     assertFails("defragmentation");
   }

@@ -238,34 +238,38 @@ class ContradictedBackupsTest {
   }
 
   @Test
-void aMarkedBackupIsNeitherHealthyNorTested() throws Exception {
-  uncompared(8);
-  node.service().drill("", line -> {});
-  contradict(1);
-  assertEquals("", node.service().list().get(0).drilled());
-  assertTrue(node.service().state().problem().contains("may hold wrong data"));
-  E2dException failure = assertThrows(E2dException.class, () -> node.service().drill("", line -> {}));
-  assertTrue(failure.getMessage().contains("but may hold wrong data"), failure.getMessage()); members.found = false; backup(9);
-  assertEquals("", node.service().state().problem());
-}
+  void aMarkedBackupIsNeitherHealthyNorTested() throws Exception {
+    uncompared(8);
+    node.service().drill("", line -> {});
+    contradict(1);
+    assertEquals("", node.service().list().get(0).drilled());
+    assertTrue(node.service().state().problem().contains("may hold wrong data"));
+    E2dException failure =
+        assertThrows(E2dException.class, () -> node.service().drill("", line -> {}));
+    assertTrue(failure.getMessage().contains("but may hold wrong data"), failure.getMessage());
+    members.found = false;
+    backup(9);
+    assertEquals("", node.service().state().problem());
+  }
 
-@Test
-void aClusterFromAMarkedBackupSaysSoForADayInSpiteOfNewBackups() throws Exception {
-  String bad = uncompared(8);
-  contradict(1);
-  Path marker = new NodeFiles(bench.scratch).restoreMarker();
-  Files.createDirectories(marker.getParent());
-  Files.writeString(marker, "{\"backup\":\"%s\",\"time\":\"%s\"}".formatted(bad, bench.timing.instant()));
-  bench.etcd.clusterId++;
-  node = bench.node();
-  backup(20);
-  assertTrue(node.service().state().problem().contains("was restored from backup " + bad));
-  bench.timing.pass(Duration.ofDays(1));
-  backup(21);
-  assertEquals("", node.service().state().problem());
-}
+  @Test
+  void aClusterFromAMarkedBackupSaysSoForADayInSpiteOfNewBackups() throws Exception {
+    String bad = uncompared(8);
+    contradict(1);
+    Path marker = new NodeFiles(bench.scratch).restoreMarker();
+    Files.createDirectories(marker.getParent());
+    Files.writeString(
+        marker, "{\"backup\":\"%s\",\"time\":\"%s\"}".formatted(bad, bench.timing.instant()));
+    bench.etcd.clusterId++;
+    node = bench.node();
+    backup(20);
+    assertTrue(node.service().state().problem().contains("was restored from backup " + bad));
+    bench.timing.pass(Duration.ofDays(1));
+    backup(21);
+    assertEquals("", node.service().state().problem());
+  }
 
-@Test
+  @Test
   void marksSurviveACrashWhileTheStoreIsDown() throws Exception {
     String good = backup(7);
     String bad = uncompared(8);

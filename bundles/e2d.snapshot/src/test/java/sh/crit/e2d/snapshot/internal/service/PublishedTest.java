@@ -55,21 +55,19 @@ class PublishedTest {
 
   @Test
   void everyFormIsStoredAndReadBack() throws Exception {
-    
-      for (BackupFormat form : SampleSnapshots.forms()) {
-        bench = new Bench(dir.resolve("form" + form.toString().hashCode()));
-        bench.form = form;
-        
-        BackupView made = bench.backup(bench.node(), 8);
-        Path to = dir.resolve("back");
-        bench.node().offers().fetch(made.id(), to);
-        byte[] expected = FakeEtcd.database(0xc1, 8, 8);
-        assertArrayEquals(expected, Arrays.copyOf(Files.readAllBytes(to), expected.length));
-        Files.delete(to);
-        assertEquals(
-            form.encrypted() ? Optional.of(32) : Optional.of(0),
-            Optional.of(made.keyId().length()));
-        
+
+    for (BackupFormat form : SampleSnapshots.forms()) {
+      bench = new Bench(dir.resolve("form" + form.toString().hashCode()));
+      bench.form = form;
+
+      BackupView made = bench.backup(bench.node(), 8);
+      Path to = dir.resolve("back");
+      bench.node().offers().fetch(made.id(), to);
+      byte[] expected = FakeEtcd.database(0xc1, 8, 8);
+      assertArrayEquals(expected, Arrays.copyOf(Files.readAllBytes(to), expected.length));
+      Files.delete(to);
+      assertEquals(
+          form.encrypted() ? Optional.of(32) : Optional.of(0), Optional.of(made.keyId().length()));
     }
   }
 

@@ -54,7 +54,6 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
   /** Why it is aborted. */
   public String breaksBecause = "connection reset";
 
-  
   public boolean quorum = true;
   public int pages = 8;
 

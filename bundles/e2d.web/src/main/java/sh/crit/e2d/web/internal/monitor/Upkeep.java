@@ -1,7 +1,5 @@
 package sh.crit.e2d.web.internal.monitor;
 
-import sh.crit.e2d.api.service.BackupProblems;
-
 import static sh.crit.e2d.web.internal.monitor.Headline.DEGRADED;
 import static sh.crit.e2d.web.internal.monitor.Headline.names;
 import static sh.crit.e2d.web.internal.monitor.Headline.sentence;
@@ -9,6 +7,7 @@ import static sh.crit.e2d.web.internal.monitor.Headline.verb;
 
 import java.util.List;
 import java.util.Optional;
+import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.KeyUsage;
@@ -29,7 +28,11 @@ final class Upkeep {
 
   /** The gravest need, except for those that have alerts of their own. */
   Optional<Headline> gravest() {
-    return space().or(this::wrongData).or(this::backupFailure).or(this::certificates).or(this::paused);
+    return space()
+        .or(this::wrongData)
+        .or(this::backupFailure)
+        .or(this::certificates)
+        .or(this::paused);
   }
 
   private Optional<Headline> space() {
@@ -63,12 +66,20 @@ final class Upkeep {
   }
 
   private Optional<Headline> wrongData() {
- return cluster.about(node -> node.report().backupFailure().contains(BackupProblems.WRONG_DATA))
-   .map(nodes -> Headline.of(DEGRADED, "data-differs-in-backup", List.of(), nodes.get(0).report().backupFailure())
-      .helpedBy("The list shows which backups are marked.", "e2d snapshot list", nodes));
-}
+    return cluster
+        .about(node -> node.report().backupFailure().contains(BackupProblems.WRONG_DATA))
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "data-differs-in-backup",
+                        List.of(),
+                        nodes.get(0).report().backupFailure())
+                    .helpedBy(
+                        "The list shows which backups are marked.", "e2d snapshot list", nodes));
+  }
 
-private Optional<Headline> backupFailure() {
+  private Optional<Headline> backupFailure() {
     return cluster
         .about(node -> !node.report().backupFailure().isEmpty())
         .map(

@@ -76,9 +76,12 @@ public final class ChaosCluster implements AutoCloseable {
   }
 
   /** Removes a key from the configuration of all nodes. */
-public void unset(String key) { settings.remove(key); publish(); }
+  public void unset(String key) {
+    settings.remove(key);
+    publish();
+  }
 
-/** Returns the value of a key that was set. */
+  /** Returns the value of a key that was set. */
   public String get(String key) {
     return settings.get(key);
   }

@@ -28,23 +28,33 @@ public final class Disk {
   }
 
   /** Makes another disk of this size, on which each write waits for the device. */
-public Disk synchronousTwin() {
-  Disk twin = new Disk(root.resolveSibling("twin/disk"), (int) (root.toFile().getTotalSpace() >> 20), true);
-  run("mount -o remount,sync " + twin.root);
-  return twin;
-}
+  public Disk synchronousTwin() {
+    Disk twin =
+        new Disk(
+            root.resolveSibling("twin/disk"), (int) (root.toFile().getTotalSpace() >> 20), true);
+    run("mount -o remount,sync " + twin.root);
+    return twin;
+  }
 
-/** Returns a place for backups beside the data. */
-public Path store() { return root.resolve("store"); }
+  /** Returns a place for backups beside the data. */
+  public Path store() {
+    return root.resolve("store");
+  }
 
-public long free() { return root.toFile().getUsableSpace(); }
+  public long free() {
+    return root.toFile().getUsableSpace();
+  }
 
-/** Fills it until at most so many bytes are free. */
-public void leave(long bytes) {
-  run("fallocate -l " + Math.max(1, free() - bytes) + " " + Trees.make(root.resolve("ballast")).resolve("to-" + bytes));
-}
+  /** Fills it until at most so many bytes are free. */
+  public void leave(long bytes) {
+    run(
+        "fallocate -l "
+            + Math.max(1, free() - bytes)
+            + " "
+            + Trees.make(root.resolve("ballast")).resolve("to-" + bytes));
+  }
 
-private void mountDevice() {
+  private void mountDevice() {
     run("mount -o loop,noatime,noinit_itable,errors=remount-ro " + image + " " + root);
   }
 

@@ -65,20 +65,22 @@ final class Losses {
   }
 
   /** All disks are lost right after an upgrade, and the cluster comes back in its new version. */
-static void upgradeAndTotalLoss(Scene scene) {
-  scene.excuses().explainOutage();
-  scene.cluster().unset("etcd.binary");
-  for (ChaosNode member : scene.members()) {
-    scene.step(member.name() + " upgraded", () -> Ordered.insist(member, "upgrade", "3.6"));
+  static void upgradeAndTotalLoss(Scene scene) {
+    scene.excuses().explainOutage();
+    scene.cluster().unset("etcd.binary");
+    for (ChaosNode member : scene.members()) {
+      scene.step(member.name() + " upgraded", () -> Ordered.insist(member, "upgrade", "3.6"));
+    }
+    totalLoss(scene);
+    for (ChaosNode member : scene.members()) {
+      String version = member.endpoint().status(PATIENCE).getVersion();
+      if (!version.startsWith("3.6.")) {
+        scene.violate(member.name() + " has come back as " + version);
+      }
+    }
   }
-  totalLoss(scene);
-  for (ChaosNode member : scene.members()) {
-    String version = member.endpoint().status(PATIENCE).getVersion();
-    if (!version.startsWith("3.6.")) { scene.violate(member.name() + " has come back as " + version); }
-  }
-}
 
-/** Plays a loss of all data when the writes so far are called stored. */
+  /** Plays a loss of all data when the writes so far are called stored. */
   static void afterStoring(Scene scene, String what, Runnable loss) {
     long safe = expectLoss(scene);
     long revision = history(scene).lastWritten();

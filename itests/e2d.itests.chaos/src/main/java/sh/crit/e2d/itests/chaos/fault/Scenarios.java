@@ -2,14 +2,14 @@ package sh.crit.e2d.itests.chaos.fault;
 
 import java.util.HashMap;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import sh.crit.e2d.itests.chaos.plan.Factor;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.plan.Factor;
 
 /** Longer sequences of faults that lose no write. */
 final class Scenarios {
@@ -26,26 +26,33 @@ final class Scenarios {
   }
 
   /** All nodes get a flag that etcd refuses. Then an etcd crashes, and then the power fails. */
-static void wrongFlag(Scene scene) {
-  ChaosCluster cluster = scene.cluster();
-  String usual = cluster.get("etcd.flags");
-  ChaosNode victim = scene.victim();
-  // 3.5 knows the first, and comes with e2d too. Every etcd knows the second, and refuses its value.
-  boolean lacksV2 = List.of("3.6", "3.7").contains(scene.stage().setUp().get(Factor.ETCD));
-  String flag = lacksV2 ? "enable-v2" : "election-timeout";
-  scene.atEnd(() -> cluster.set("etcd.flags", usual));
-  cluster.set("etcd.flags", "{" + flag + (lacksV2 ? ": false, " : ": 60000, ") + usual.substring(1));
-  BooleanSupplier isNamed = () -> victim.e2d("status").output().contains(flag);
-  scene.begun();
-  scene.within(30, "the status names " + flag, isNamed);
-  scene.excuses().explainOutage();
-  scene.step("etcd killed", victim::killEtcd);
-  scene.step("all killed and started", () -> { cluster.known().forEach(ChaosNode::powerOff); cluster.known().forEach(ChaosNode::run); });
-  scene.begun();
-  scene.within(30, "the status still names it", isNamed);
-}
+  static void wrongFlag(Scene scene) {
+    ChaosCluster cluster = scene.cluster();
+    String usual = cluster.get("etcd.flags");
+    ChaosNode victim = scene.victim();
+    // 3.5 knows the first, and comes with e2d too. Every etcd knows the second, and refuses its
+    // value.
+    boolean lacksV2 = List.of("3.6", "3.7").contains(scene.stage().setUp().get(Factor.ETCD));
+    String flag = lacksV2 ? "enable-v2" : "election-timeout";
+    scene.atEnd(() -> cluster.set("etcd.flags", usual));
+    cluster.set(
+        "etcd.flags", "{" + flag + (lacksV2 ? ": false, " : ": 60000, ") + usual.substring(1));
+    BooleanSupplier isNamed = () -> victim.e2d("status").output().contains(flag);
+    scene.begun();
+    scene.within(30, "the status names " + flag, isNamed);
+    scene.excuses().explainOutage();
+    scene.step("etcd killed", victim::killEtcd);
+    scene.step(
+        "all killed and started",
+        () -> {
+          cluster.known().forEach(ChaosNode::powerOff);
+          cluster.known().forEach(ChaosNode::run);
+        });
+    scene.begun();
+    scene.within(30, "the status still names it", isNamed);
+  }
 
-static void resetEach(Scene scene) {
+  static void resetEach(Scene scene) {
     each(
         scene,
         "killed, wiped and started",

@@ -1,20 +1,22 @@
 package sh.crit.e2d.itests.chaos.fault;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-
 import static sh.crit.e2d.itests.chaos.cluster.EtcdConnection.timed;
 
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Trees;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.Disk;
 
-/** Stores that would cost etcd its time or its disk. Each fault has a store of its own, and returns to the usual one. */
+/**
+ * Stores that would cost etcd its time or its disk. Each fault has a store of its own, and returns
+ * to the usual one.
+ */
 final class StoreFaults {
   private static final String KEY = "snapshot.file";
   private static final long SLOW_BYTES_A_SECOND = 2_000_000;
@@ -36,11 +38,18 @@ final class StoreFaults {
     scene.atEnd(() -> limit(victim, disk, 0));
     limit(victim, disk, SLOW_BYTES_A_SECOND);
     scene.stage().clients().awaitWrite();
-    CompletableFuture<Boolean> backup = CompletableFuture.supplyAsync(() -> victim.order("snapshot"));
-    List<String> upload = List.of("find", disk.store().toString(), "-name", "*.part", "-size", "+1M");
+    CompletableFuture<Boolean> backup =
+        CompletableFuture.supplyAsync(() -> victim.order("snapshot"));
+    List<String> upload =
+        List.of("find", disk.store().toString(), "-name", "*.part", "-size", "+1M");
     Waits.until("the upload", () -> Commands.attempt(upload).output().contains(".part\n"));
     limit(victim, disk, 1);
-    victim.endpoint().call(c -> timed(MaintenanceGrpc.newBlockingStub(c), scene.stage().bound(30)).defragment(DefragmentRequest.getDefaultInstance()));
+    victim
+        .endpoint()
+        .call(
+            c ->
+                timed(MaintenanceGrpc.newBlockingStub(c), scene.stage().bound(30))
+                    .defragment(DefragmentRequest.getDefaultInstance()));
     requireAlive(scene, etcd);
     limit(victim, disk, 0);
     scene.say(backup.join() ? "the backup has arrived" : "the backup has given way");
@@ -62,7 +71,10 @@ final class StoreFaults {
     for (long free = 4 * LAST_BYTES; free >= LAST_BYTES; free /= 2) {
       disk.leave(free);
       scene.stage().clients().awaitWrite();
-      scene.say("%d MB free: backup %s, restore test %s".formatted(free / 1_000_000, victim.order("snapshot"), victim.order("snapshot", "drill")));
+      scene.say(
+          "%d MB free: backup %s, restore test %s"
+              .formatted(
+                  free / 1_000_000, victim.order("snapshot"), victim.order("snapshot", "drill")));
     }
     scene.begun();
     scene.within(60, "e2d health fails", () -> victim.e2d("health").exit() != 0);
@@ -72,7 +84,9 @@ final class StoreFaults {
   }
 
   private static void requireAlive(Scene scene, ProcessHandle etcd) {
-    if (!etcd.isAlive()) { scene.violate("etcd has ended"); }
+    if (!etcd.isAlive()) {
+      scene.violate("etcd has ended");
+    }
   }
 
   private static void use(Scene scene, ChaosNode asked, Path directory) {
@@ -84,7 +98,9 @@ final class StoreFaults {
   private static void switchTo(Scene scene, ChaosNode asked, String url) {
     scene.cluster().set(KEY, url);
     for (ChaosNode node : scene.members()) {
-      Waits.until(node.name() + " to use " + url, () -> node.e2d("snapshot", "status", "-o", "json").output().contains(url));
+      Waits.until(
+          node.name() + " to use " + url,
+          () -> node.e2d("snapshot", "status", "-o", "json").output().contains(url));
     }
     Ordered.insist(asked, "snapshot");
   }

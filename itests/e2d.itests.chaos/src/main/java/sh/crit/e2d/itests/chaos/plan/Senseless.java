@@ -30,15 +30,18 @@ public final class Senseless {
           new Rule("spares=0", "nobody could take over", "sole-voter-leaves"),
           new Rule("platform=off", "only a platform gives notice", "replace-announced"),
           new Rule(
-              "backups=off", "there is nothing to restore", "total-loss order-restore replace-all upgrade-and-loss"),
-new Rule("backups=off", "there is no store", "stalled-store filling-disk"),
-new Rule("etcd=3.4", "it goes from 3.5 to 3.6", "upgrade-and-loss"),
-new Rule("etcd=3.6", "it goes from 3.5 to 3.6", "upgrade-and-loss"),
-new Rule("etcd=3.7", "it goes from 3.5 to 3.6", "upgrade-and-loss"),
+              "backups=off",
+              "there is nothing to restore",
+              "total-loss order-restore replace-all upgrade-and-loss"),
+          new Rule("backups=off", "there is no store", "stalled-store filling-disk"),
+          new Rule("etcd=3.4", "it goes from 3.5 to 3.6", "upgrade-and-loss"),
+          new Rule("etcd=3.6", "it goes from 3.5 to 3.6", "upgrade-and-loss"),
+          new Rule("etcd=3.7", "it goes from 3.5 to 3.6", "upgrade-and-loss"),
           new Rule("backups=off", "a backup starts the comparison", "changed-running"),
           new Rule("checks=off", "only etcd's own check raises the alarm", "corruption-alarm"),
           new Rule("clients=silent", "the load is made by clients", "full-load"),
-          new Rule("database=2MB", "it would be over at once", "slow-start slow-defrag stalled-store"));
+          new Rule(
+              "database=2MB", "it would be over at once", "slow-start slow-defrag stalled-store"));
 
   private record Rule(String setting, String reason, List<String> faults) {
     Rule(String setting, String reason, String faults) {

@@ -149,7 +149,12 @@ final class Trial implements AutoCloseable {
     }
   }
 
-  /** Whether it still has the etcd and the spares of its set-up; a cluster that has shrunk has more. */ boolean isAsSetUp() { return cluster.get("etcd.binary") != null && cluster.known().size() == cluster.size() + stage.setUp().number(Factor.SPARES);
+  /**
+   * Whether it still has the etcd and the spares of its set-up; a cluster that has shrunk has more.
+   */
+  boolean isAsSetUp() {
+    return cluster.get("etcd.binary") != null
+        && cluster.known().size() == cluster.size() + stage.setUp().number(Factor.SPARES);
   }
 
   /** Returns the totals of its clients. */
