@@ -230,7 +230,8 @@ class CertificateFilesTest {
     assertEquals(List.of(), check(server(used(leaf, KeyPurposeId.anyExtendedKeyUsage), key)));
     Path both = used(leaf, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
     assertEquals(List.of(), check(server(both, key)));
-    assertLacking("client", used(leaf, KeyPurposeId.id_kp_serverAuth), key);
+    String alone = check(server(used(leaf, KeyPurposeId.id_kp_serverAuth), key)).get(0);
+    assertTrue(alone.endsWith("another certificate to call etcd; set peerCert and peerKey"), alone);
     assertLacking("server", used(leaf, KeyPurposeId.id_kp_clientAuth), key);
     assertLacking("server and client", used(leaf, KeyPurposeId.id_kp_codeSigning), key);
   }

@@ -5,12 +5,18 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** What Java needs for connections with PEM files. */
 public final class TlsClient {
+  // These are extended key usages.
+  public static final String ANY_USAGE = "2.5.29.37.0";
+  public static final String SERVER_USAGE = "1.3.6.1.5.5.7.3.1";
+  public static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
+
   private TlsClient() {}
 
   /**
@@ -47,5 +53,19 @@ public final class TlsClient {
         trust == null ? null : trust.getTrustManagers(),
         null);
     return context;
+  }
+
+  /** Whether the certificate in a file is valid for servers, but not for clients. */
+  public static boolean isForServersOnly(Path certificate) {
+    try {
+      List<String> usages = PemFile.read(certificate).chain().get(0).getExtendedKeyUsage();
+      return usages != null
+          && usages.contains(SERVER_USAGE)
+          && !usages.contains(CLIENT_USAGE)
+          && !usages.contains(ANY_USAGE);
+    } catch (IOException | GeneralSecurityException e) {
+      // It has yet to be issued, or whoever uses the file reports what is wrong with it.
+      return false;
+    }
   }
 }

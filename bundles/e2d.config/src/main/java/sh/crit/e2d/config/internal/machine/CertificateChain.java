@@ -1,5 +1,9 @@
 package sh.crit.e2d.config.internal.machine;
 
+import static sh.crit.e2d.client.tls.TlsClient.ANY_USAGE;
+import static sh.crit.e2d.client.tls.TlsClient.CLIENT_USAGE;
+import static sh.crit.e2d.client.tls.TlsClient.SERVER_USAGE;
+
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateParsingException;
@@ -20,9 +24,6 @@ import java.util.stream.Stream;
 record CertificateChain(List<X509Certificate> certificates) {
   private static final int MAX_LENGTH = 8;
   private static final int SIGN_CERTIFICATES = 5;
-  private static final String ANY_USAGE = "2.5.29.37.0";
-  private static final String SERVER_USAGE = "1.3.6.1.5.5.7.3.1";
-  private static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
 
   /**
    * All ways from the first certificate to an authority; empty if none has signed it.
@@ -111,11 +112,7 @@ record CertificateChain(List<X509Certificate> certificates) {
         : Optional.empty();
   }
 
-  /**
-   * The usages that a certificate does not allow. Members connect to each other with the peer pair,
-   * and the appliance connects to etcd with the server pair, so both must also be valid for
-   * clients.
-   */
+  /** The usages that a certificate does not allow. */
   static List<String> lackingUsages(X509Certificate certificate) {
     List<String> allowed;
     try {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.client.tls.PrivateKeys;
+import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Configuration.Network;
@@ -183,7 +184,14 @@ public final class CertificateCheck {
 
   private void usage(Key<?> certKey, Path file, X509Certificate certificate) {
     List<String> lacking = CertificateChain.lackingUsages(certificate);
-    if (!lacking.isEmpty()) {
+    if (certKey.equals(Keys.SERVER_CERT) && TlsClient.isForServersOnly(file)) {
+      if (loaded.configuration().certificates().peerCert().isEmpty()) {
+        unlessEtcdRuns(
+            certKey,
+            "%s is only for servers, so the node needs another certificate to call etcd; set %s and %s"
+                .formatted(file, problems.nameOf(Keys.PEER_CERT), problems.nameOf(Keys.PEER_KEY)));
+      }
+    } else if (!lacking.isEmpty()) {
       unlessEtcdRuns(
           certKey,
           file

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
@@ -73,6 +74,10 @@ public final class ConfigAdminProperties {
     put(Pid.S3, "spacesEndpoint", from.inSpaces() ? from.get(Keys.S3_ENDPOINT) : "");
     if (from.isCompanion()) {
       putCompanion(from);
+    } else if (from.get(Keys.PEER_CERT).isPresent()
+        && from.get(Keys.SERVER_CERT).filter(TlsClient::isForServersOnly).isPresent()) {
+      put(Pid.DB, "cert", from.get(Keys.PEER_CERT));
+      put(Pid.DB, "key", from.get(Keys.PEER_KEY));
     }
   }
 

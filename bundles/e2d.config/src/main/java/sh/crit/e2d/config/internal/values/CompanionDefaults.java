@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
@@ -89,9 +90,14 @@ public final class CompanionDefaults {
       offer(Keys.COMPANION_CA_CERT, authority.get().toString());
       Path client = authority.get().resolveSibling("healthcheck-client.crt");
       if (Files.notExists(client)) {
-        // kubeadm's server certificate is also one for a client.
-        pod.hostPath("cert-file")
-            .ifPresent(cert -> pod.hostPath("key-file").ifPresent(key -> offerPair(cert, key)));
+        // kubeadm's server certificate is also one for a client, but not everybody's is.
+        String side =
+            pod.hostPath("cert-file").filter(TlsClient::isForServersOnly).isPresent()
+                ? "peer-"
+                : "";
+        pod.hostPath(side + "cert-file")
+            .ifPresent(
+                cert -> pod.hostPath(side + "key-file").ifPresent(key -> offerPair(cert, key)));
       }
       offerPair(client, client.resolveSibling("healthcheck-client.key"));
     }

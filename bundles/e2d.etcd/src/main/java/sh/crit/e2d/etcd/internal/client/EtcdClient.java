@@ -29,10 +29,7 @@ public final class EtcdClient implements AutoCloseable {
   private final ClusterClient cluster;
   private final Optional<RootUser> root;
 
-  /**
-   * Connects to nobody yet. The node presents the certificate of its own etcd's client port, the
-   * only one that every node has.
-   */
+  /** Connects to nobody yet. */
   public EtcdClient(EtcdConfig config) {
     this(
         config,
@@ -43,7 +40,7 @@ public final class EtcdClient implements AutoCloseable {
 
   private EtcdClient(EtcdConfig config, Optional<RootUser> root) {
     this(
-        new PemFiles(text(config.caCert()), text(config.serverCert()), text(config.serverKey())),
+        identity(config),
         root.map(RootUser::user)
             .orElseGet(() -> new EtcdUser(text(config.user()), config::password, true)),
         text(config.serverCert()).isEmpty() || config.companion()
@@ -93,6 +90,17 @@ public final class EtcdClient implements AutoCloseable {
     this.channels = new ChannelPool(pem, user, listener);
     this.any = new AnyMember(channels, otherwise);
     this.cluster = new ClusterClient(channels, any, quota, root);
+  }
+
+  /**
+   * The node presents its server certificate, or its peer certificate if only that is for clients.
+   */
+  private static PemFiles identity(EtcdConfig config) {
+    String authority = text(config.caCert());
+    PemFiles server = new PemFiles(authority, text(config.serverCert()), text(config.serverKey()));
+    return server.isForServersOnly() && !config.companion() && !text(config.peerCert()).isEmpty()
+        ? new PemFiles(authority, text(config.peerCert()), text(config.peerKey()))
+        : server;
   }
 
   /** The quota of an etcd with these flags, 0 for none. All members should have the same. */

@@ -71,7 +71,7 @@ public record ClientTls(PemFiles pem, List<String> flags) {
         || listed.contains(suite.replace("POLY1305_SHA256", "POLY1305"));
   }
 
-  /** Nodes call with their server certificates. Without those, the user agent must tell. */
+  /** Nodes call with certificates for servers. Without those, the user agent must tell. */
   Predicate<String> nodeCheck(SSLSocket socket) throws IOException, GeneralSecurityException {
     if (pem.caCert().isEmpty()) {
       return AllowedCalls::mayBeNode;

@@ -24,7 +24,7 @@ public final class PrivatePort {
   private static final Pattern OF_CLIENTS =
       Pattern.compile(
           "--(listen-client(-http)?-urls|cert-file|key-file|trusted-ca-file|client-cert-auth|client-crl-file"
-              + "|client-cert-allowed-hostname|max-txn-ops|max-request-bytes)=.*");
+              + "|client-(cert|key)-file|client-cert-allowed-hostname|max-txn-ops|max-request-bytes)=.*");
 
   private PrivatePort() {}
 

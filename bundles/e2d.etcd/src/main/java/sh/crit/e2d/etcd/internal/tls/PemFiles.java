@@ -85,7 +85,12 @@ public record PemFiles(String caCert, String cert, String key) {
     X509TrustManager manager = (X509TrustManager) trust().getTrustManagers()[0];
     try {
       X509Certificate[] chain = PemFile.read(Path.of(cert)).chain().toArray(X509Certificate[]::new);
-      manager.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+      if (isForServersOnly()) {
+        // This is Java's name for the key exchange of TLS 1.3.
+        manager.checkServerTrusted(chain, "UNKNOWN");
+      } else {
+        manager.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+      }
     } catch (CertificateException e) {
       throw new E2dException(
           ErrorCode.BAD_CONFIGURATION,
@@ -96,6 +101,11 @@ public record PemFiles(String caCert, String cert, String key) {
     } catch (GeneralSecurityException | IOException e) {
       throw bad(cert, e);
     }
+  }
+
+  /** Whether there is a certificate that etcd would not accept from a client. */
+  public boolean isForServersOnly() {
+    return !cert.isEmpty() && TlsClient.isForServersOnly(Path.of(cert));
   }
 
   private static E2dException bad(String file, Exception cause) {
