@@ -12,6 +12,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -138,6 +139,7 @@ final class DefragOrder implements AutoCloseable {
     if (obstacle.isPresent()) {
       return online.run(member, obstacle.get(), lease, progress);
     }
+    DatabaseFile before = online.file(member);
     long begin = control.nanos();
     Runnable renewal = control.renewal(lease);
     String result;
@@ -149,9 +151,18 @@ final class DefragOrder implements AutoCloseable {
           node(member).orElseThrow(() -> NodeControl.refused("e2d there has just fallen silent"));
       result = text(member, control.reply(control.ask(node, TOPIC, RUN, RUN_TIMEOUT), renewal));
     }
+    long back = control.nanos();
+    // Its clients have just moved to other members, so few of them notice this.
+    if (online.hasLeadersFile(member, before)) {
+      result =
+          online.run(
+              member,
+              "it has missed so many writes that it got the leader's file",
+              lease,
+              progress);
+    }
     // The longer a member was away, the later clients try it again. They must have found it before
     // they lose the last member that they are connected to.
-    long back = control.nanos();
     Duration rest = last ? Duration.ZERO : Duration.ofNanos(back - begin).dividedBy(4);
     while (!control.isOver(back, rest)) {
       renewal.run();

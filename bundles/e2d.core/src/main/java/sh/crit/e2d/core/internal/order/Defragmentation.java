@@ -180,7 +180,7 @@ final class Defragmentation {
     return after.isFragmented() && !others.voters().isEmpty()
         ? sizes
             + "; it probably missed so many writes that the leader sent it its own file."
-            + " Repeat this when fewer are made"
+            + " e2d defrag shrinks it nevertheless"
         : sizes;
   }
 

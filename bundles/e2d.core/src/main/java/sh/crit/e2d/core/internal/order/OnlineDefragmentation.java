@@ -91,7 +91,16 @@ final class OnlineDefragmentation {
         + (alone ? ", and shorter leases may run out" : ", and the other members serve meanwhile");
   }
 
-  private DatabaseFile file(Member member) throws E2dException {
+  /** Whether a member that was stopped and defragmented has got most of its free space back. */
+  boolean hasLeadersFile(Member member, DatabaseFile before) throws E2dException {
+    DatabaseFile now = file(member);
+    return before.isFragmented()
+        && now.size() > before.size() - before.free() / 2
+        && now.free() > before.free() / 2
+        && control.cluster().reading().voters() > 1;
+  }
+
+  DatabaseFile file(Member member) throws E2dException {
     return NodeControl.file(control.client().status(url(member), DEADLINE));
   }
 

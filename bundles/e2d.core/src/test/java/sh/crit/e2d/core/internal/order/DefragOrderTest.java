@@ -250,4 +250,14 @@ class DefragOrderTest {
 
     assertEquals("n2: done?ERROR", bench.order(Kind.DEFRAG, "all").effects().get(0));
   }
+
+  @Test
+  void aMemberThatGotTheLeadersFileIsDefragmentedWhileItRuns() throws Exception {
+    bench.etcds.files.put(2L, new DatabaseFile(500 * MIB, 100 * MIB, 0));
+
+    List<String> done = bench.order(Kind.DEFRAG, "all").effects();
+
+    assertEquals(List.of(2L), bench.etcds.online);
+    assertEquals("n2: 524288000 bytes before, 104857600 after", done.get(0));
+  }
 }

@@ -1,8 +1,10 @@
 package sh.crit.e2d.etcd.internal.process;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
 /** The command line of etcd, for version 3.4 and later. */
@@ -28,6 +30,8 @@ final class EtcdArguments {
     line.add("--strict-reconfig-check=true");
     line.addAll(ofVersion(binary.version()));
     line.addAll(compaction(settings.flags()));
+    line.addAll(CatchUpEntries.flags(binary.version(), settings, launch));
+    line.addAll(gateway(binary.version(), settings));
     line.add("--logger=zap");
     line.add("--log-outputs=stderr");
     line.addAll(settings.flags());
@@ -80,5 +84,16 @@ final class EtcdArguments {
    */
   private static List<String> ofVersion(EtcdVersion version) {
     return version.atLeast(3, 5) ? List.of() : List.of("--pre-vote=true");
+  }
+
+  /** etcd's gateway for JSON calls etcd itself, by default with the server certificate. */
+  private static List<String> gateway(EtcdVersion version, EtcdSettings settings) {
+    TlsFiles peer = settings.peer();
+    return version.atLeast(3, 5)
+            && peer.present()
+            && settings.server().present()
+            && TlsClient.isForServersOnly(Path.of(settings.server().cert()))
+        ? List.of("--client-cert-file=" + peer.cert(), "--client-key-file=" + peer.key())
+        : List.of();
   }
 }

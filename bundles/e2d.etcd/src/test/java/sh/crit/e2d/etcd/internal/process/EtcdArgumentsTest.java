@@ -155,4 +155,26 @@ class EtcdArgumentsTest {
                 "--peer-trusted-ca-file=/ca.crt",
                 "--peer-client-cert-auth=true")));
   }
+
+  @Test
+  void keepsEntriesForAMemberThatIsAwayUnlessTheUserDecides() throws Exception {
+    String flag = "--snapshot-catchup-entries=";
+    assertTrue(line("3.6.1", Mode.JOIN, none("server"), none("peer")).toString().contains(flag));
+    assertFalse(line("3.5.30", Mode.JOIN, none("server"), none("peer")).toString().contains(flag));
+    List<String> own = List.of("--experimental-snapshot-catchup-entries=9");
+    assertFalse(
+        line("3.6.1", Mode.JOIN, none("server"), none("peer"), "http", own)
+            .toString()
+            .contains(flag));
+  }
+
+  @Test
+  void theKeptEntriesGrowWithTheQuotaAsFarAsTheMemoryAllows() {
+    long gib = 1 << 30;
+    assertEquals(32_768, CatchUpEntries.count(2 * gib, 8 * gib, 0));
+    assertEquals(65_536, CatchUpEntries.count(8 * gib, 8 * gib, 0));
+    assertEquals(100_000, CatchUpEntries.count(8 * gib, 64 * gib, 0));
+    assertEquals(5_000, CatchUpEntries.count(8 * gib, gib / 2, 0));
+    assertEquals(8_192, CatchUpEntries.count(8 * gib, 8 * gib, 64 << 10));
+  }
 }
