@@ -96,6 +96,16 @@ public interface EtcdProgram {
   String version(Path binary) throws E2dException;
 
   /**
+   * Checks that a program can follow the running one on this node's data, and can stay.
+   *
+   * @return what the operator has to do afterwards, one line each
+   * @throws E2dException PRECONDITION_FAILED with the cause and the way out
+   */
+  default List<String> checkUpgrade(Path binary) throws E2dException {
+    return List.of();
+  }
+
+  /**
    * Checks that {@link EtcdProcess#start} would find its program and the configured files, and that
    * the certificates were issued by the configured authority.
    *

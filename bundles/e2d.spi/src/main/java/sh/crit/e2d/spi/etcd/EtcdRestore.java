@@ -82,6 +82,20 @@ public interface EtcdRestore {
    */
   default void requireSupported(String storageVersion) throws E2dException {}
 
+  /** Returns the version of the etcd that this node has started last; empty if it is unknown. */
+  default String lastVersion() {
+    return "";
+  }
+
+  /**
+   * Lets prepared data start with at least the minor version that its cluster ran. A configured
+   * program counts more.
+   *
+   * @param prepared the {@link Order#into} of a {@link #restore}
+   * @param version such as 3.6.18; empty if it is unknown
+   */
+  default void keepVersion(Path prepared, String version) throws E2dException {}
+
   /** Whether this node's tool supports {@link Order#bumpRevision} without a target revision. */
   default boolean toolRaisesRevision() throws E2dException {
     return true;

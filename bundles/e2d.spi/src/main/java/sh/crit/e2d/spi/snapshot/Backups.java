@@ -132,6 +132,22 @@ public interface Backups {
   default void noteRevision(long revision) throws E2dException {}
 
   /**
+   * Tells which etcd the cluster ran when it was last backed up. Reads only the catalog.
+   *
+   * @param id the state that is restored, which may be older
+   */
+  default Optional<LastEtcd> lastEtcd(String id) throws E2dException {
+    return Optional.empty();
+  }
+
+  /**
+   * The etcd from which a cluster was last backed up.
+   *
+   * @param time when that backup began, in milliseconds since 1970
+   */
+  record LastEtcd(String version, long time) {}
+
+  /**
    * What is known of a state without reading its database.
    *
    * @param revision 0 if it is not known

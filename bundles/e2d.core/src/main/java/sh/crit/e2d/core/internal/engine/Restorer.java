@@ -86,12 +86,19 @@ public interface Restorer {
    * @param bytes the size of its database
    * @param verified whether it was read back successfully
    * @param problem what speaks against it, one line; or empty
+   * @param etcdVersion that of the member that it was taken from; empty if it is unknown
    */
   record Known(
-      String id, String time, long revision, long bytes, boolean verified, String problem) {
+      String id,
+      String time,
+      long revision,
+      long bytes,
+      boolean verified,
+      String problem,
+      String etcdVersion) {
     /** A backup without a problem. */
     public Known(String id, String time, long revision, long bytes, boolean verified) {
-      this(id, time, revision, bytes, verified, "");
+      this(id, time, revision, bytes, verified, "", "");
     }
   }
 

@@ -5,10 +5,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.PreChangeBackup;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.etcd.Lineage;
 import sh.crit.e2d.spi.order.PreparedOrder;
@@ -22,6 +25,7 @@ final class EtcdOrders {
   private final RollingChange rolling;
   private final PeerTls peerTls;
   private final Downgrade downgrade;
+  private final PreChangeBackup backups;
 
   EtcdOrders(EngineParts parts, NodeControl control, RollingChange rolling) {
     this.program = parts.process().program();
@@ -29,6 +33,7 @@ final class EtcdOrders {
     this.rolling = rolling;
     this.peerTls = new PeerTls(control);
     this.downgrade = new Downgrade(control);
+    this.backups = parts.preChangeBackup();
   }
 
   PreparedOrder restart(Order.Restart order) throws E2dException {
@@ -103,7 +108,8 @@ final class EtcdOrders {
   }
 
   /** Prepares the change to another etcd program. */
-  PreparedOrder upgrade(Order.Upgrade order) throws E2dException {
+  PreparedOrder upgrade(Order.Upgrade order, boolean withoutBackup, Consumer<String> progress)
+      throws E2dException {
     Path target = target(order);
     String next = program.version(target);
     RollingChange.Others others = rolling.check();
@@ -111,7 +117,7 @@ final class EtcdOrders {
     String now = requireVersion();
     requireDifference(now, next);
     boolean down = requireSuccessor(now, next, others.cluster());
-    List<String> effects = new ArrayList<>();
+    List<String> effects = new ArrayList<>(program.checkUpgrade(target));
     Lineage.doubt(next).ifPresent(effects::add);
     Lineage.advice(now, next).ifPresent(effects::add);
     consequence(down, now, next).ifPresent(effects::add);
@@ -130,7 +136,9 @@ final class EtcdOrders {
         effects,
         () -> {
           List<String> done = rolling.run(others, "upgrade to " + next, change);
-          return Lineage.isSameLine(now, next) ? done : withRest(done, others.cluster(), next);
+          return Lineage.isSameLine(now, next)
+              ? done
+              : withRest(done, others.cluster(), next, () -> backUp(withoutBackup, progress));
         },
         !Lineage.isSameLine(now, next));
   }
@@ -188,8 +196,8 @@ final class EtcdOrders {
   }
 
   /** With the members that do not run the new minor version yet. */
-  private static List<String> withRest(
-      List<String> done, Optional<CurrentCluster> cluster, String next) {
+  private List<String> withRest(
+      List<String> done, Optional<CurrentCluster> cluster, String next, Supplier<String> backUp) {
     List<String> all = new ArrayList<>(done);
     String minor = Lineage.line(next);
     List<Member> rest = cluster.map(c -> c.without(minor)).orElse(List.of());
@@ -197,11 +205,27 @@ final class EtcdOrders {
         rest.isEmpty()
             ? "all members run etcd " + minor
             : "to be changed next: " + CurrentCluster.labels(rest));
-    if (rest.isEmpty()) {
-      all.add(
-          "if you make backups, run e2d snapshot in a minute, because a restore uses the version of its backup unless etcd.binary is set");
+    if (rest.isEmpty() && backups.configured()) {
+      all.add(backUp.get());
     }
     return all;
+  }
+
+  /**
+   * The last backup tells a restore which version the cluster ran. The upgrade stands without it.
+   */
+  private String backUp(boolean withoutBackup, Consumer<String> progress) {
+    String risk = "until the next backup, a total loss may bring the former version back; ";
+    if (withoutBackup) {
+      return risk + "e2d snapshot makes one";
+    }
+    try {
+      return "backup "
+          + backups.make(progress).id()
+          + " brings this version back after a total loss";
+    } catch (E2dException e) {
+      return "warning: " + risk + "one has just failed: " + e.getMessage();
+    }
   }
 
   private void requireDifference(String now, String next) throws E2dException {

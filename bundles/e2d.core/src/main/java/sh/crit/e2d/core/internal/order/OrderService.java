@@ -200,7 +200,7 @@ public final class OrderService {
       case TAKEOVER -> standby().takeover(((Order.Takeover) intent).force());
       case FOLLOW -> standby().follow(((Order.Follow) intent).url().orElse(""));
       case RESTART -> etcd.restart((Order.Restart) intent);
-      case UPGRADE -> etcd.upgrade((Order.Upgrade) intent);
+      case UPGRADE -> etcd.upgrade((Order.Upgrade) intent, order.withoutBackup(), progress);
       case DEFRAG -> defrag.prepare((Order.Defrag) intent, progress);
       case UNDELETE ->
           undelete.prepare((Order.Undelete) intent, !order.confirmation().isEmpty(), progress);

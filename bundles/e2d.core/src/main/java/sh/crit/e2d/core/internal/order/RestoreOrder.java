@@ -19,6 +19,8 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
 import sh.crit.e2d.core.internal.engine.RestoreOffers;
 import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.etcd.Lineage;
 import sh.crit.e2d.spi.order.OversizedBackup;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
@@ -30,12 +32,14 @@ final class RestoreOrder {
 
   private final NodeControl control;
   private final Restorer restorer;
+  private final EtcdProcess process;
   private final WithheldBackups withheld;
   private final PreChangeBackup preChangeBackup;
 
   RestoreOrder(EngineParts parts, NodeControl control) {
     this.control = control;
     this.restorer = parts.restorer();
+    this.process = parts.process();
     this.withheld = new WithheldBackups(control, restorer);
     this.preChangeBackup = parts.preChangeBackup();
   }
@@ -213,8 +217,29 @@ final class RestoreOrder {
       effects.add(
           CurrentCluster.label(member) + " moves its data aside and starts with the backup");
     }
+    effects.add(version(backup.etcdVersion()));
     effects.add("the restored cluster has a new cluster ID and higher revisions");
     return effects;
+  }
+
+  /** A backup tells its member's version, which is ahead of its data's during an upgrade. */
+  private String version(String ofBackup) throws E2dException {
+    String now = process.version();
+    String kept = process.program().versionToJoin(now);
+    if (!Lineage.isSameLine(now, kept)) {
+      return "etcd %s replaces %s, as it is configured".formatted(kept, now);
+    }
+    if (Lineage.isLaterLine(process.program().versionToJoin(ofBackup), now)) {
+      return "etcd changes from %s to the backup's version %s, unless that was made during an upgrade"
+          .formatted(Lineage.line(now), Lineage.line(ofBackup));
+    }
+    String stays = "etcd keeps its version " + Lineage.line(now);
+    if (ofBackup.isEmpty()) {
+      return stays + ", unless the backup needs a later one";
+    }
+    return Lineage.isSameLine(ofBackup, now)
+        ? stays
+        : stays + ", although the backup is of " + Lineage.line(ofBackup);
   }
 
   /**

@@ -51,6 +51,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final AgreedLeases leases;
   private final RestoreSurvey survey;
   private final TermsDecider terms;
+  private final FormerVersion former;
   private final Listener listener;
   private final RunningRestores running;
   private final Supplier<Optional<Observation>> seen;
@@ -104,6 +105,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.leases = new AgreedLeases(files.restoreLeases(), others.questions(), others.heard());
     this.survey = new RestoreSurvey(backups, others, leases);
     this.terms = new TermsDecider(survey, leases, restore, others.heard());
+    this.former = new FormerVersion(backups, others);
     this.shared =
         new SharedDatabase(
             files.restoreDatabase(),
@@ -250,8 +252,15 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             TimeShift.agreedAge(ballot, fetched.asOf()),
             ballot.terms().revision(),
             leases.obtain(ballot.terms().leases())));
+    restore.keepVersion(directory.prepared(ballot), etcdVersion(ballot));
     marker(ballot).writeTo(directory.prepared(ballot));
     listener.restoring(ballot.backup(), database, fetched);
+  }
+
+  /** A running cluster keeps its version, and a lost one gets that of its last backup. */
+  private String etcdVersion(Ballot ballot) {
+    String running = ballot.instead() == 0 ? "" : restore.lastVersion();
+    return running.isEmpty() ? former.of(ballot) : running;
   }
 
   /** Refuses a backup that is known to need a later etcd, so that no retry downloads it again. */
@@ -282,7 +291,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         target.revision(),
         base.size(),
         !base.verified().isEmpty(),
-        base.problem());
+        base.problem(),
+        base.etcdVersion());
   }
 
   @Override
@@ -409,6 +419,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     shared.close();
     readiness.close();
     survey.close();
+    former.close();
     leases.close();
   }
 }

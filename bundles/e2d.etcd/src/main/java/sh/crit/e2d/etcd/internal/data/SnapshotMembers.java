@@ -59,7 +59,7 @@ final class SnapshotMembers {
   }
 
   /** Moves to the value of a name and skips all others, which may be many entries of users. */
-  private static boolean enter(JsonReader reader, String name) throws IOException {
+  static boolean enter(JsonReader reader, String name) throws IOException {
     if (reader.peek() != JsonToken.BEGIN_OBJECT) {
       return false;
     }

@@ -48,7 +48,7 @@ public final class V2Requests {
     }
   }
 
-  private static boolean isRefused(LogEntry entry) {
+  static boolean isRefused(LogEntry entry) {
     if (entry.type() != LogEntry.NORMAL) {
       return false;
     }
@@ -66,7 +66,7 @@ public final class V2Requests {
   }
 
   /** The request of the v2 API, bare or wrapped; nothing for other entries. */
-  private static byte[] request(LogEntry entry) throws MalformedMessageException {
+  static byte[] request(LogEntry entry) throws MalformedMessageException {
     MessageFields fields = new MessageFields(entry.data());
     return METHOD.matcher(fields.text(2)).matches() ? entry.data() : fields.bytes(2);
   }

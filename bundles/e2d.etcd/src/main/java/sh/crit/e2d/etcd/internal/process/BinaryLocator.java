@@ -147,6 +147,32 @@ public final class BinaryLocator {
     return home.map(BundledEtcds::in).orElse(List.of());
   }
 
+  boolean isBundled(EtcdBinary binary) {
+    return bundled().contains(binary.path());
+  }
+
+  /**
+   * Returns an etcd that starts on data of a version.
+   *
+   * @param what names the data
+   * @throws E2dException ETCD_MISSING
+   */
+  EtcdBinary forData(String what, String version) throws E2dException {
+    EtcdBinary found = locate(version);
+    if (Lineage.isLaterLine(version, found.version().text())) {
+      for (Path path : bundled()) {
+        if (Lineage.isSameLine(version, at(path).version().text())) {
+          throw missing(
+              found.path(),
+              "%s is of etcd %s, and etcd %s cannot start on it; remove %s, because e2d comes with that version"
+                  .formatted(what, Lineage.line(version), found.version(), KEY),
+              null);
+        }
+      }
+    }
+    return found.mustRun(what, version);
+  }
+
   /** Asks for the version only if the file has changed, because every round calls this. */
   private synchronized EtcdBinary at(Path path) throws E2dException {
     try {

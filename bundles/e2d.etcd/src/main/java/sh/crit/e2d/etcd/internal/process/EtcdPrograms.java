@@ -254,6 +254,11 @@ final class EtcdPrograms implements EtcdProgram {
   }
 
   @Override
+  public List<String> checkUpgrade(Path binary) throws E2dException {
+    return new UpgradeCheck(settings, locator).of(version(), locator.of(binary).locate());
+  }
+
+  @Override
   public void check() throws E2dException {
     VersionQuery.mustTake(selector.next().path(), settings.flags());
     // Throws if the settings do not fit the data.

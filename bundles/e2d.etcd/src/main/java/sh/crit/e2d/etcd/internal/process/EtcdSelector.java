@@ -58,14 +58,8 @@ final class EtcdSelector {
     if (!Files.exists(files.member())) {
       return configured.newest(List.of());
     }
-    return configured.locate(
-        LaunchRecord.last(files.etcdLaunch())
-            .map(record -> record.binary().version().text())
-            .orElseGet(this::dataVersion));
-  }
-
-  private String dataVersion() {
-    return DatabaseReader.clusterVersion(files.database());
+    String last = KeptVersion.ofLastStart(files);
+    return configured.locate(last.isEmpty() ? KeptVersion.orOwn(files) : last);
   }
 
   /**
@@ -113,16 +107,19 @@ final class EtcdSelector {
     return last(wanted).filter(l -> !l.version().isSameLine(wanted.version())).orElse(wanted);
   }
 
-  /** Returns the program that ran last, if it is unchanged and another file than the wanted one. */
+  /**
+   * Returns the program that ran last, if it has kept its minor version and is not the wanted one.
+   */
   private Optional<EtcdBinary> last(EtcdBinary wanted) {
-    Optional<Path> path =
+    Optional<EtcdBinary> was =
         LaunchRecord.last(files.etcdLaunch())
             .map(LaunchRecord::binary)
-            .filter(EtcdBinary::isUnchanged)
-            .map(EtcdBinary::path)
-            .filter(p -> !p.equals(wanted.path()));
+            .filter(binary -> !binary.path().equals(wanted.path()));
     try {
-      return path.isPresent() ? Optional.of(at(path.get())) : Optional.empty();
+      return was.isPresent()
+          ? Optional.of(at(was.get().path()))
+              .filter(now -> now.version().isSameLine(was.get().version()))
+          : Optional.empty();
     } catch (E2dException e) {
       LOGGER.debug("the etcd that ran last can no longer be executed", e);
       return Optional.empty();
@@ -143,10 +140,10 @@ final class EtcdSelector {
    */
   EtcdBinary nextOnData() throws E2dException {
     EtcdBinary next = next();
-    String data = dataVersion();
+    String data = DatabaseReader.clusterVersion(files.database());
     if (Lineage.isLaterLine(data, next.version().text())) {
       // The record of the last start may be that of other data.
-      return configured.locate(data).mustRun("the data in " + files.member(), data);
+      return configured.forData("the data in " + files.member(), data);
     }
     return afterLast(next);
   }
@@ -199,6 +196,7 @@ final class EtcdSelector {
   /**
    * Returns the program that an order has put in the place of the configured one, perhaps that
    * program itself. The order ends when another file is configured, or the configured one changes.
+   * An upgrade outlasts such a change while that file has an earlier minor version.
    */
   Optional<Replacement> replacement() throws E2dException {
     Path file = files.etcdInstead();
@@ -207,15 +205,28 @@ final class EtcdSelector {
         return Optional.empty();
       }
       List<String> lines = Files.readAllLines(file);
-      return lines.size() == REPLACEMENT_LINES
-              && lines.get(0).equals(configured.locate().identity())
+      return lines.size() == REPLACEMENT_LINES && holds(lines.get(0), Path.of(lines.get(1)))
           ? Optional.of(new Replacement(Path.of(lines.get(1)), lines.get(2), lines.get(3)))
-              .filter(other -> Files.isExecutable(other.binary()))
           : Optional.empty();
     } catch (IOException e) {
       LOGGER.warn("{} cannot be read; the configured etcd is started", file, e);
       return Optional.empty();
     }
+  }
+
+  private boolean holds(String replacedIdentity, Path ordered) throws E2dException {
+    if (!Files.isExecutable(ordered)) {
+      return false;
+    }
+    EtcdBinary replaced = configured.locate();
+    if (replacedIdentity.equals(replaced.identity())) {
+      return true;
+    }
+    if (!replacedIdentity.startsWith(replaced.path() + " ")) {
+      return false;
+    }
+    String version = at(ordered).version().text();
+    return Lineage.isLaterLine(version, configured.locate(version).version().text());
   }
 
   /**
@@ -239,6 +250,7 @@ final class EtcdSelector {
     EtcdBinary found = configured.locate();
     Path file = files.etcdInstead();
     try {
+      KeptVersion.forget(files);
       DurableFile.replace(
           file,
           String.join(

@@ -16,6 +16,7 @@ import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
+import sh.crit.e2d.etcd.internal.process.KeptVersion;
 import sh.crit.e2d.spi.etcd.DatabaseWriter;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.etcd.MemberRemains;
@@ -124,6 +125,16 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   @Override
   public void requireSupported(String storageVersion) throws E2dException {
     StorageVersion.requireSupported(writers.etcd(), storageVersion);
+  }
+
+  @Override
+  public String lastVersion() {
+    return KeptVersion.ofLastStart(files);
+  }
+
+  @Override
+  public void keepVersion(Path prepared, String version) throws E2dException {
+    KeptVersion.write(new NodeFiles(prepared), version);
   }
 
   @Override

@@ -3,6 +3,7 @@ package sh.crit.e2d.etcd.internal.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.process.SearchPath;
+import sh.crit.e2d.etcd.internal.data.DatabaseReader;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltWriter;
 
 /** Which of the etcds that come with e2d a node starts. */
@@ -130,5 +132,54 @@ class EtcdSelectorTest {
             + version
             + " and give its full path",
         assertThrows(E2dException.class, () -> locator.bundled(version)).getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3.5.0,3.6.17,3.6.17,3.5.0",
+    "3.0.0,3.6.17,3.6.17,''",
+    "3.4.0,3.6.17,3.6.17,''",
+    "3.6.0,3.5.30,3.6.17,3.6.0",
+    "3.5.0,'',3.5.30,3.5.0"
+  })
+  void restoredDataStartsWithWhatItsClusterRan(
+      String backup, String ran, String selected, String recorded) throws Exception {
+    data(backup);
+    KeptVersion.write(files, ran);
+    assertEquals(selected, selector.nextOnData().version().text());
+    assertEquals(recorded, DatabaseReader.clusterVersion(files.database()));
+  }
+
+  private void configureTheOlder() {
+    selector = new EtcdSelector(files, locator.of(dir.resolve("etcd/etcd")));
+  }
+
+  private void updateE2d() throws IOException {
+    etcd("etcd/etcd", "3.5.100");
+    etcd("etcd/3.6/etcd", "3.6.100");
+  }
+
+  @Test
+  void anUpgradeBeyondTheConfiguredProgramOutlastsNewFiles() throws Exception {
+    configureTheOlder();
+    data("3.6.0");
+    selector.replace(locator.bundled("3.6").path(), "by order");
+    started(selector.nextOnData());
+    updateE2d();
+    assertEquals("3.6.100", selector.wanted().version().text());
+    assertEquals("3.6.100", selector.nextOnData().version().text());
+  }
+
+  @Test
+  void anOutdatedConfigurationLeavesTheDataWithItsProgram() throws Exception {
+    data("3.6.0");
+    started(selector.nextOnData());
+    configureTheOlder();
+    updateE2d();
+    assertEquals("3.6.100", selector.nextOnData().version().text());
+
+    Files.delete(files.etcdLaunch());
+    String refusal = assertThrows(E2dException.class, selector::nextOnData).getMessage();
+    assertTrue(refusal.contains("remove etcd.binary"), refusal);
   }
 }

@@ -66,6 +66,20 @@ public record Listing(
     return entries.stream().max(BY_PROGRESS);
   }
 
+  /**
+   * Returns the last backup that tells which etcd the present cluster ran. One from a member's
+   * files has only the cluster's version, such as 3.5.0, which lags behind.
+   */
+  public Optional<Entry> lastOfRunningEtcd() {
+    return newest()
+        .flatMap(
+            newest ->
+                entries.stream()
+                    .filter(newest::sameTimeline)
+                    .filter(e -> e.origin().etcdVersion().matches("\\d+\\.\\d+\\.[1-9].*"))
+                    .max(Comparator.comparingLong(e -> e.origin().index())));
+  }
+
   /** Returns the newest backup of a cluster, even if no restore uses it. */
   public Optional<Entry> newestOf(long clusterId) {
     return entries.stream()

@@ -1,5 +1,7 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
+import sh.crit.e2d.spi.etcd.Lineage;
+
 /**
  * Where a backup comes from. Unknown numbers are 0 and unknown texts empty.
  *
@@ -41,6 +43,11 @@ public record Origin(
   /** Whether users or roles may have changed since. Without a version, any that exist may have. */
   public boolean lacksAuth(long current) {
     return current != 0 && current != Math.max(1, authVersion);
+  }
+
+  /** Whether etcd has changed its minor version since. */
+  public boolean hasOtherEtcd(String current) {
+    return !etcdVersion.isEmpty() && !Lineage.isSameLine(etcdVersion, current);
   }
 
   public Origin on(Timeline other) {

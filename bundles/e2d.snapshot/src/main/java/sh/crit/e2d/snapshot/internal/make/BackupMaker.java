@@ -224,6 +224,10 @@ public final class BackupMaker {
       LOG.info("a full backup is due, because the last one may have other users or roles");
       return true;
     }
+    if (last.origin().hasOtherEtcd(now.etcdVersion())) {
+      LOG.info("a full backup is due, because the last one is of another version of etcd");
+      return true;
+    }
     return last.newerVersion().isPresent()
         || showsLife(before, last)
         || !isThere(catalog.store(), last);

@@ -426,7 +426,12 @@ public final class BackupNode {
       return;
     }
     followerBackups.rest();
-    if (listing.lacksBackupOf(member.status().clusterId())) {
+    EtcdCluster.MemberStatus now = member.status();
+    if (listing.lacksBackupOf(now.clusterId())
+        || listing
+            .newestOf(now.clusterId())
+            .filter(last -> last.origin().hasOtherEtcd(now.version()))
+            .isPresent()) {
       leader.soon();
     }
   }

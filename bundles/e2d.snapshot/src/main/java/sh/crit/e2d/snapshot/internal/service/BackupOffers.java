@@ -172,6 +172,19 @@ public final class BackupOffers implements Backups {
   }
 
   @Override
+  public Optional<LastEtcd> lastEtcd(String id) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return catalog
+          .listing()
+          .lastOfRunningEtcd()
+          .map(
+              last ->
+                  new LastEtcd(
+                      last.origin().etcdVersion(), last.asOf().orElse(last.time()).toEpochMilli()));
+    }
+  }
+
+  @Override
   public long highestRevision() throws E2dException {
     try (Catalog catalog = known.open()) {
       return RevisionMark.highest(catalog);

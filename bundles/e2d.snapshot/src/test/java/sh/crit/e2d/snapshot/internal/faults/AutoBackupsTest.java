@@ -342,4 +342,17 @@ class AutoBackupsTest {
     expectAllStored(2);
     assertEquals(List.of(), machine.node().warnings());
   }
+
+  @Test
+  void anotherMinorVersionOfEtcdGetsABackupThatRestoresGoBy() throws Exception {
+    lead();
+    world.etcd.version = "3.5.37";
+    write(6);
+    expectAllStored(1);
+
+    world.etcd.version = "3.6.18";
+    write(6);
+    expectAllStored(2);
+    assertEquals("3.6.18", machine.offers().lastEtcd("").orElseThrow().version());
+  }
 }

@@ -217,7 +217,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   public MemberStatus status(String endpoint, Duration deadline) {
     long now = of(endpoint).revision();
     return new MemberStatus(
-        clusterId, 1, leaderId, term, 39 + authVersion + now, now, 0, false, "3.5.30");
+        clusterId, 1, leaderId, term, 39 + authVersion + now, now, 0, false, version);
   }
 
   private void step(String what) throws E2dException {

@@ -222,6 +222,13 @@ public final class FollowedBackups implements Backups {
     return of(id).basis(plain(id), now, rewinds);
   }
 
+  /** A standby may have been upgraded before its primary. */
+  @Override
+  public Optional<LastEtcd> lastEtcd(String id) throws E2dException {
+    Optional<LastEtcd> last = own.lastEtcd(plain(id));
+    return last.isEmpty() && Standbys.isFollowed(id) ? of(id).lastEtcd(plain(id)) : last;
+  }
+
   @Override
   public long highestRevision() throws E2dException {
     return own.highestRevision();

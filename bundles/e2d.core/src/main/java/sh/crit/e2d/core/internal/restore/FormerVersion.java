@@ -1,0 +1,114 @@
+package sh.crit.e2d.core.internal.restore;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions.Asker;
+import sh.crit.e2d.spi.gossip.Questions.Outcome;
+import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Backups.LastEtcd;
+
+/**
+ * Finds the version of etcd that a lost cluster ran. That is the one of its last backup in any
+ * node's store, whichever backup is restored. A store that fails does not prevent the restore.
+ */
+final class FormerVersion implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FormerVersion.class);
+  private static final String TOPIC = "last-etcd";
+  private static final Pattern ANSWER = Pattern.compile("([\\w.+-]{1,50}) (\\d{1,18})");
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final Supplier<Optional<Backups>> backups;
+  private final StoreRestorer.Peers peers;
+  private final Gossip.Subscription answering;
+
+  /** A store may hang, and other questions to this node still need a thread. */
+  private final Semaphore readings = new Semaphore(1);
+
+  FormerVersion(Supplier<Optional<Backups>> backups, StoreRestorer.Peers peers) {
+    this.backups = backups;
+    this.peers = peers;
+    this.answering = peers.questions().answer(TOPIC, Asker.ANYBODY, this::answer);
+  }
+
+  /** Returns the version; empty if it is unknown. */
+  String of(Ballot ballot) {
+    Optional<BackupState> own = peers.seen().get().flatMap(seen -> seen.backup().value());
+    Optional<LastEtcd> here = mayHold(own) ? inOwnStore(ballot.backup()) : Optional.empty();
+    Optional<String> read =
+        own.map(BackupState::store).filter(store -> here.isPresent() && !store.isEmpty());
+    List<CompletableFuture<Reply>> asked =
+        peers.heard().get().stream()
+            .filter(node -> ballot.includes(node.peerUrl()) && mayHold(node.backup()))
+            .filter(node -> read.isEmpty() || !read.equals(node.backup().map(BackupState::store)))
+            // A restarted node is heard twice for a while, and its present process comes first.
+            .collect(Collectors.toMap(NodeInfo::peerUrl, node -> node, (first, later) -> first))
+            .values()
+            .stream()
+            .map(node -> peers.questions().ask(node, TOPIC, ballot.backup(), TIMEOUT))
+            .toList();
+    return Stream.concat(here.stream(), asked.stream().flatMap(reply -> parse(reply.join())))
+        .max(Comparator.comparingLong(LastEtcd::time))
+        .map(LastEtcd::version)
+        .orElse("");
+  }
+
+  /** A node whose etcd runs already tells nothing of its store. */
+  private static boolean mayHold(Optional<BackupState> store) {
+    return store
+        .filter(s -> s.kind() != BackupState.Kind.HOLDS && s.kind() != BackupState.Kind.READING)
+        .isEmpty();
+  }
+
+  private static Stream<LastEtcd> parse(Reply reply) {
+    return Stream.of(ANSWER.matcher(reply.text()))
+        .filter(found -> reply.outcome() == Outcome.ANSWERED && found.matches())
+        .map(found -> new LastEtcd(found.group(1), Long.parseLong(found.group(2))));
+  }
+
+  private String answer(String backup) {
+    try {
+      if (!readings.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        return "";
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return "";
+    }
+    try {
+      return inOwnStore(backup).map(last -> last.version() + " " + last.time()).orElse("");
+    } finally {
+      readings.release();
+    }
+  }
+
+  private Optional<LastEtcd> inOwnStore(String backup) {
+    try {
+      return backups.get().orElseThrow(StoreRestorer::notStarted).lastEtcd(backup);
+    } catch (E2dException e) {
+      LOG.warn("this node's store does not tell which etcd the cluster ran: {}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    answering.close();
+  }
+}
