@@ -10,7 +10,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import sh.crit.e2d.common.text.HumanText;
 
 /**
  * A temporary file on a disk that etcd may be using. Writing appends to it. An interrupt of the
@@ -31,14 +30,13 @@ public final class ScratchFile extends OutputStream {
   /**
    * Where such files are, and how they spare etcd.
    *
-   * @param reserve the bytes that stay free, because etcd ends if it cannot extend its log
    * @param gentle whether files grow and shrink in steps, because etcd's writes would wait behind a
    *     gigabyte at once
    */
-  public record Disk(Path directory, FreeSpace space, long reserve, boolean gentle) {
+  public record Disk(DiskReserve reserve, boolean gentle) {
     /** Creates a file without a name. */
     public ScratchFile unnamed() throws IOException {
-      return new ScratchFile(this, Optional.empty(), openUnnamed(directory));
+      return new ScratchFile(this, Optional.empty(), openUnnamed(reserve.directory()));
     }
 
     /** Creates a file that only its owner can read, in place of one that was left there. */
@@ -46,16 +44,6 @@ public final class ScratchFile extends OutputStream {
       Files.deleteIfExists(name);
       Files.createFile(name, Permissions.OWNER_FILE);
       return new ScratchFile(this, Optional.of(name), new RandomAccessFile(name.toFile(), "rw"));
-    }
-
-    /** Fails unless so many bytes fit beside the reserve. */
-    public void requireRoom(long bytes) throws IOException {
-      long free = space.at(directory);
-      if (free < bytes + reserve) {
-        throw new IOException(
-            "%s more are needed and %s are free, but %s are kept for etcd"
-                .formatted(HumanText.size(bytes), HumanText.size(free), HumanText.size(reserve)));
-      }
     }
   }
 
@@ -114,7 +102,7 @@ public final class ScratchFile extends OutputStream {
       if (disk.gentle()) {
         sync();
       }
-      disk.requireRoom(STEP);
+      disk.reserve().require(STEP, size);
     }
   }
 

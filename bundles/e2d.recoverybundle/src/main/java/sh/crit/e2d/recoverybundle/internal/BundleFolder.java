@@ -2,6 +2,8 @@ package sh.crit.e2d.recoverybundle.internal;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -99,7 +101,12 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
     String name = PREFIX + TIME.format(Instant.parse(bundle.description().time())) + suffix;
     StoredObject stored;
     try (Upload upload = store.write(name, FileTree.size(bundle.store()))) {
-      bundle.writeTo(upload.stream(), passphrase);
+      String url = store.url(name);
+      bundle.writeTo(
+          url.startsWith("file:")
+              ? bundle.sparing(Path.of(URI.create(url)).getParent(), upload.stream())
+              : upload.stream(),
+          passphrase);
       stored = upload.complete(Condition.ABSENT);
     } catch (IOException e) {
       throw BundleErrors.unwritable(store.url(name), e);

@@ -15,6 +15,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
@@ -31,9 +32,6 @@ import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
  */
 final class BundleMaker implements RecoveryBundles {
   private static final Logger LOG = LoggerFactory.getLogger(BundleMaker.class);
-
-  /** What etcd needs for two files of its log. */
-  private static final long RESERVE = 128L << 20;
 
   private final BundleSources sources;
   private final Supplier<BundleSettings> settings;
@@ -164,13 +162,15 @@ final class BundleMaker implements RecoveryBundles {
     // A store holds its newest backup twice, and changes may reach half its size.
     long storedSize = newest.base().storedSize();
     long changes = newest.revision() > newest.base().revision() ? storedSize / 2 : 0;
-    long needed = 2 * storedSize + changes + RESERVE;
-    if (free.at(work) < needed) {
+    try {
+      new DiskReserve(work, free, newest.base().size(), false).require(2 * storedSize + changes, 0);
+    } catch (DiskReserve.ReservedException e) {
       throw BundleErrors.of(
           ErrorCode.STORAGE_UNUSABLE,
           work,
-          "no room for a copy of the backup: %s needs %s free, and has %s"
-              .formatted(work.getParent(), HumanText.size(needed), HumanText.size(free.at(work))));
+          "no room for a copy of the backup in %s: %s; free some space"
+              .formatted(work.getParent(), e.getMessage()),
+          e);
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
@@ -115,5 +116,13 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** Makes a file in that directory leave room for etcd, on whose disk the copy of the store is. */
+  OutputStream sparing(Path directory, OutputStream file) {
+    return DiskReserve.of(directory, description().databaseSize())
+        .unlessApart(List.of(store()))
+        .map(reserve -> reserve.guard(file, 0))
+        .orElse(file);
   }
 }

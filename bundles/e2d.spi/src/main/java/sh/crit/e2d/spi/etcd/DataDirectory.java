@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.etcd;
 
 import java.nio.file.Path;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.DataDescriptor;
@@ -40,4 +41,19 @@ public interface DataDirectory {
    *     if it cannot be moved (then nothing has changed)
    */
   Path moveAside(String reason) throws E2dException;
+
+  /**
+   * Deletes data that was moved aside if etcd needs its room, except for the newest of each reason.
+   * It may be called during the other methods.
+   *
+   * @return a warning if too little room is left, with the same text while that lasts
+   */
+  default Optional<String> makeRoom() {
+    return Optional.empty();
+  }
+
+  /** Whether a copy of so many bytes would fill the disk so far that a kubelet evicts pods. */
+  default boolean copyWouldEvict(long bytes) {
+    return false;
+  }
 }

@@ -18,7 +18,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.PositionedInput;
 import sh.crit.e2d.common.files.ScratchFile;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
@@ -38,9 +38,6 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
 
   /** The memory that a change takes besides its key and value. */
   private static final int OVERHEAD = 64;
-
-  /** Left free on the disk, because etcd ends if it cannot make the next files of its log. */
-  private static final long RESERVE = 160 << 20;
 
   /** The free space is looked at after so many bytes. */
   private static final int LOOK_BYTES = 1 << 20;
@@ -66,7 +63,7 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
     private final List<Change> held = new ArrayList<>();
     private RandomAccessFile file;
     private DataOutputStream out;
-    private final long reserve;
+    private final DiskReserve reserve;
     private boolean built;
     private long looked;
     private long weight;
@@ -78,11 +75,18 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
      * @param directory for the file, if one is needed
      */
     public Builder(Path directory) {
-      this(directory, RESERVE);
+      this(DiskReserve.of(directory, 0));
     }
 
-    Builder(Path directory, long reserve) {
-      this.directory = directory;
+    /**
+     * Begins a revision that a restore needs, which may use more of the room that is kept for etcd.
+     */
+    public static Builder forRepair(Path directory) {
+      return new Builder(DiskReserve.forRepair(directory));
+    }
+
+    Builder(DiskReserve reserve) {
+      this.directory = reserve.directory();
       this.reserve = reserve;
     }
 
@@ -137,8 +141,7 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
                 new BufferedOutputStream(new FileOutputStream(file.getFD()), BUFFER));
       }
       if (weight - looked >= LOOK_BYTES) {
-        new ScratchFile.Disk(directory, FreeSpace::ofSystem, reserve, false)
-            .requireRoom(weight - looked);
+        reserve.require(weight - looked, looked);
         looked = weight;
       }
       for (Change change : held) {

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
@@ -27,8 +29,9 @@ class SpooledChangesTest {
 
   @TempDir Path dir;
 
-  private List<Change> built(long reserve) throws E2dException {
-    try (SpooledChanges.Builder builder = new SpooledChanges.Builder(dir, reserve)) {
+  private List<Change> built(long free) throws E2dException {
+    try (SpooledChanges.Builder builder =
+        new SpooledChanges.Builder(new DiskReserve(dir, any -> free, 0, false))) {
       for (Change change : changes) {
         builder.add(change);
       }
@@ -38,7 +41,7 @@ class SpooledChangesTest {
 
   @Test
   void largeChangesAreReadFromAFileWithoutAName() throws E2dException {
-    List<Change> spooled = built(0);
+    List<Change> spooled = built(FreeSpace.UNKNOWN);
 
     assertInstanceOf(SpooledChanges.class, spooled);
     assertEquals(changes, spooled);
@@ -47,8 +50,7 @@ class SpooledChangesTest {
 
   @Test
   void theLastRoomOfTheDiskIsLeftToEtcd() {
-    E2dException refused =
-        assertThrows(E2dException.class, () -> built(dir.toFile().getTotalSpace()));
+    E2dException refused = assertThrows(E2dException.class, () -> built(20 << 20));
 
     assertEquals(ErrorCode.STORAGE_UNUSABLE, refused.code());
   }

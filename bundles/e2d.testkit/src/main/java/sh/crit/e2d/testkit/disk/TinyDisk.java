@@ -63,7 +63,12 @@ public final class TinyDisk implements AutoCloseable {
 
   /** Fills part of it. */
   public void take(int megabytes) throws IOException {
-    Files.write(filler(), new byte[megabytes * 1024 * 1024]);
+    byte[] megabyte = new byte[1 << 20];
+    try (OutputStream out = Files.newOutputStream(filler())) {
+      for (int i = 0; i < megabytes; i++) {
+        out.write(megabyte);
+      }
+    }
   }
 
   /** Appends empty lines to a file on a full disk until its last page is full too. */

@@ -198,6 +198,7 @@ public final class CompanionAppliance implements Appliance {
             "quorum",
             quorum,
             quorum ? "linearizable read at " + status.clientUrl() : status.reason()));
+    checks.add(HealthReport.disk(status));
     checks.add(HealthReport.alarms(status.alarms()));
     checks.add(HealthReport.loops());
     checks.add(HealthReport.ailments(status));

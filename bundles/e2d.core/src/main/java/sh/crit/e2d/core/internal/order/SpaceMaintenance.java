@@ -130,11 +130,7 @@ public final class SpaceMaintenance {
       fragmentedNanos = Optional.of(now);
     }
     boolean rested = attemptNanos.filter(at -> now - at < file.pause(full).toNanos()).isEmpty();
-    boolean due =
-        control.config().defragmenting()
-            && file.isFragmented()
-            && rested
-            && !own.version().matches(UNSAFE);
+    boolean due = rested && wantsDefragmentation(own) && !waitsForRoom(file, full);
     planned = planned.filter(line -> due);
     if (!due && !full) {
       return;
@@ -156,6 +152,23 @@ public final class SpaceMaintenance {
     if (full && leads) {
       alarm.acceptWrites(cluster, healthy, own);
     }
+  }
+
+  private boolean wantsDefragmentation(MemberStatus own) {
+    return control.config().defragmenting()
+        && NodeControl.file(own).isFragmented()
+        && !own.version().matches(UNSAFE);
+  }
+
+  /** Only the quota is worse than the eviction of pods. */
+  private boolean waitsForRoom(DatabaseFile file, boolean full) {
+    boolean waits = !full && !file.nearQuota() && parts.data().copyWouldEvict(file.inUse());
+    if (waits) {
+      obstacle =
+          Optional.of(
+              "etcd's database should be defragmented, but its copy would fill the disk so far that a kubelet evicts pods; free some space, or run e2d defrag");
+    }
+    return waits;
   }
 
   /** The voters that answer a read. */

@@ -59,7 +59,9 @@ final class CoreAssembly implements AutoCloseable {
     FileStateStore store = new FileStateStore(files.state());
     standby = services.standbys().open(files, new EngineHost(this));
     restorer = restorer(files);
-    lost = new LostFiles(files, store, () -> standby.process().state().running());
+    lost =
+        new LostFiles(
+            files, store, () -> standby.process().state().running(), services.data()::makeRoom);
     providers =
         new ProviderDiscovery(
             System::nanoTime,

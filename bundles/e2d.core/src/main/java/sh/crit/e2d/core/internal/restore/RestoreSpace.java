@@ -3,13 +3,10 @@ package sh.crit.e2d.core.internal.restore;
 import java.nio.file.Path;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.files.DiskReserve;
 
 /** Checks for room for a database that another node sends, and for the data made from it. */
 final class RestoreSpace {
-  /** etcd's first log, the one that it prepares, and some reserve. */
-  private static final long SPARE = 256L << 20;
 
   /** The received file, and twice as much while expired leases are removed from it. */
   private static final int COPIES = 3;
@@ -23,15 +20,16 @@ final class RestoreSpace {
    * @throws E2dException STORAGE_UNUSABLE, with the missing amount
    */
   static void require(Path to, long bytes, String backup) throws E2dException {
-    long needed = COPIES * bytes + SPARE;
-    long free = FreeSpace.ofSystem(to.getParent());
-    if (free < needed) {
+    try {
+      DiskReserve.forRepair(to.getParent()).require(COPIES * bytes + DiskReserve.NEW_LOG, 0);
+    } catch (DiskReserve.ReservedException e) {
       throw new E2dException(
           ErrorCode.STORAGE_UNUSABLE,
           "core.restore",
           to.toString(),
-          "not enough disk space to restore backup %s: it needs %s, but only %s are free at %s"
-              .formatted(backup, HumanText.size(needed), HumanText.size(free), to.getParent()));
+          "not enough disk space to restore backup %s at %s: %s"
+              .formatted(backup, to.getParent(), e.getMessage()),
+          e);
     }
   }
 }

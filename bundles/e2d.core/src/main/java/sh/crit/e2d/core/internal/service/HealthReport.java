@@ -15,6 +15,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.notice.Loop;
@@ -65,6 +66,7 @@ public final class HealthReport {
     checks.add(gossip(status));
     standing.ifPresent(s -> checks.addAll(of(s, status.members().isEmpty())));
     checks.add(files());
+    checks.add(disk(status));
     checks.add(alarms(status.alarms()));
     checks.add(loops());
     checks.add(ailments(status));
@@ -134,6 +136,15 @@ public final class HealthReport {
     List<String> lost = lostFiles.get();
     return new HealthView.Check(
         "files", lost.isEmpty(), lost.isEmpty() ? "in place" : String.join("; ", lost));
+  }
+
+  public static HealthView.Check disk(StatusView status) {
+    List<String> full =
+        status.warnings().stream().filter(line -> line.startsWith(DiskReserve.WARNING)).toList();
+    return new HealthView.Check(
+        "disk",
+        full.isEmpty(),
+        full.isEmpty() ? "no lack of room is known" : String.join("; ", full));
   }
 
   public static HealthView.Check loops() {

@@ -3,7 +3,9 @@ package sh.crit.e2d.core.internal.state;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -23,7 +25,7 @@ public final class LostFiles {
   private final NodeFiles files;
   private final FileStateStore store;
   private final BooleanSupplier etcdRuns;
-  private final DataDirSpace room;
+  private final Supplier<Optional<String>> room;
   private volatile List<String> warnings = List.of();
 
   /**
@@ -36,12 +38,13 @@ public final class LostFiles {
    * Does nothing until {@link #check}.
    *
    * @param etcdRuns whether the local etcd runs now
+   * @param room makes room for etcd, and returns a warning if too little is left
    */
-  public LostFiles(NodeFiles files, FileStateStore store, BooleanSupplier etcdRuns) {
-    this(files, store, etcdRuns, new DataDirSpace(files.dataDir()));
-  }
-
-  LostFiles(NodeFiles files, FileStateStore store, BooleanSupplier etcdRuns, DataDirSpace room) {
+  public LostFiles(
+      NodeFiles files,
+      FileStateStore store,
+      BooleanSupplier etcdRuns,
+      Supplier<Optional<String>> room) {
     this.room = room;
     this.files = files;
     this.store = store;
@@ -61,7 +64,7 @@ public final class LostFiles {
               + " was deleted while etcd runs; its data is lost when etcd stops: save it now"
               + " with 'etcdctl snapshot save'");
     }
-    room.problem().ifPresent(found::add);
+    room.get().ifPresent(found::add);
     found.stream().filter(w -> !warnings.contains(w)).forEach(LOG::error);
     warnings = List.copyOf(found);
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,7 @@ class LostFilesTest {
   void make() throws Exception {
     files = new NodeFiles(dir);
     Files.createDirectories(files.home());
-    lost = new LostFiles(files, new FileStateStore(files.state()), () -> running);
+    lost = new LostFiles(files, new FileStateStore(files.state()), () -> running, Optional::empty);
   }
 
   private List<String> check() {
@@ -46,28 +47,6 @@ class LostFilesTest {
 
     Files.createDirectories(files.member());
     assertEquals(List.of(), check());
-  }
-
-  @Test
-  void warnsAboutADiskThatFillsUp() throws Exception {
-    long[] free = {72L << 20};
-    DataDirSpace room = new DataDirSpace(dir, path -> free[0]);
-    lost = new LostFiles(files, new FileStateStore(files.state()), () -> false, room);
-    assertEquals(List.of(), check());
-
-    free[0]--;
-    assertEquals(1, check().size());
-    assertTrue(
-        check().get(0).startsWith("less than 72.0 MiB are free on the file system of " + dir));
-
-    free[0]++;
-    assertEquals(List.of(), check());
-  }
-
-  @Test
-  void knowsTheFreeSpaceOfARealDisk() {
-    assertEquals(java.util.Optional.empty(), new DataDirSpace(dir).problem());
-    assertEquals(java.util.Optional.empty(), new DataDirSpace(dir.resolve("nowhere")).problem());
   }
 
   @Test

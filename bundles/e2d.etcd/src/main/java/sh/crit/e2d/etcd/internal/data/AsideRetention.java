@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileTree;
 
 /**
@@ -24,6 +25,7 @@ final class AsideRetention {
   static final int KEPT = 5;
 
   private final Path aside;
+  private Path justMoved;
 
   AsideRetention(Path aside) {
     this.aside = aside;
@@ -34,9 +36,11 @@ final class AsideRetention {
    *
    * @param newest is kept whatever its name says, because a clock may have been set back
    */
-  void prune(Path newest) {
+  synchronized void prune(Path newest) {
+    justMoved = newest;
     try {
-      List<Path> old = new ArrayList<>(oldestFirst(reason(newest)));
+      List<Path> old = new ArrayList<>(oldestFirst());
+      old.removeIf(path -> !reason(path).equals(reason(newest)));
       old.remove(newest);
       for (Path victim : old.subList(0, Math.max(0, old.size() - (KEPT - 1)))) {
         FileTree.deleteGradually(victim);
@@ -50,17 +54,46 @@ final class AsideRetention {
     }
   }
 
+  /**
+   * Deletes the oldest until so many bytes fit beside the reserve. The newest of each reason stays,
+   * because it may be the only copy of its data.
+   *
+   * @return whether room is still missing, and the data that stays takes some
+   */
+  synchronized boolean giveWay(DiskReserve reserve, long needed) {
+    try {
+      List<Path> left = new ArrayList<>(Files.isDirectory(aside) ? oldestFirst() : List.of());
+      while (!left.isEmpty() && isShort(reserve, needed)) {
+        Path oldest = left.remove(0);
+        if (!oldest.equals(justMoved)
+            && left.stream().anyMatch(later -> reason(later).equals(reason(oldest)))) {
+          FileTree.deleteGradually(oldest);
+          LOG.warn("{} is deleted early, because etcd needs the room", oldest);
+        }
+      }
+      return isShort(reserve, needed);
+    } catch (IOException e) {
+      LOG.debug("old member data below {} cannot make room", aside, e);
+      return false;
+    }
+  }
+
+  private boolean isShort(DiskReserve reserve, long needed) throws IOException {
+    long held = FileTree.size(aside);
+    return held > 0 && reserve.balance(held) < needed;
+  }
+
   private static Optional<String> reason(Path path) {
     return AsideName.parse(MemberFiles.name(path)).map(AsideName::reason);
   }
 
-  private List<Path> oldestFirst(Optional<String> reason) throws IOException {
+  private List<Path> oldestFirst() throws IOException {
     record Named(AsideName name, Path path) {}
     List<Named> ours = new ArrayList<>();
     for (Path path : MemberFiles.list(aside)) {
       Optional<AsideName> name = AsideName.parse(MemberFiles.name(path));
       boolean counts = Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && !isEmpty(path);
-      if (name.isPresent() && name.map(AsideName::reason).equals(reason) && counts) {
+      if (name.isPresent() && counts) {
         ours.add(new Named(name.get(), path));
       }
     }

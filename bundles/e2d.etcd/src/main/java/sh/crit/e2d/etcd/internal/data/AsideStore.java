@@ -18,10 +18,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Moves member data into a directory of its own instead of deleting it. */
 final class AsideStore {
@@ -30,10 +33,12 @@ final class AsideStore {
 
   private final NodeFiles files;
   private final Clock clock;
+  private final AsideRetention retention;
 
   AsideStore(NodeFiles files, Clock clock) {
     this.files = files;
     this.clock = clock;
+    this.retention = new AsideRetention(files.aside());
   }
 
   /** See {@link sh.crit.e2d.spi.etcd.DataDirectory#moveAside}. */
@@ -62,8 +67,28 @@ final class AsideStore {
         .addKeyValue("reason", reason)
         .log("moved member data aside");
     makeDurable(target);
-    new AsideRetention(files.aside()).prune(target.getParent());
+    retention.prune(target.getParent());
+    // The data that comes in its place is about as large.
+    long database = target.resolve(files.member().relativize(files.database())).toFile().length();
+    retention.giveWay(DiskReserve.of(files.home(), database), database + DiskReserve.NEW_LOG);
     return target;
+  }
+
+  /** See {@link sh.crit.e2d.spi.etcd.DataDirectory#makeRoom}. */
+  Optional<String> makeRoom() {
+    DiskReserve reserve = DiskReserve.of(files.home(), files.database().toFile().length());
+    if (retention.giveWay(reserve, 0)) {
+      return Optional.of(
+          DiskReserve.WARNING
+              + "former data in %s takes room that etcd may need; delete what you no longer need there"
+                  .formatted(files.aside()));
+    }
+    return FreeSpace.ofSystem(files.dataDir()) >= DiskReserve.TO_BEGIN
+        ? Optional.empty()
+        : Optional.of(
+            DiskReserve.WARNING
+                + "less than %s are free on the file system of %s; etcd stops when it has no room for the next file of its log: free some space"
+                    .formatted(HumanText.size(DiskReserve.TO_BEGIN), files.dataDir()));
   }
 
   /**
@@ -85,7 +110,7 @@ final class AsideStore {
       removeEmpty(copy);
       throw e;
     }
-    new AsideRetention(files.aside()).prune(directory);
+    retention.prune(directory);
     return copy;
   }
 

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
@@ -88,6 +89,16 @@ public final class EtcdDataDirectory implements DataDirectory {
   @Override
   public Path moveAside(String reason) throws E2dException {
     return aside.take(reason);
+  }
+
+  @Override
+  public Optional<String> makeRoom() {
+    return aside.makeRoom();
+  }
+
+  @Override
+  public boolean copyWouldEvict(long bytes) {
+    return DiskReserve.of(files.database(), bytes).copyWouldEvict();
   }
 
   /** The revision of a database that no etcd uses. */

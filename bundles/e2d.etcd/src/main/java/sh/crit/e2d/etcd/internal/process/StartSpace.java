@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.internal.process;
 
+import static sh.crit.e2d.common.files.DiskReserve.TO_RUN;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
@@ -20,11 +23,6 @@ import sh.crit.e2d.spi.etcd.EtcdLaunch;
  * <p>A start needs at least 8 MB, or 72 MB on a node that has no data yet.
  */
 final class StartSpace {
-  /** etcd reserves this much for the first file of a new log, and ends if it cannot. */
-  private static final long NEW_LOG = 64_000_000;
-
-  /** For the database to grow, for etcd's log, and for the appliance's own files. */
-  private static final long TO_RUN = 8L * 1024 * 1024;
 
   /** With less space than this, a write of etcd's usual size fails. */
   private static final long FULL = 1024 * 1024;
@@ -47,7 +45,7 @@ final class StartSpace {
    *     succeeds once there is room
    */
   void mustSufficeFor(EtcdLaunch.Mode mode) throws E2dException {
-    long needed = mode.continues() ? TO_RUN : NEW_LOG + TO_RUN;
+    long needed = mode.continues() ? TO_RUN : DiskReserve.TO_BEGIN;
     Optional<LeastSpace> place = tightest().filter(found -> found.bytes() < needed);
     if (place.isPresent()) {
       throw tooSmall("etcd", place.get(), needed);

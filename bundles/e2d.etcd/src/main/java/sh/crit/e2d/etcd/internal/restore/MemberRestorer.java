@@ -10,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
@@ -29,9 +30,6 @@ import sh.crit.e2d.spi.etcd.Lineage;
 final class MemberRestorer {
   private static final Logger LOGGER = LoggerFactory.getLogger(MemberRestorer.class);
   private static final String OPERATION = "etcd.restore";
-
-  /** The tool preallocates the first log file, and needs a little more. */
-  private static final long BESIDE_DATABASE = 64_000_000 + 8L * 1024 * 1024;
 
   /** With less free space than this, a failure without output counts as a full disk. */
   private static final long FULL = 1024 * 1024;
@@ -197,7 +195,7 @@ final class MemberRestorer {
 
   /** A restore that filled the disk would stop the etcd that still uses it. */
   private void requireRoom(Order order, Path into) throws E2dException, IOException {
-    long needed = Files.size(order.database()) + BESIDE_DATABASE;
+    long needed = Files.size(order.database()) + DiskReserve.TO_BEGIN;
     long free = space.at(into.getParent());
     if (free < needed) {
       throw new E2dException(

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.ScratchFile;
 
@@ -13,13 +14,12 @@ final class WorkFiles implements AutoCloseable {
   /** The most that is read or written at once. It fits the processor's cache. */
   static final int BUFFER = 128 << 10;
 
-  private static final long RESERVE = 128 << 20;
-
   private final ScratchFile.Disk disk;
   private final List<ScratchFile> files = new ArrayList<>();
 
   WorkFiles(Path directory, FreeSpace space, boolean gentle) {
-    disk = new ScratchFile.Disk(directory, space, RESERVE, gentle);
+    // Only a restore test is gentle.
+    disk = new ScratchFile.Disk(new DiskReserve(directory, space, 0, !gentle), gentle);
   }
 
   Duration waited() {

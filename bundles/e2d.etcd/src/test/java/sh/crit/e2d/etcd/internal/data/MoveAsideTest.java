@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.testkit.disk.TinyDisk;
 
 /** Member data is moved aside completely, and only directories of e2d are ever deleted. */
 class MoveAsideTest {
@@ -207,5 +209,27 @@ class MoveAsideTest {
       assertThrows(IllegalArgumentException.class, () -> move(reason, NOW), reason);
     }
     assertTrue(Files.exists(files.member()));
+  }
+
+  @Test
+  void olderDataGivesWayToEtcd(@TempDir Path mount) throws Exception {
+    try (TinyDisk disk = TinyDisk.of(200, mount)) {
+      files = new NodeFiles(disk.root());
+      for (String name : List.of("01Z-corrupt", "02Z-removed", "03Z-removed")) {
+        Path former = Files.createDirectories(files.aside().resolve("20260101T0000" + name));
+        Files.writeString(former.resolve("db"), name);
+      }
+      EtcdDataDirectory data = new EtcdDataDirectory(files, Clock.systemUTC());
+      assertEquals(Optional.empty(), data.makeRoom());
+      disk.take(140);
+      assertTrue(data.makeRoom().orElseThrow().contains("no room for the next file of its log"));
+      assertEquals(3, aside().size());
+
+      assertFalse(data.copyWouldEvict(20 << 20));
+      disk.take(160);
+      assertTrue(data.copyWouldEvict(20 << 20));
+      assertTrue(data.makeRoom().orElseThrow().contains("former data"));
+      assertEquals(List.of("20260101T000001Z-corrupt", "20260101T000003Z-removed"), aside());
+    }
   }
 }

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.files.ScratchFile;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -33,9 +33,6 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
 final class BackupCopy implements DatabaseRecords, AutoCloseable {
 
   private static final String OPERATION = "past.copy";
-
-  /** Left free, in case an etcd has its data on this disk after all. */
-  private static final long RESERVE = 256 << 20;
 
   private final FullBackup backup;
   private final ScratchFile file;
@@ -67,8 +64,8 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
       throws E2dException {
     try {
       Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
-      ScratchFile.Disk disk = new ScratchFile.Disk(directory, FreeSpace::ofSystem, RESERVE, true);
-      disk.requireRoom(backup.bytes());
+      ScratchFile.Disk disk = new ScratchFile.Disk(DiskReserve.of(directory, backup.bytes()), true);
+      disk.reserve().require(backup.bytes(), 0);
       ScratchFile file = disk.named(directory.resolve(UUID.randomUUID() + ".db"));
       try {
         store.unpack(backup, file, line -> {});

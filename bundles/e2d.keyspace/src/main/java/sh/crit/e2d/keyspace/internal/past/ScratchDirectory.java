@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
@@ -24,9 +25,6 @@ record ScratchDirectory(Path path, FreeSpace space) {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);
   private static final String OPERATION = "past.scratch";
 
-  /** Left free for the next files of etcd's log, and for the growth of its database. */
-  private static final long RESERVE = 256 << 20;
-
   /** Deletes what a killed process has left. */
   void clear() {
     try {
@@ -38,19 +36,19 @@ record ScratchDirectory(Path path, FreeSpace space) {
 
   /** Creates a file that only its owner can read, if there is room for so many bytes. */
   ScratchFile named(long bytes) throws IOException {
-    ScratchFile.Disk disk = disk();
-    disk.requireRoom(bytes);
+    ScratchFile.Disk disk = disk(bytes);
+    disk.reserve().require(bytes, 0);
     return disk.named(path.resolve(UUID.randomUUID() + ".tmp"));
   }
 
   /** Creates a file without a name. A small one is allowed on a disk that is nearly full. */
   ScratchFile unnamed() throws IOException {
-    return disk().unnamed();
+    return disk(0).unnamed();
   }
 
-  private ScratchFile.Disk disk() throws IOException {
+  private ScratchFile.Disk disk(long database) throws IOException {
     Files.createDirectories(path, Permissions.OWNER_DIRECTORY);
-    return new ScratchFile.Disk(path, space, RESERVE, true);
+    return new ScratchFile.Disk(new DiskReserve(path, space, database, false), true);
   }
 
   E2dException failure(IOException e) {

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.spi.etcd.EtcdKeys;
 
 /**
@@ -22,9 +22,6 @@ import sh.crit.e2d.spi.etcd.EtcdKeys;
 final class ReplacedValues implements AutoCloseable {
   static final String PREFIX = "replaced-";
   static final int HEAD = 2 * Integer.BYTES + Long.BYTES;
-
-  /** What is left to etcd, which shares the disk. */
-  private static final long SPARE = 128 << 20;
 
   private final Path file;
   private RandomAccessFile out;
@@ -50,7 +47,7 @@ final class ReplacedValues implements AutoCloseable {
     record.putInt(entry.key().size()).putInt(entry.value().size()).putLong(entry.lease());
     record.put(entry.key().toArray()).put(entry.value().toArray()).putInt(sum(record.array()));
     try {
-      if (FreeSpace.ofSystem(file.getParent()) < SPARE + record.capacity()) {
+      if (DiskReserve.forRepair(file.getParent()).balance(0) < record.capacity()) {
         throw new IOException("the disk has no room to spare for the replaced values");
       }
       if (out == null) {

@@ -192,8 +192,8 @@ class PastTest {
     assertEquals("DELETED /a -1, CREATED /b +1", rows(diff(2, 7)));
     assertHas("revision 3 is in a gap of the history; an earlier one is at revision 2", refusal(3));
     assertHas("the last one before it is taken, at revision 2", diff(inGap, "").notes());
-    bench.free = 256 << 20;
-    assertHas("256.0 MiB are kept for etcd", refusal(2));
+    bench.free = 1 << 20;
+    assertHas("are kept for etcd", refusal(2));
   }
 
   @Test

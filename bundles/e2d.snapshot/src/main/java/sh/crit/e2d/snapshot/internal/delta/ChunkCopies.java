@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
 
@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.storage.Store;
  * name. If no restore follows, they are freed within about ten minutes.
  */
 public final class ChunkCopies {
-  /** They take at most this part of the free space, because the node may join a cluster instead. */
+  /** They take at most this part of the spare room, because the node may join a cluster instead. */
   private static final int SHARE = 4;
 
   private final ChunkStore chunks;
@@ -78,7 +78,7 @@ public final class ChunkCopies {
 
   private synchronized Kept current() {
     if (kept == null) {
-      ChunkFile file = new ChunkFile(chunks.spool(), FreeSpace.ofSystem(chunks.spool()) / SHARE);
+      ChunkFile file = new ChunkFile(chunks.spool(), DiskReserve.spare(chunks.spool(), 0) / SHARE);
       kept = new Kept(file, new ConcurrentHashMap<>());
     }
     return kept;

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -156,7 +156,9 @@ public final class ChunkIndex {
 
   /** Ends early at a chunk that is of no use, after dropping it. */
   private void deliver(List<Piece> way, Delivery delivery) throws E2dException {
-    try (ChunkFile file = new ChunkFile(chunks.spool(), FreeSpace.ofSystem(chunks.spool()) / 2);
+    // The file holds only the few chunks that are read ahead, which an undelete needs on any disk.
+    long room = Math.max(DiskReserve.TO_RUN, DiskReserve.forRepair(chunks.spool()).balance(0));
+    try (ChunkFile file = new ChunkFile(chunks.spool(), room);
         var ahead =
             new ReadAhead<Piece, ChunkFile.Copy>(
                 catalog.url(),

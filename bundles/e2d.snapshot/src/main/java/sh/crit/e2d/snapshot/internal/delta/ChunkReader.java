@@ -181,7 +181,7 @@ final class ChunkReader {
     if (count == 1) {
       return List.of(change());
     }
-    try (SpooledChanges.Builder changes = new SpooledChanges.Builder(spool)) {
+    try (SpooledChanges.Builder changes = SpooledChanges.Builder.forRepair(spool)) {
       for (int left = count; left > 0; left--) {
         changes.add(change());
       }

@@ -69,7 +69,8 @@ public record FileRecorder(Recorder.Sources sources, MemberRemains member) {
   }
 
   private Revision read(long revision) throws E2dException {
-    try (SpooledChanges.Builder changes = new SpooledChanges.Builder(sources.chunks().spool())) {
+    try (SpooledChanges.Builder changes =
+        SpooledChanges.Builder.forRepair(sources.chunks().spool())) {
       member
           .records()
           .oldestFirst(

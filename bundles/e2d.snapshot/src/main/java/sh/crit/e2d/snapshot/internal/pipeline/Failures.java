@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /** Converts exceptions of streams to errors that an operator can understand. */
@@ -84,6 +85,12 @@ public final class Failures {
     return e.code() == ErrorCode.STORAGE_UNUSABLE
         && Stream.iterate((Throwable) e, Objects::nonNull, Throwable::getCause)
             .anyMatch(t -> FULL.matcher(String.valueOf(t.getMessage())).find());
+  }
+
+  /** Whether a write was refused because it would take the room that is kept for etcd. */
+  public static boolean isReserved(E2dException e) {
+    return Stream.iterate((Throwable) e, Objects::nonNull, Throwable::getCause)
+        .anyMatch(DiskReserve.ReservedException.class::isInstance);
   }
 
   /** Work that may fail, such as reading a stored object. */

@@ -14,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
@@ -85,6 +86,7 @@ public final class BackupNode {
   private final LeaderBackups leader;
   private final LeaseRounds leases;
   private final SurvivorRounds survivor;
+  private final DiskRounds disk;
 
   /**
    * The services that it uses.
@@ -130,19 +132,20 @@ public final class BackupNode {
     this.random = random;
 
     traffic = new ClusterTraffic(settings, parts.name(), timing);
-    Stores stores = parts.stores().countedBy(traffic.own());
+    member = member(parts);
+    LocalDisks disks = new LocalDisks(settings, member);
+    Stores stores = parts.stores().countedBy(traffic.own()).sparing(disks);
     KnownStore known = KnownStore.of(settings.url(), stores, settings, timing);
-    BackupReader reader = new BackupReader(parts.cipher(), settings.caKey());
     ChunkStore chunks =
         new ChunkStore(parts.cipher(), settings.caKey(), settings.form(), settings.files().home());
     Chains chains = new Chains(chunks);
     Points points = new Points(chains, chunks);
     Pruner pruner = new Pruner(settings, points, timing);
-    Fetcher fetcher = new Fetcher(reader, parts, new Replayer(chunks, chains.copies()));
-    member = member(parts);
+    Fetcher fetcher = fetcher(parts, new Replayer(chunks, chains.copies()), disks);
     election = election(known);
     leads = election.<BooleanSupplier>map(one -> one::isElected).orElse(parts.leads());
     status = known.status();
+    disk = new DiskRounds(disks, pruner, status, timing);
     majority = majorityCheck(known);
     tester =
         new RestoreTester(fetcher, points, parts, settings.files().home().resolve("drill"), timing);
@@ -160,6 +163,10 @@ public final class BackupNode {
     survivor = new SurvivorRounds(settings.files(), member, service, status, timing);
     replication = new StandbyStores(settings, stores, chunks, offers, users(), recorder, timing);
     history = new HistoryReader(known, chunks, chains, replication);
+  }
+
+  private Fetcher fetcher(Parts parts, Replayer replayer, LocalDisks disks) {
+    return new Fetcher(new BackupReader(parts.cipher(), settings.caKey()), parts, replayer, disks);
   }
 
   private OwnMember member(Parts parts) {
@@ -181,11 +188,15 @@ public final class BackupNode {
     BackupReader reader = fetcher.reader();
     ChunkStore chunks = fetcher.replayer().chunks();
     LatestWrites latest = new LatestWrites(known, users(), points, recorder);
+    // The last writes of a lost cluster may use the room that is kept for etcd.
+    Stores unreserved = parts.stores().countedBy(traffic.own());
+    Catalog.Opening forRemains = () -> new Catalog(unreserved.open(known.url()), known.cache());
     return new SnapshotService.Tools(
         maker(points, parts, cores),
         reader,
         chains,
         pruner,
+        disk,
         tester,
         new Copier(known.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
         new Unpacker(fetcher, points, parts.restore(), users(), timing, random::nextInt),
@@ -195,7 +206,7 @@ public final class BackupNode {
         new RemainsKeeper(
             settings,
             parts.restore(),
-            new Recorder.Sources(known::open, chains, chunks, parts.changes(), member),
+            new Recorder.Sources(forRemains, chains, chunks, parts.changes(), member),
             points,
             majority,
             new FileBackup(settings, parts.cipher(), cores, timing, random::nextInt)),
@@ -356,6 +367,9 @@ public final class BackupNode {
     service.watch();
     repair.start();
     leases.start();
+    if (settings.isFolder()) {
+      disk.start(service::shorten, leader::soon);
+    }
     glanceSoon();
     if (!settings.interval().isZero()) {
       leader.start(this::schedule, leads, status);
@@ -440,6 +454,7 @@ public final class BackupNode {
   public void close() {
     schedules.forEach(Schedule::close);
     leases.close();
+    disk.close();
     survivor.close();
     check.ifPresent(RecordingCheck::close);
     recording.ifPresent(RecordingLoop::close);

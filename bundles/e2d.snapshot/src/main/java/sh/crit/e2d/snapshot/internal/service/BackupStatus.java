@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.make.FullBackupRule;
 
@@ -70,6 +71,7 @@ final class BackupStatus {
     BACKUP("the last backup failed: "),
     FOLLOWER("the leader's node stores no backups here, and this node cannot either: "),
     SURVIVOR("the latest writes of this member are not stored: "),
+    DISK(DiskReserve.WARNING),
     PRUNING("old backups are not deleted: "),
     MERGING("small chunks of changes pile up: "),
     DRILL("the last restore test failed: "),

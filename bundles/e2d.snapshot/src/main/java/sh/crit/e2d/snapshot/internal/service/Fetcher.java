@@ -23,6 +23,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.files.SyncingOutput;
@@ -51,7 +52,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * for a database that the writer does not know are they replayed in a scratch etcd, whose snapshot
  * the file then is. Safe for several threads.
  */
-record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
+record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, LocalDisks disks) {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
   static final String OPERATION = "snapshot.fetch";
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -72,6 +73,8 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
      * The same as the first, for founders of an e2d that keeps the first time to live of a lease.
      */
     FIRST_TTL_CLUSTER(2, OldRevisions.DROP),
+    /** The same as the first, for a file that the owner of a cluster restores. */
+    EXPORT(2, OldRevisions.DROP),
     /** A data directory for a single etcd, in which people may look at earlier revisions. */
     DIRECTORY(1, OldRevisions.KEEP_IF_ROOM),
     /** A restore test checks every byte in the store, and spares the disk of the serving etcd. */
@@ -91,7 +94,7 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
       return switch (this) {
         case MIXED_CLUSTER -> Replay.EVERYTHING;
         case FIRST_TTL_CLUSTER -> Replay.FIRST_TTL;
-        case CLUSTER, DIRECTORY, TEST -> Replay.LATEST_TTL;
+        case CLUSTER, EXPORT, DIRECTORY, TEST -> Replay.LATEST_TTL;
       };
     }
   }
@@ -143,9 +146,10 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
       throws E2dException {
     requireNew(to);
     Job job = new Job(store, point, to, purpose, progress);
-    BackupSpace room = BackupSpace.of(job.backup(), to, purpose.spare);
+
     long least = job.backup().stored().bytes();
     long changes = Replayer.bytes(point);
+    BackupSpace room = room(job, least, changes);
     if (job.isTest() || !point.replays() || !room.fits(least, changes)) {
       replayer.copies().drop();
     }
@@ -176,6 +180,25 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
     }
   }
 
+  /**
+   * A test spares etcd's room. So do a file and a directory, unless etcd is down and needs them.
+   */
+  private BackupSpace room(Job job, long least, long changes) {
+    Path directory = job.to().toAbsolutePath().getParent();
+    int copies = job.purpose().spare;
+    BackupSpace repair =
+        BackupSpace.of(job.backup(), job.to(), copies, DiskReserve.forRepair(directory));
+    if (!Set.of(Purpose.TEST, Purpose.EXPORT, Purpose.DIRECTORY).contains(job.purpose())) {
+      return repair;
+    }
+    long database = Math.max(disks.database(), job.backup().databaseBytes().orElse(0));
+    return disks
+        .reserve(directory, database)
+        .map(reserve -> BackupSpace.of(job.backup(), job.to(), copies, reserve))
+        .filter(room -> job.isTest() || room.fits(least, changes) || disks.askMember())
+        .orElse(repair);
+  }
+
   /** Whether an object may be a backup, which its beginning shows also without the key. */
   boolean mayBeBackup(Store store, StoredObject object) throws E2dException {
     return reader
@@ -194,7 +217,12 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer) {
     long size = backup.databaseBytes().orElse(backup.stored().bytes());
     // They may all be new keys, and may unpack to much more than is stored.
     long more = changes.isEmpty() ? 0 : Math.max(size, (spare + 1) * changes.getAsLong());
-    BackupSpace room = BackupSpace.cleared(backup, to, spare);
+    try {
+      more -= FileTree.size(to);
+    } catch (IOException e) {
+      throw unusable(to, "cannot be examined", e);
+    }
+    BackupSpace room = BackupSpace.of(backup, to, spare, DiskReserve.forRepair(to));
     if (!room.fits(size, more)) {
       replayer.copies().drop();
     }

@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 final class Pruner {
   private static final Logger LOG = LoggerFactory.getLogger(Pruner.class);
   private static final Duration RESERVED = Duration.ofDays(1);
+  private static final RetentionPolicy NEWEST_ONLY =
+      new RetentionPolicy(Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
 
   private final RetentionPolicy policy;
   private final ChangeRetention changes;
@@ -107,6 +110,57 @@ final class Pruner {
       deleted++;
     }
     return deleted;
+  }
+
+  /**
+   * Deletes backups with their changes, whatever retention asks for, because etcd needs their room.
+   *
+   * @param least deletes nothing unless so many bytes can be freed
+   * @return whether any was deleted
+   */
+  boolean giveWay(Catalog catalog, long wanted, long least) throws E2dException {
+    List<Entry> victims = new ArrayList<>();
+    long freed = 0;
+    for (Entry entry : expendable(catalog, catalog.listing())) {
+      if (freed < wanted) {
+        victims.add(entry);
+        freed += entry.stored().bytes();
+        for (StoredObject chunk : catalog.store().list(catalog.names().changes(entry.id()))) {
+          freed += chunk.size();
+        }
+      }
+    }
+    if (freed < least) {
+      return false;
+    }
+    for (Entry entry : victims) {
+      catalog.remove(entry);
+      LOG.warn("backup {} is deleted early, to leave room for etcd", entry.id());
+    }
+    return !victims.isEmpty();
+  }
+
+  /**
+   * All that no restore of the newest state needs, oldest first, and hourly and daily ones last.
+   */
+  private List<Entry> expendable(Catalog catalog, Listing listing) throws E2dException {
+    Set<Entry> thin = Set.copyOf(policy.thinned().superfluous(listing, ages.now(listing)));
+    // No backup may count as recent, whatever the clocks say.
+    Instant afterAll =
+        listing.entries().stream()
+            .map(Entry::time)
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.EPOCH)
+            .plusSeconds(1);
+    return superfluous(catalog, listing, NEWEST_ONLY, afterAll).stream()
+        .filter(e -> !isLastOfOtherCluster(listing, e))
+        .sorted(Comparator.comparing((Entry e) -> !thin.contains(e)).thenComparing(Entry::time))
+        .toList();
+  }
+
+  private static boolean isLastOfOtherCluster(Listing listing, Entry entry) {
+    return entry.origin().timeline().beside()
+        && listing.newestOf(entry.origin().clusterId()).filter(entry::equals).isPresent();
   }
 
   private List<Entry> superfluous(

@@ -63,6 +63,7 @@ public final class SnapshotService implements Snapshots {
       BackupReader reader,
       Chains chains,
       Pruner pruner,
+      DiskRounds disk,
       RestoreTester tester,
       Copier copier,
       Unpacker unpacker,
@@ -332,6 +333,10 @@ public final class SnapshotService implements Snapshots {
       try {
         return tools.maker().make(catalog, listing, occasion, progress);
       } catch (E2dException e) {
+        if (Failures.isReserved(e) && tools.disk().shorten(catalog)) {
+          progress.accept("old backups are deleted to leave room for etcd; begins again");
+          continue;
+        }
         if (!Failures.isStoreFull(e)) {
           throw e;
         }
@@ -357,6 +362,20 @@ public final class SnapshotService implements Snapshots {
     }
     LOG.warn("{}; deleted: {}", EARLY, deleted);
     status.happened(EARLY);
+  }
+
+  /** Shortens the history for etcd's sake, when no backup is under way. */
+  void shorten() throws E2dException {
+    turn.take(
+        line -> {},
+        (catalog, lines) -> {
+          boolean shortened = tools.disk().shorten(catalog);
+          if (shortened) {
+            // The copy of the newest may fit only now.
+            status.tried(Topic.PUBLISHING, tools.maker().publish(catalog, false, lines));
+          }
+          return shortened;
+        });
   }
 
   /** Deletes old backups. A failure does not affect the new one. */

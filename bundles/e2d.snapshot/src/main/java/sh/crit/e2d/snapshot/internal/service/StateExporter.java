@@ -129,7 +129,7 @@ record StateExporter(
     try {
       Files.createDirectory(work, Permissions.OWNER_DIRECTORY);
       Path fetched = work.resolve("fetched.db");
-      fetcher.fetch(catalog.store(), terms.point(), fetched, Fetcher.Purpose.CLUSTER, progress);
+      fetcher.fetch(catalog.store(), terms.point(), fetched, Fetcher.Purpose.EXPORT, progress);
       progress.accept("raising the revision, and ending the leases that have run out");
       NodeFiles data = new NodeFiles(work.resolve("data"));
       Ballot.Founder alone = Unpacker.ALONE;

@@ -27,6 +27,11 @@ public final class Stores {
     return new Stores(providers, traffic::counted);
   }
 
+  /** Returns the same, with directories that leave room for etcd. */
+  Stores sparing(LocalDisks disks) {
+    return new Stores(providers, (url, store) -> disks.guarded(url, wrapper.apply(url, store)));
+  }
+
   public void add(StorageProvider provider) {
     providers.add(provider);
   }

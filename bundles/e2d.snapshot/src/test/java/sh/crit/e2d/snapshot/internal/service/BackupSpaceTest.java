@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /** Unpacking a compressed backup of unknown size stops before etcd's disk is full. */
@@ -34,7 +35,12 @@ class BackupSpaceTest {
       };
 
   private BackupSpace room(OptionalLong size) {
-    return new BackupSpace("b1", size, Path.of("to", "database"), 2, () -> DISK - written);
+    return new BackupSpace(
+        "b1",
+        size,
+        Path.of("to", "database"),
+        2,
+        new DiskReserve(Path.of("to"), any -> DISK - written, 0, true));
   }
 
   private static void fill(OutputStream sink) throws IOException {
@@ -65,12 +71,11 @@ class BackupSpaceTest {
   }
 
   @Test
-  void aKnownSizeIsCheckedOnce() throws Exception {
+  void aDiskThatOthersFillMeanwhileStopsIt() throws Exception {
     BackupSpace room = room(OptionalLong.of(DISK / 8));
     room.demand(MEBI, 0);
+    written = DISK - MEBI;
 
-    fill(room.guarded(disk));
-
-    assertEquals(DISK, written);
+    assertThrows(UnusableObjectException.class, () -> room.guarded(disk).write(1));
   }
 }

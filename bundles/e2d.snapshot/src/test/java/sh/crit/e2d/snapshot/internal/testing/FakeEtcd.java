@@ -56,6 +56,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
 
   public boolean quorum = true;
   public int pages = 8;
+  public long dbSize;
 
   /** Returns the database at a revision, as in the file. */
   public static byte[] database(long clusterId, long revision, int pages) {
@@ -143,7 +144,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
   @Override
   public MemberStatus status(String endpoint, Duration deadline) {
     return new MemberStatus(
-        clusterId, memberId, leaderId, term, 40 + revision, revision, 0, false, version);
+        clusterId, memberId, leaderId, term, 40 + revision, revision, dbSize, false, version);
   }
 
   @Override

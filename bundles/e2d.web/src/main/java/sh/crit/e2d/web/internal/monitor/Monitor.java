@@ -35,6 +35,7 @@ import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.gossip.Gossip;
@@ -362,7 +363,12 @@ public final class Monitor implements AutoCloseable {
         summary.map(BackupMonitor.Summary::reach).orElse(""),
         sources.appliance().map(Appliance::restores).orElse(List.of()).stream()
             .map(NodeReport.Restoring::of)
-            .toList());
+            .toList(),
+        sample.status().warnings().stream()
+            .filter(line -> line.startsWith(DiskReserve.WARNING))
+            .map(line -> line.substring(DiskReserve.WARNING.length()))
+            .findFirst()
+            .orElse(""));
   }
 
   /** An alert about backups ends only on evidence: a node that has just started has none. */

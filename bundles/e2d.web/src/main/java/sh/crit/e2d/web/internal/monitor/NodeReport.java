@@ -24,6 +24,7 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
  * @param reach up to where it has stored the changes after the newest backup; empty if it stores
  *     none
  * @param restores those that it works on
+ * @param disk its warning that the disk is filling up; empty if there is room
  */
 record NodeReport(
     String cause,
@@ -37,10 +38,11 @@ record NodeReport(
     boolean alerting,
     List<SentAlert> alerts,
     String reach,
-    List<Restoring> restores) {
+    List<Restoring> restores,
+    String disk) {
   /** Of a node that has not answered, or whose version has no page. */
   static final NodeReport NONE =
-      new NodeReport("", 0, null, null, null, "", "", false, false, null, "", null);
+      new NodeReport("", 0, null, null, null, "", "", false, false, null, "", null, "");
 
   private static final int MAX_LIST = 8;
 
@@ -54,6 +56,7 @@ record NodeReport(
     alerts = bounded(alerts);
     reach = TimelineEvent.cut(reach);
     restores = bounded(restores);
+    disk = TimelineEvent.cut(disk);
   }
 
   /**
@@ -91,7 +94,8 @@ record NodeReport(
         alerting,
         List.of(),
         "",
-        List.of());
+        List.of(),
+        instead.apply(disk));
   }
 
   static <T> List<T> bounded(List<T> items) {

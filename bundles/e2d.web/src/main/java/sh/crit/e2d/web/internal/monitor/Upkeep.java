@@ -31,6 +31,7 @@ final class Upkeep {
     return space()
         .or(this::wrongData)
         .or(this::backupFailure)
+        .or(this::disk)
         .or(this::certificates)
         .or(this::paused);
   }
@@ -77,6 +78,21 @@ final class Upkeep {
                         nodes.get(0).report().backupFailure())
                     .helpedBy(
                         "The list shows which backups are marked.", "e2d snapshot list", nodes));
+  }
+
+  private Optional<Headline> disk() {
+    return cluster
+        .about(node -> !node.report().disk().isEmpty())
+        .map(
+            nodes ->
+                Headline.of(
+                        DEGRADED,
+                        "disk-filling",
+                        List.of(),
+                        "the disk of "
+                            + (cluster.isCompanion() ? status.node() : names(nodes))
+                            + " is filling up")
+                    .helpedBy(sentence(nodes.get(0).report().disk()), "e2d status", nodes));
   }
 
   private Optional<Headline> backupFailure() {

@@ -40,7 +40,8 @@ class DiagnosisTest {
         alerting,
         null,
         "",
-        null);
+        null,
+        "");
   }
 
   @Test

@@ -113,7 +113,8 @@ class MonitorTest implements Gossip, Questions {
             claim(Alert.CLUSTER, "member-sick n3; member-lost n2"),
             claim(Alert.BACKUP, "backup-late"));
     start(
-        new NodeReport("", 0, null, null, null, "forged", "forged", false, true, claims, "", null));
+        new NodeReport(
+            "", 0, null, null, null, "forged", "forged", false, true, claims, "", null, ""));
 
     await().atMost(LONG).until(() -> received.size() == 2);
 
