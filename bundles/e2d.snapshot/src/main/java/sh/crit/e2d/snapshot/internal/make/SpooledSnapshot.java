@@ -2,6 +2,8 @@ package sh.crit.e2d.snapshot.internal.make;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
@@ -87,8 +89,12 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     direct.lock();
     try {
       return spool == null ? receive(target, offset, length) : spool.read(target, offset, length);
+    } catch (UnusableObjectException | InterruptedIOException | ClosedByInterruptException e) {
+      throw e;
     } catch (IOException e) {
-      throw failure.get() == null ? e : new UnusableObjectException(failure.get());
+      // Any other exception would be taken for a failure of the store.
+      abort("etcd's snapshot was aborted: " + Failures.firstLine(e));
+      throw new UnusableObjectException(failure.get());
     } finally {
       direct.unlock();
     }
