@@ -74,6 +74,18 @@ public final class ProcessInfo {
     }
   }
 
+  /** The memory that it holds, without mapped files. */
+  public long heldBytes() {
+    try {
+      return Files.readAllLines(directory.resolve("status"), StandardCharsets.ISO_8859_1).stream()
+          .filter(line -> line.startsWith("RssAnon:"))
+          .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+          .sum();
+    } catch (IOException e) {
+      return 0;
+    }
+  }
+
   /** Whether one of its threads has this name. */
   public boolean hasThread(String name) {
     return ofThreads("comm").anyMatch(text -> text.strip().equals(name));

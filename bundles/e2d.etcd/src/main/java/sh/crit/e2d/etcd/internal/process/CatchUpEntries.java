@@ -1,8 +1,11 @@
 package sh.crit.e2d.etcd.internal.process;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.machine.ControlGroups;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.etcd.internal.data.LogUse;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 
@@ -13,6 +16,7 @@ import sh.crit.e2d.spi.etcd.EtcdLaunch;
  */
 final class CatchUpEntries {
   private static final String NAME = "snapshot-catchup-entries=";
+  private static final String FLAG = "--" + NAME;
   private static final long LEAST = 5_000;
   private static final long MOST = 100_000;
 
@@ -28,25 +32,56 @@ final class CatchUpEntries {
 
   /** Returns the flag, unless the user has set it or there is no other member. */
   static List<String> flags(EtcdVersion version, EtcdSettings settings, EtcdLaunch launch) {
-    if (!version.atLeast(3, 6) || settings.flags().stream().anyMatch(flag -> flag.contains(NAME))) {
+    if (!version.atLeast(3, 6)
+        || isConfigured(settings)
+        || (launch.mode().continues()
+            ? LogUse.isAlone(settings.files())
+            : launch.initialCluster().size() == 1)) {
       return List.of();
     }
-    LogUse log =
-        launch.mode().continues()
-            ? LogUse.of(settings.files())
-            : new LogUse(launch.initialCluster().size() == 1, 0);
-    if (log.alone()) {
-      return List.of();
+    return List.of(FLAG + count(quota(settings), memory(), LogUse.entryBytes(settings.files())));
+  }
+
+  /**
+   * Asks for a restart if the entries have turned out so large that etcd holds a third of the
+   * memory. Each such restart halves their number at least, so it is not repeated for ever.
+   */
+  static Optional<String> excess(long pid, EtcdSettings settings, LongSupplier memory) {
+    long entryBytes = LogUse.entryBytes(settings.files());
+    if (entryBytes <= ASSUMED_ENTRY_BYTES || isConfigured(settings)) {
+      return Optional.empty();
     }
-    long quota =
-        EtcdQuota.among(
-            settings.flags().stream().map(flag -> flag.substring(2)).toArray(String[]::new));
-    long memory =
-        ControlGroups.of(ProcessHandle.current().pid())
-            .memory()
-            .map(ControlGroups.MemoryLimit::limitBytes)
-            .orElse(0L);
-    return List.of("--" + NAME + count(quota, memory, log.entryBytes()));
+    long limit = memory.getAsLong();
+    long fitting = count(quota(settings), limit, entryBytes);
+    return ProcessHandle.of(pid)
+        .map(ProcessInfo::of)
+        .filter(etcd -> etcd.heldBytes() > limit / 3 && kept(etcd) >= 2 * fitting)
+        .map(etcd -> "with fewer snapshot-catchup-entries, because large writes fill its memory");
+  }
+
+  private static long kept(ProcessInfo etcd) {
+    return etcd.commandLine().stream()
+        .filter(word -> word.matches(FLAG + "\\d{1,9}"))
+        .mapToLong(word -> Long.parseLong(word.substring(FLAG.length())))
+        .findFirst()
+        .orElse(0);
+  }
+
+  private static boolean isConfigured(EtcdSettings settings) {
+    return settings.flags().stream().anyMatch(flag -> flag.contains(NAME));
+  }
+
+  private static long quota(EtcdSettings settings) {
+    return EtcdQuota.among(
+        settings.flags().stream().map(flag -> flag.substring(2)).toArray(String[]::new));
+  }
+
+  /** Returns the memory of this machine or container; 0 if it is unknown. */
+  static long memory() {
+    return ControlGroups.of(ProcessHandle.current().pid())
+        .memory()
+        .map(ControlGroups.MemoryLimit::limitBytes)
+        .orElse(0L);
   }
 
   static long count(long quota, long memory, long entryBytes) {

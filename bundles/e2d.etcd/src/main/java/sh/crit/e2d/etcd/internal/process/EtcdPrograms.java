@@ -202,7 +202,9 @@ final class EtcdPrograms implements EtcdProgram {
           .ifPresent(
               r -> lines.add("etcd " + r.binary() + " runs, not " + found.path() + ": " + r.why()));
       return new Difference(
-          Stream.concat(difference.wanted().stream(), newAddress().stream()).toList(), lines);
+          Stream.concat(difference.wanted().stream(), newAddress().or(() -> excess(next)).stream())
+              .toList(),
+          lines);
     } catch (E2dException e) {
       // It serves, but would not start again after it ended.
       return new Difference(List.of(), List.of(e.getMessage()));
@@ -210,6 +212,10 @@ final class EtcdPrograms implements EtcdProgram {
       LOGGER.debug("a file is being replaced; the next round reads it again", e);
       return Difference.NONE;
     }
+  }
+
+  private Optional<String> excess(EtcdSettings next) {
+    return CatchUpEntries.excess(running.getAsLong(), next, CatchUpEntries::memory);
   }
 
   @Override

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
@@ -176,5 +178,25 @@ class EtcdArgumentsTest {
     assertEquals(100_000, CatchUpEntries.count(8 * gib, 64 * gib, 0));
     assertEquals(5_000, CatchUpEntries.count(8 * gib, gib / 2, 0));
     assertEquals(8_192, CatchUpEntries.count(8 * gib, 8 * gib, 64 << 10));
+  }
+
+  @Test
+  void anEtcdWhoseLargeEntriesFillTheMemoryIsRestarted(@TempDir Path dir) throws Exception {
+    TestNode node = new TestNode("a", dir);
+    Process etcd =
+        new ProcessBuilder("sh", "-c", "echo; read x", "--snapshot-catchup-entries=32768").start();
+    try {
+      assertEquals('\n', etcd.getInputStream().read());
+      Path log = Files.createDirectories(node.files.member().resolve("wal"));
+      Files.createFile(log.resolve("%016x-%016x.wal".formatted(0, 0)));
+      assertFalse(CatchUpEntries.excess(etcd.pid(), node.settings(), () -> 1).isPresent());
+
+      Files.createFile(log.resolve("%016x-%016x.wal".formatted(1, 640)));
+      assertTrue(CatchUpEntries.excess(etcd.pid(), node.settings(), () -> 1).isPresent());
+      assertFalse(CatchUpEntries.excess(etcd.pid(), node.settings(), () -> 1 << 30).isPresent());
+    } finally {
+      etcd.destroyForcibly();
+      node.close();
+    }
   }
 }
