@@ -25,6 +25,7 @@ import sh.crit.e2d.config.internal.machine.CompanionCheck;
 import sh.crit.e2d.config.internal.machine.DataDirCheck;
 import sh.crit.e2d.config.internal.machine.DatabaseQuota;
 import sh.crit.e2d.config.internal.machine.EtcdBinaryCheck;
+import sh.crit.e2d.config.internal.machine.FlagCheck;
 import sh.crit.e2d.config.internal.machine.OtherWriters;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
@@ -91,19 +92,11 @@ public final class Preflight {
     Configuration configuration = loaded.configuration();
     EtcdBinaryCheck binary = new EtcdBinaryCheck(e2dHome, environment);
     binary.check(configuration.get(Keys.ETCD_BINARY), loaded.origin(Keys.ETCD_BINARY), problems);
-    flags(loaded, problems);
+    flags(loaded, problems).beforeStart();
   }
 
-  private void flags(LoadResult.Loaded loaded, Problems problems) {
-    Configuration configuration = loaded.configuration();
-    new EtcdBinaryCheck(e2dHome, environment)
-        .checkFlags(
-            configuration.get(Keys.ETCD_BINARY),
-            configuration.get(Keys.ETCD_FLAGS).entrySet().stream()
-                .map(flag -> flag.getKey() + "=" + flag.getValue())
-                .toList(),
-            loaded.origin(Keys.ETCD_FLAGS),
-            problems);
+  private FlagCheck flags(LoadResult.Loaded loaded, Problems problems) {
+    return new FlagCheck(loaded, new EtcdBinaryCheck(e2dHome, environment), problems);
   }
 
   private static void quota(LoadResult.Loaded loaded, Problems problems) {
@@ -127,7 +120,7 @@ public final class Preflight {
                     "is not checked, because root would run etcd, and another user can change "
                         + path
                         + "; give that to root, or run this command as the user that e2d runs as"),
-            () -> flags(loaded, problems));
+            () -> flags(loaded, problems).validate());
     quota(loaded, problems);
     return new Report(problems.errors(), problems.warnings());
   }

@@ -128,6 +128,26 @@ class PreflightTest {
   }
 
   @Test
+  void theEtcdThatRunsTheDataJudgesTheFlags() throws IOException {
+    Path newer = executable(Files.createDirectory(home.resolve("etcd/3.6")).resolve("etcd"));
+    Files.writeString(
+        newer, "#!/bin/sh\n[ $1 != --enable-v2=false ] || { echo unknown; exit 2; }\n");
+    LoadResult.Loaded loaded = Loading.loaded(yaml(), Map.of("E2D_ETCD_FLAGS", "enable-v2=false"));
+    Preflight machine = new Preflight(Optional.of(home), Map.of("PATH", ""));
+    assertEquals(List.of(), machine.checkFiles(loaded).problems());
+    assertEquals(1, machine.checkFiles(loaded).warnings().size());
+
+    NodeFiles files = new NodeFiles(dataDir);
+    Files.createDirectories(files.member());
+    Files.createDirectories(files.home());
+    for (Path last : List.of(newer, directory.resolve("removed"))) {
+      Files.writeString(files.etcdLaunch(), "1 1\n\n" + last + "\nx\netcd Version: 3.6.17\n\n");
+      assertEquals(1, machine.checkFiles(loaded).problems().size());
+      assertEquals(List.of(), machine.check(loaded).problems(), "the node still starts");
+    }
+  }
+
+  @Test
   void refusesAFileAsDataDir() throws IOException {
     Files.writeString(dataDir, "");
     assertEquals(

@@ -118,6 +118,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("etcd.launch");
   }
 
+  /** The last additional flags that worked for etcd. */
+  public Path etcdFlags() {
+    return home().resolve("etcd.flags");
+  }
+
   /** How the next appliance starts etcd before anything else; absent unless all is well. */
   public Path etcdRestart() {
     return home().resolve("etcd.restart");

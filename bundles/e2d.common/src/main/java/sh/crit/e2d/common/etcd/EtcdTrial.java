@@ -1,6 +1,5 @@
 package sh.crit.e2d.common.etcd;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,21 +8,29 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.common.process.ProgramOutput;
 
 /**
- * Lets an etcd check the values of its flags, which it does only at a start, and some of them only
- * when it has a database. Both starts use no port of anybody and leave nothing behind.
+ * Lets an etcd check its flags, which it does only at a start, and some of them only when it has a
+ * database or certificates. The starts use no port of anybody and leave nothing behind. A failure
+ * counts against the flags only if the same start without them does not fail alike.
  */
 public final class EtcdTrial {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_BYTES = 1 << 18;
-  private static final String LOCAL = "http://127.0.0.1:";
-  private static final String SERVES = "serving client traffic";
+  private static final int QUOTED = 300;
+  private static final String LOCAL = "://127.0.0.1:";
+
+  /** No directory can be created there, so a start ends before it uses anything. */
+  private static final Path NOWHERE = Path.of("/proc/e2d");
+
+  /** etcd reserves two files for its log. */
+  private static final long DATA_BYTES = 130_000_000;
 
   /**
    * If this process is killed meanwhile, etcd ends when it has used some seconds of a processor.
@@ -31,23 +38,16 @@ public final class EtcdTrial {
   private static final List<String> LIMITED =
       List.of("sh", "-c", "ulimit -t 20; exec \"$0\" \"$@\"");
 
-  private static final List<String> START =
-      List.of(
-          "--logger=zap",
-          "--log-outputs=stderr",
-          "--listen-peer-urls=" + LOCAL + 0,
-          "--listen-client-urls=" + LOCAL + 0,
-          "--advertise-client-urls=" + LOCAL + 1,
-          "--initial-advertise-peer-urls=" + LOCAL + 1,
-          "--initial-cluster=default=" + LOCAL + 1);
-
   /** What etcd says before it gives up. */
   private static final Pattern REFUSAL =
       Pattern.compile(
-          "\"msg\":\"(?:failed to (?:verify flags|start etcd)|discovery failed)\","
-              + "\"error\":\"((?:[^\"\\\\]|\\\\.)*)\""
-              + "|^panic: ([^\\n]*)",
+          "(?:\"level\":\"(?:fatal|panic)\"|\"msg\":\"failed to (?:verify flags|start etcd)\")"
+              + "[^\\n]*?\"error\":\"((?:[^\"\\\\]++|\\\\.)*+)\""
+              + "|^(?:panic|fatal error): ([^\\n]*)",
           Pattern.MULTILINE);
+
+  /** An etcd that says this of its own first request neither serves nor ends. */
+  private static final String TOO_LARGE = "etcdserver: request is too large";
 
   /** These say something about the machine, not about the flags. */
   private static final Pattern CIRCUMSTANCE =
@@ -55,63 +55,166 @@ public final class EtcdTrial {
           "cannot access data directory|no space left|bind: |permission denied|read-only"
               + "|too many open files|cannot allocate memory|operation not permitted");
 
-  private EtcdTrial() {}
+  private final Path directory;
+  private final Optional<Certificate> server;
+  private final Optional<Certificate> peer;
+
+  /** The files of a port with TLS. While they cannot be used, etcd makes its own for the trial. */
+  public record Certificate(Path cert, Path key) {
+    private static final Certificate MISSING = new Certificate(NOWHERE, NOWHERE);
+
+    private boolean isReadable() {
+      return Files.isReadable(cert) && Files.isReadable(key);
+    }
+
+    private List<String> flags(String prefix) {
+      return isReadable()
+          ? List.of(prefix + "cert-file=" + cert, prefix + "key-file=" + key)
+          : List.of(prefix + "auto-tls=true");
+    }
+  }
+
+  /**
+   * Makes trials that resemble the starts of a node.
+   *
+   * @param directory the working directory of its etcd; need not exist
+   */
+  public EtcdTrial(Path directory, Optional<Certificate> server, Optional<Certificate> peer) {
+    this.directory = directory;
+    this.server = server;
+    this.peer = peer;
+  }
+
+  /** Makes trials for a node of which only the flags are known. */
+  public static EtcdTrial fitting(List<String> flags) {
+    boolean tls = flags.stream().anyMatch(flag -> flag.matches("--listen-.*s://.*"));
+    return new EtcdTrial(
+        NOWHERE, tls ? Optional.of(Certificate.MISSING) : Optional.empty(), Optional.empty());
+  }
 
   /**
    * Tells what this etcd refuses.
    *
-   * @param flags with their dashes; etcd knows their names
+   * @param flags each as {@code --name=value}
    * @return its words; empty if it takes them
    */
-  public static Optional<String> refusal(Path binary, List<String> flags)
+  public Optional<String> refusal(Path binary, List<String> flags)
       throws IOException, InterruptedException {
-    // There, no directory can be created, so that this start ends before it uses anything.
-    Optional<String> refused = start(binary, Path.of("/proc/e2d/none"), flags);
-    return refused.isPresent() ? refused : served(binary, flags);
+    if (flags.isEmpty()) {
+      return Optional.empty();
+    }
+    for (Start start : List.<Start>of(this::withoutData, this::withData)) {
+      Optional<String> complaint = start.complaint(binary, flags);
+      if (complaint.isPresent()) {
+        return complaint.equals(start.complaint(binary, List.of()))
+            ? withoutCertificates(binary, flags)
+            : complaint;
+      }
+    }
+    return Optional.empty();
   }
 
-  private static Optional<String> served(Path binary, List<String> flags)
+  private interface Start {
+    Optional<String> complaint(Path binary, List<String> flags)
+        throws IOException, InterruptedException;
+  }
+
+  /** e2d reads more forms of certificates than etcd, and gives the real one copies. */
+  private Optional<String> withoutCertificates(Path binary, List<String> flags)
       throws IOException, InterruptedException {
+    Optional<Certificate> noServer = server.map(any -> Certificate.MISSING);
+    Optional<Certificate> noPeer = peer.map(any -> Certificate.MISSING);
+    return server.equals(noServer) && peer.equals(noPeer)
+        ? Optional.empty()
+        : new EtcdTrial(directory, noServer, noPeer).refusal(binary, flags);
+  }
+
+  private Optional<String> withoutData(Path binary, List<String> flags)
+      throws IOException, InterruptedException {
+    return start(binary, NOWHERE, flags);
+  }
+
+  private Optional<String> withData(Path binary, List<String> flags)
+      throws IOException, InterruptedException {
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
+    if (!Files.isWritable(temporary) || DiskReserve.spare(temporary, 0) < DATA_BYTES) {
+      return Optional.empty();
+    }
     List<String> some = new ArrayList<>(flags);
     // The etcd that serves meanwhile has these ports.
     some.removeIf(flag -> flag.startsWith("--listen-"));
-    // So that it tells when it serves.
-    some.add("--log-level=info");
-    Path directory = Files.createTempDirectory("e2d-trial");
+    if (flags.stream().anyMatch(flag -> flag.matches("--listen-metrics-urls=.*s://.*"))) {
+      some.add("--listen-metrics-urls=https" + LOCAL + 0);
+    }
+    // The first start has checked these. With them, etcd serves at once and says so.
+    some.addAll(List.of("--log-level=info", "--heartbeat-interval=5", "--election-timeout=25"));
+    Path place = Files.createTempDirectory(temporary, "e2d-trial");
     try {
-      return start(binary, directory.resolve("data"), some);
+      return start(binary, place, some);
     } finally {
-      FileTree.delete(directory);
+      FileTree.delete(place);
     }
   }
 
-  private static Optional<String> start(Path binary, Path data, List<String> flags)
+  private Optional<String> start(Path binary, Path place, List<String> flags)
       throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(LIMITED);
-    line.addAll(List.of(binary.toString(), "--data-dir=" + data));
-    line.addAll(START);
+    line.add(binary.toAbsolutePath().toString());
     line.addAll(flags);
-    ProcessBuilder builder =
-        new ProcessBuilder(line)
-            .redirectErrorStream(true)
-            .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
-    builder
-        .environment()
-        .keySet()
-        .removeIf(key -> key.startsWith("ETCD_") && !key.equals("ETCD_UNSUPPORTED_ARCH"));
-    Predicate<CharSequence> serves = text -> text.toString().contains(SERVES);
+    line.replaceAll(flag -> flag.equals("--log-format=console") ? "--log-format=json" : flag);
+    line.addAll(ownFlags(place));
+    ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+    if (Files.isDirectory(directory) && Files.isExecutable(directory)) {
+      builder.directory(directory.toFile());
+    }
+    ChildEnvironment.isolate(builder);
     Process process = builder.start();
-    String said = ProgramOutput.of(process, TIMEOUT, MAX_BYTES, serves).text();
+    ProgramOutput said = ProgramOutput.of(process, TIMEOUT, MAX_BYTES, EtcdTrial::isDecided);
     // It was killed, and must not write any more when its directory is deleted.
     process.waitFor();
-    Matcher refused =
-        REFUSAL.matcher(
-            new String(said.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
-    return refused.find()
-        ? Optional.of(
-                (refused.group(1) == null ? refused.group(2) : refused.group(1))
-                    .replace("\\\"", "\""))
-            .filter(why -> !CIRCUMSTANCE.matcher(why).find())
+    return complaint(said)
+        .filter(why -> !CIRCUMSTANCE.matcher(why).find() && !why.contains(place.toString()))
+        .map(why -> why.length() > QUOTED ? why.substring(0, QUOTED) + "…" : why);
+  }
+
+  private List<String> ownFlags(Path place) {
+    String clients = (server.isPresent() ? "https" : "http") + LOCAL;
+    String peers = (peer.isPresent() ? "https" : "http") + LOCAL;
+    List<String> own =
+        new ArrayList<>(
+            List.of(
+                "--data-dir=" + place.resolve("data"),
+                "--logger=zap",
+                "--log-outputs=stderr",
+                "--listen-peer-urls=" + peers + 0,
+                "--listen-client-urls=" + clients + 0,
+                "--advertise-client-urls=" + clients + 1,
+                "--initial-advertise-peer-urls=" + peers + 1,
+                "--initial-cluster=default=" + peers + 1));
+    server.ifPresent(files -> own.addAll(files.flags("--")));
+    peer.ifPresent(files -> own.addAll(files.flags("--peer-")));
+    return own;
+  }
+
+  private static boolean isDecided(CharSequence output) {
+    String text = output.toString();
+    return text.contains(TOO_LARGE)
+        || (text.contains("serving client traffic") && text.contains("now serving peer/client"));
+  }
+
+  private static Optional<String> complaint(ProgramOutput said) {
+    String text =
+        new String(said.text().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    Matcher refused = REFUSAL.matcher(text);
+    if (refused.find()) {
+      return Optional.of(refused.group(refused.group(1) == null ? 2 : 1).replace("\\\"", "\""));
+    }
+    if (text.contains(TOO_LARGE)) {
+      return Optional.of("--max-request-bytes is too small for etcd's own requests");
+    }
+    // Go's parser of flags prints a plain line.
+    return said.ended() && said.exitCode() == 2
+        ? text.lines().filter(line -> !line.isBlank() && !line.startsWith("{")).findFirst()
         : Optional.empty();
   }
 }

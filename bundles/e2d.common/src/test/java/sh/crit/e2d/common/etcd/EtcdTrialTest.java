@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EtcdTrialTest {
   private static final Path ETCD = Path.of(System.getProperty("e2d.etcd.dir"), "etcd");
 
-  /** etcd prints its version with each of these. */
+  private static final EtcdTrial PLAIN = EtcdTrial.fitting(List.of());
+
   @ParameterizedTest
   @CsvSource({
     "--log-level=WARNING, unrecognized level",
@@ -23,10 +24,20 @@ class EtcdTrialTest {
     "--heartbeat-interval=900, should be at least as 5 times",
     "--auto-compaction-retention=1x, error parsing CompactionRetention",
     "--auth-token=foo, invalid auth options",
+    "--no-such=1, not defined: -no-such",
+    "--max-txn-ops=many, invalid value",
+    "--listen-metrics-urls=https://127.0.0.1:0, must be provided",
   })
   void tellsWhichValueEtcdRefuses(String flag, String why) throws Exception {
-    String refusal = EtcdTrial.refusal(ETCD, List.of(flag)).orElseThrow();
+    String refusal = PLAIN.refusal(ETCD, List.of(flag)).orElseThrow();
     assertTrue(refusal.contains(why), refusal);
+  }
+
+  @Test
+  void certificatesThatAreNotIssuedYetAreNoWrongValue() throws Exception {
+    List<String> flags = List.of("--listen-metrics-urls=https://127.0.0.1:0");
+    assertEquals(Optional.empty(), EtcdTrial.fitting(flags).refusal(ETCD, flags));
+    assertTrue(EtcdTrial.fitting(flags).refusal(ETCD, List.of("--auth-token=foo")).isPresent());
   }
 
   /** The port is that of the etcd whose flags are to change. */
@@ -38,7 +49,7 @@ class EtcdTrialTest {
               "--quota-backend-bytes=8000000000",
               "--log-level=error",
               "--listen-metrics-urls=http://127.0.0.1:" + metrics.getLocalPort());
-      assertEquals(Optional.empty(), EtcdTrial.refusal(ETCD, flags));
+      assertEquals(Optional.empty(), PLAIN.refusal(ETCD, flags));
     }
   }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import sh.crit.e2d.common.json.ConsoleLog;
 
 /** Lets through what is known to be harmless in etcd's log and in its stack dumps. */
 final class EtcdLogFilter {
@@ -49,6 +50,7 @@ final class EtcdLogFilter {
 
   static Stream<String> filter(Stream<String> lines, Redactor redactor) {
     return lines
+        .map(ConsoleLog::asJson)
         .filter(line -> !line.startsWith("{\"level\":\"debug\""))
         .map(
             line ->

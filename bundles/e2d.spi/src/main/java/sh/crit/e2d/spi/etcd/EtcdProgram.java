@@ -3,6 +3,8 @@ package sh.crit.e2d.spi.etcd;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -42,6 +44,30 @@ public interface EtcdProgram {
   }
 
   /**
+   * Remembers the flags of the running etcd once it serves, and tries changed ones before {@link
+   * #difference} leads to a restart for them. Called again and again.
+   *
+   * @param serves asks the local etcd now
+   * @throws E2dException ETCD_MISSING, or FAILED if they cannot be tried
+   */
+  default void reviewFlags(BooleanSupplier serves) throws E2dException {}
+
+  /**
+   * The part of {@link #check} that finds flags for the next start, perhaps former ones.
+   *
+   * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if there are none
+   */
+  default void checkFlags() throws E2dException {}
+
+  /**
+   * Why etcd does not get the configured flags, and what it gets instead, in one line. Returns at
+   * once.
+   */
+  default Optional<String> refusedFlags() {
+    return Optional.empty();
+  }
+
+  /**
    * Whether the running etcd was started with an authority in {@code caCert}, and so trusts its
    * certificates. Also true if none is running, or one without certificates.
    *
@@ -74,7 +100,8 @@ public interface EtcdProgram {
    * The version with which this node would join a cluster.
    *
    * @param clusterVersion as {@link EtcdLaunch#clusterVersion}
-   * @throws E2dException ETCD_MISSING
+   * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if that etcd refuses a flag that it
+   *     cannot do without
    */
   default String versionToJoin(String clusterVersion) throws E2dException {
     return nextVersion();

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.etcd.BundledEtcds;
-import sh.crit.e2d.common.etcd.EtcdTrial;
 import sh.crit.e2d.common.process.ProgramOutput;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
@@ -36,48 +34,6 @@ public final class EtcdBinaryCheck {
   public EtcdBinaryCheck(Optional<Path> e2dHome, Map<String, String> environment) {
     this.e2dHome = e2dHome;
     this.environment = environment;
-  }
-
-  /**
-   * Lets etcd itself check its flags, which it reads before it prints its version. Reports its
-   * complaints.
-   *
-   * @param flags each as {@code name=value}; without flags, etcd is not called
-   */
-  public void checkFlags(
-      Optional<Path> configured, List<String> flags, ValueOrigin origin, Problems problems) {
-    if (flags.isEmpty()) {
-      return;
-    }
-    List<String> arguments = flags.stream().map(flag -> "--" + flag).toList();
-    String complaint = "";
-    // Which of several will run depends on the data and on the cluster, so one has to accept them.
-    for (Path binary : configured.map(List::of).orElseGet(this::found)) {
-      Optional<String> what =
-          usable(binary)
-              ? noEtcd(binary, arguments)
-                  .map(OtherOutput::text)
-                  .or(() -> refusal(binary, arguments))
-              : Optional.empty();
-      if (what.isEmpty()) {
-        return;
-      }
-      complaint = binary + " refuses a flag: " + what.get() + "; correct or remove it";
-    }
-    if (!complaint.isEmpty()) {
-      problems.error(origin, complaint);
-    }
-  }
-
-  private static Optional<String> refusal(Path binary, List<String> arguments) {
-    try {
-      return EtcdTrial.refusal(binary, arguments);
-    } catch (IOException e) {
-      return Optional.of("does not run: " + e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    }
   }
 
   /** Reports a problem if there is none. */
@@ -102,48 +58,31 @@ public final class EtcdBinaryCheck {
     } else if (!Files.isExecutable(binary)) {
       problems.error(ErrorCode.ETCD_MISSING, origin, binary + " is not executable" + right);
     } else {
-      noEtcd(binary, List.of())
+      noEtcd(binary)
           .ifPresent(
-              what ->
-                  problems.error(
-                      ErrorCode.ETCD_MISSING, origin, binary + " " + what.sentence() + right));
-    }
-  }
-
-  /**
-   * The output of a program that did not print the version of an etcd.
-   *
-   * @param text its output in one line, or why it did not run
-   * @param sentence the same, to continue a message after its name
-   */
-  private record OtherOutput(String text, String sentence) {
-    static OtherOutput of(String sentence) {
-      return new OtherOutput(sentence, sentence);
+              what -> problems.error(ErrorCode.ETCD_MISSING, origin, binary + " " + what + right));
     }
   }
 
   /** The evidence that a file is not etcd; empty if it is. */
-  private static Optional<OtherOutput> noEtcd(Path binary, List<String> flags) {
-    List<String> line = new ArrayList<>(List.of(binary.toString()));
-    line.addAll(flags);
-    line.add("--version");
+  private static Optional<String> noEtcd(Path binary) {
     try {
       Process process =
-          new ProcessBuilder(line)
+          new ProcessBuilder(binary.toString(), "--version")
               .redirectErrorStream(true)
               .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
               .start();
       return judge(ProgramOutput.of(process, TIMEOUT, MAX_BYTES));
     } catch (IOException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-      return Optional.of(OtherOutput.of("does not run: " + reason));
+      return Optional.of("does not run: " + reason);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return Optional.of(OtherOutput.of("was interrupted"));
+      return Optional.of("was interrupted");
     }
   }
 
-  private static Optional<OtherOutput> judge(ProgramOutput said) {
+  private static Optional<String> judge(ProgramOutput said) {
     if (VERSION.matcher(said.text()).find()) {
       return Optional.empty();
     }
@@ -152,14 +91,12 @@ public final class EtcdBinaryCheck {
     String quoted = plain.length() > QUOTED ? plain.substring(0, QUOTED) + "…" : plain;
     String printed = quoted.isEmpty() ? "printed nothing" : "printed '" + quoted + "'";
     return Optional.of(
-        new OtherOutput(
-            quoted.isEmpty() ? printed : quoted,
-            "is not etcd: called with --version, it "
-                + printed
-                + (said.ended() ? " and ended with code " + said.exitCode() : " and did not end")));
+        "is not etcd: called with --version, it "
+            + printed
+            + (said.ended() ? " and ended with code " + said.exitCode() : " and did not end"));
   }
 
-  private List<Path> found() {
+  List<Path> found() {
     return e2dHome
         .map(BundledEtcds::in)
         .filter(own -> !own.isEmpty())
@@ -182,7 +119,7 @@ public final class EtcdBinaryCheck {
     }
   }
 
-  private static boolean usable(Path file) {
+  static boolean usable(Path file) {
     return Files.isRegularFile(file) && Files.isExecutable(file);
   }
 }

@@ -26,6 +26,8 @@ public final class ConfigReconciler {
   /** The pause after a refusal, because each refused upgrade has made a backup. */
   private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
+  private static final Duration READ = Duration.ofSeconds(2);
+
   private final EngineParts parts;
   private final Engine engine;
   private final OrderService orders;
@@ -87,13 +89,25 @@ public final class ConfigReconciler {
     }
   }
 
-  /** Keeps a copy of the running program. Returns why that failed; empty if it did not. */
+  /**
+   * Keeps what a return to the running program and its flags needs. Returns why that failed; empty
+   * if it did not.
+   */
   private List<String> preserve() {
     try {
       parts.process().program().preserve();
+      parts.process().program().reviewFlags(this::serves);
       return List.of();
     } catch (E2dException e) {
       return List.of(e.getMessage());
+    }
+  }
+
+  private boolean serves() {
+    try {
+      return !parts.cluster().read(List.of(engine.config().clientUrl()), READ).members().isEmpty();
+    } catch (E2dException e) {
+      return false;
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -36,6 +37,12 @@ final class EtcdOrders {
     this.backups = parts.preChangeBackup();
   }
 
+  /** Refuses an order that would stop an etcd which cannot start again. */
+  PreparedOrder ifStartable(PreparedOrder order) throws E2dException {
+    program.checkFlags();
+    return order;
+  }
+
   PreparedOrder restart(Order.Restart order) throws E2dException {
     String name = control.seen().self().name();
     String wanted = order.node().orElse(name);
@@ -44,6 +51,10 @@ final class EtcdOrders {
     }
     RollingChange.Others others = rolling.check();
     program.check();
+    Optional<String> refused = program.refusedFlags();
+    if (refused.isPresent() && program.difference().wanted().isEmpty()) {
+      throw new E2dException(ErrorCode.BAD_CONFIGURATION, "order", "etcd.flags", refused.get());
+    }
     Optional<String> upgrade = minorUpgrade();
     if (upgrade.isPresent()) {
       throw NodeControl.refused(upgrade.get() + "; use e2d upgrade for that");

@@ -192,12 +192,12 @@ public final class OrderService {
       case RESUME -> node.resume();
       case LEAVE -> node.leave();
       case BOOTSTRAP -> node.bootstrap();
-      case RECOVER -> recovery.prepare((Order.Recover) intent);
+      case RECOVER -> etcd.ifStartable(recovery.prepare((Order.Recover) intent));
       case FORGET -> forget.prepare();
       case REMOVE -> members.remove((Order.Remove) intent);
       case MOVE_LEADER -> members.moveLeader((Order.MoveLeader) intent);
       case RESTORE -> restore((Order.Restore) intent);
-      case TAKEOVER -> standby().takeover(((Order.Takeover) intent).force());
+      case TAKEOVER -> etcd.ifStartable(standby().takeover(((Order.Takeover) intent).force()));
       case FOLLOW -> standby().follow(((Order.Follow) intent).url().orElse(""));
       case RESTART -> etcd.restart((Order.Restart) intent);
       case UPGRADE -> etcd.upgrade((Order.Upgrade) intent, order.withoutBackup(), progress);

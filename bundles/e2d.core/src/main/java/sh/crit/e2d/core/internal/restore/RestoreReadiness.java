@@ -206,12 +206,13 @@ public final class RestoreReadiness implements AutoCloseable {
     }
   }
 
-  /** Asks whether their etcds start on the backup. Receiving it from this node would not help. */
+  /**
+   * Asks whether their etcds start on the backup with their flags. Receiving it from this node
+   * would not help.
+   */
   void requireSupport(List<NodeInfo> others, String backup, String storageVersion)
       throws E2dException {
-    if (storageVersion.isEmpty()) {
-      return;
-    }
+
     for (NodeInfo other : others) {
       Reply reply = questions.ask(other, SUPPORT, storageVersion, TIMEOUT).join();
       if (reply.outcome() != Outcome.ANSWERED && reply.outcome() != Outcome.UNKNOWN) {

@@ -61,6 +61,7 @@ public final class HealthReport {
   HealthView of(StatusView status, Optional<PeerRelations> standing) {
     List<HealthView.Check> checks = new ArrayList<>();
     checks.add(process());
+    checks.add(flags());
     checks.add(quorum());
     checks.add(member(status));
     checks.add(gossip(status));
@@ -96,6 +97,12 @@ public final class HealthReport {
         "etcd-process",
         state.running(),
         state.running() ? "pid " + state.pid() : "the local etcd does not run");
+  }
+
+  /** Passes, because all nodes may share the file, and no restart by a supervisor mends that. */
+  private HealthView.Check flags() {
+    return new HealthView.Check(
+        "etcd-flags", true, parts.process().program().refusedFlags().orElse("none is refused"));
   }
 
   /** Asks only the local etcd, because this check is about this node. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
@@ -22,13 +23,13 @@ final class ClusterClient implements EtcdCluster {
 
   private final ChannelPool channels;
   private final AnyMember any;
-  private final long quota;
+  private final LongSupplier quota;
   private final Optional<RootUser> root;
 
   /**
    * @param quota of members that do not tell theirs, 0 for none
    */
-  ClusterClient(ChannelPool channels, AnyMember any, long quota, Optional<RootUser> root) {
+  ClusterClient(ChannelPool channels, AnyMember any, LongSupplier quota, Optional<RootUser> root) {
     this.channels = channels;
     this.any = any;
     this.quota = quota;
@@ -69,7 +70,7 @@ final class ClusterClient implements EtcdCluster {
         status.getUnknownFields().getField(QUOTA_FIELD).getVarintList().stream()
             .findFirst()
             .map(reported -> Math.max(0, reported))
-            .orElse(quota),
+            .orElseGet(quota::getAsLong),
         status.getRaftAppliedIndex());
   }
 

@@ -4,11 +4,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.changes.ChangesClient;
+import sh.crit.e2d.etcd.internal.process.RunningFlags;
 import sh.crit.e2d.etcd.internal.readonly.ClientTls;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -47,7 +50,7 @@ public final class EtcdClient implements AutoCloseable {
             ? List.of()
             : List.of(otherScheme(text(config.advertiseClientUrl()))),
         OwnListener.of(text(config.advertiseClientUrl()), text(config.listenClientUrl())),
-        quota(config.flags()),
+        quotaInForce(config),
         root);
   }
 
@@ -76,7 +79,7 @@ public final class EtcdClient implements AutoCloseable {
       List<String> otherwise,
       Optional<OwnListener> listener,
       long quota) {
-    this(pem, user, otherwise, listener, quota, Optional.empty());
+    this(pem, user, otherwise, listener, () -> quota, Optional.empty());
   }
 
   EtcdClient(
@@ -84,7 +87,7 @@ public final class EtcdClient implements AutoCloseable {
       EtcdUser user,
       List<String> otherwise,
       Optional<OwnListener> listener,
-      long quota,
+      LongSupplier quota,
       Optional<RootUser> root) {
     this.root = root;
     this.channels = new ChannelPool(pem, user, listener);
@@ -101,6 +104,17 @@ public final class EtcdClient implements AutoCloseable {
     return server.isForServersOnly() && !config.companion() && !text(config.peerCert()).isEmpty()
         ? new PemFiles(authority, text(config.peerCert()), text(config.peerKey()))
         : server;
+  }
+
+  private static LongSupplier quotaInForce(EtcdConfig config) {
+    NodeFiles node = new NodeFiles(Path.of(text(config.dataDir())));
+    long configured = quota(config.flags());
+    return () ->
+        RunningFlags.of(node)
+            .map(
+                flags ->
+                    quota(flags.stream().map(flag -> flag.substring(2)).toArray(String[]::new)))
+            .orElse(configured);
   }
 
   /** The quota of an etcd with these flags, 0 for none. All members should have the same. */

@@ -10,12 +10,14 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileIdentity;
@@ -39,6 +41,11 @@ final class EtcdPrograms implements EtcdProgram {
   private final PemCopies copies;
   private final RunningLaunch launch;
   private final Defragmenter defragmenter;
+  private final FlagChoice choice;
+  private volatile Optional<String> refusedFlags = Optional.empty();
+
+  /** The last process whose flags were saved, because it has served. */
+  private volatile long served;
 
   /**
    * Reads nothing yet.
@@ -49,6 +56,7 @@ final class EtcdPrograms implements EtcdProgram {
       EtcdSettings settings, SearchPath searchPath, StartSpace room, LongSupplier running) {
     this.settings = settings;
     this.room = room;
+    this.choice = new FlagChoice(settings);
     this.running = running;
     this.locator =
         new BinaryLocator(
@@ -157,26 +165,83 @@ final class EtcdPrograms implements EtcdProgram {
     }
   }
 
+  /** Chooses the flags for a start, before that replaces the record of the last one. */
+  void chooseFlags(EtcdBinary binary, EtcdLaunch.Mode mode) throws E2dException {
+    if (mode == EtcdLaunch.Mode.FOUND) {
+      // Nobody depends on a new cluster yet, and its flags decide its version.
+      choice.requireConfigured(binary);
+    }
+    WorkingFlags.of(settings.files()).ifPresent(last -> last.save(settings.files()));
+    choice.require(binary);
+    tell(choice.verdict(binary));
+  }
+
+  private void tell(FlagChoice.Verdict verdict) {
+    if (!verdict.warning().equals(refusedFlags)) {
+      refusedFlags = verdict.warning();
+      verdict.warning().ifPresent(LOGGER::warn);
+    }
+  }
+
+  @Override
+  public Optional<String> refusedFlags() {
+    return refusedFlags;
+  }
+
+  @Override
+  public void reviewFlags(BooleanSupplier serves) throws E2dException {
+    long pid = running.getAsLong();
+    Optional<LaunchRecord> was = record();
+    if (was.isEmpty()) {
+      return;
+    }
+    if (served != pid && serves.getAsBoolean() && running.getAsLong() == pid) {
+      WorkingFlags flags =
+          new WorkingFlags(was.get().binary().identity(), was.get().additionalFlags());
+      served = flags.save(settings.files()) ? pid : 0;
+    }
+    tell(choice.verdict(selector.next()));
+  }
+
+  /** Publishes the flags of a process that was started or adopted. */
+  void runs(long pid) {
+    RunningFlags.begin(
+        settings.files(),
+        launch.of(pid).map(LaunchRecord::additionalFlags).orElse(settings.flags()));
+  }
+
+  /** Lets the next start learn from the end of a process. */
+  void ended(long pid, EtcdExit exit) {
+    RunningFlags.end(settings.files());
+    if (served != pid) {
+      choice.endedEarly(exit);
+    }
+  }
+
+  /** Returns with what an etcd is started without data. */
+  EtcdSettings settingsFor(EtcdBinary binary) throws E2dException {
+    return settings.withFlags(choice.require(binary));
+  }
+
   /**
    * Returns with what etcd is started on existing data. If there were never certificates, the data
    * need not be read.
    *
    * @throws E2dException BAD_CONFIGURATION when the members could no longer reach it
    */
-  EtcdSettings settingsForData() throws E2dException {
+  EtcdSettings settingsForData(EtcdBinary binary) throws E2dException {
     boolean never =
         settings.peer().caCert().isEmpty()
             && last().filter(LaunchRecord::servesPeersByTls).isEmpty();
+    EtcdSettings next = withEnoughQuota(choice.require(binary), last());
     return never
-        ? withEnoughQuota(last())
-        : withEnoughQuota(last())
-            .asListed(new EtcdDataDirectory(settings.files(), Clock.systemUTC()).inspect());
+        ? next
+        : next.asListed(new EtcdDataDirectory(settings.files(), Clock.systemUTC()).inspect());
   }
 
-  private EtcdSettings withEnoughQuota(Optional<LaunchRecord> last) {
+  private EtcdSettings withEnoughQuota(List<String> flags, Optional<LaunchRecord> last) {
     long database = settings.files().member().resolve("snap/db").toFile().length();
-    return settings.withFlags(
-        FormerQuota.keep(settings.flags(), last.map(LaunchRecord::flags), database));
+    return settings.withFlags(FormerQuota.keep(flags, last.map(LaunchRecord::flags), database));
   }
 
   @Override
@@ -187,12 +252,15 @@ final class EtcdPrograms implements EtcdProgram {
     }
     try {
       EtcdBinary found = selector.configured();
-      EtcdSettings next = withEnoughQuota(was);
+
       Optional<EtcdSelector.Replacement> instead = selector.replacement();
       EtcdBinary wanted = instead.isPresent() ? selector.wanted() : found;
+      List<String> flags =
+          choice.known(wanted).flatMap(FlagChoice.Verdict::flags).orElse(settings.flags());
+      EtcdSettings next = withEnoughQuota(flags, was);
       Difference difference = was.get().differenceTo(LaunchRecord.of(next, wanted));
       List<String> lines = new ArrayList<>(difference.found());
-      if (!next.flags().equals(settings.flags())) {
+      if (!next.flags().equals(flags)) {
         lines.add(
             "etcd.flags: quota-backend-bytes is less than the database has, so etcd keeps the"
                 + " former quota: write a higher one, or delete keys");
@@ -244,7 +312,9 @@ final class EtcdPrograms implements EtcdProgram {
 
   @Override
   public String versionToJoin(String clusterVersion) throws E2dException {
-    return selector.joining(clusterVersion).version().text();
+    EtcdBinary binary = selector.joining(clusterVersion);
+    choice.require(binary);
+    return binary.version().text();
   }
 
   @Override
@@ -255,7 +325,7 @@ final class EtcdPrograms implements EtcdProgram {
   @Override
   public String version(Path binary) throws E2dException {
     EtcdBinary found = locator.of(binary).locate();
-    VersionQuery.mustTake(found.path(), settings.flags());
+    choice.requireConfigured(found);
     return found.version().text();
   }
 
@@ -265,10 +335,17 @@ final class EtcdPrograms implements EtcdProgram {
   }
 
   @Override
+  public void checkFlags() throws E2dException {
+    EtcdBinary next = selector.next();
+    tell(choice.tryAgain(next));
+    choice.require(next);
+  }
+
+  @Override
   public void check() throws E2dException {
-    VersionQuery.mustTake(selector.next().path(), settings.flags());
+    checkFlags();
     // Throws if the settings do not fit the data.
-    settingsForData();
+    settingsForData(selector.next());
     settings.server().mustBeReadable();
     settings.peer().mustBeReadable();
     settings.server().mustBeTrusted();

@@ -60,6 +60,7 @@ final class EtcdStarter {
         };
     new EtcdPreflight(settings, room).check(launch);
     record.mustBeWritable();
+    program.chooseFlags(binary, launch.mode());
     return binary;
   }
 
@@ -71,7 +72,9 @@ final class EtcdStarter {
       new UpgradeSnapshot(settings, program, launcher, logs).makeFor(binary, launch);
     }
     return execute(
-        binary, launch.mode().continues() ? program.settingsForData() : settings, launch);
+        binary,
+        launch.mode().continues() ? program.settingsForData(binary) : program.settingsFor(binary),
+        launch);
   }
 
   private Started execute(EtcdBinary binary, EtcdSettings with, EtcdLaunch launch)

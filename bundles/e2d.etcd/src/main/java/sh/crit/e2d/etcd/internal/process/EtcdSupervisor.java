@@ -224,10 +224,13 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
     return program;
   }
 
-  /** What is wrong with etcd's ports and with their clients. */
+  /** What is wrong with etcd's flags, its ports and their clients. */
   List<String> warnings() {
     return Stream.of(
-            settings.openPorts(), program.peerPortWarning().stream().toList(), rejected.warnings())
+            program.refusedFlags().stream().toList(),
+            settings.openPorts(),
+            program.peerPortWarning().stream().toList(),
+            rejected.warnings())
         .flatMap(List::stream)
         .toList();
   }
@@ -321,6 +324,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
             listeners::tell,
             restart::touch,
             exit -> ended(process.pid(), exit));
+    program.runs(process.pid());
     readOnly.follow(commandLine);
     state =
         new EtcdProcessState(
@@ -339,6 +343,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
       return;
     }
     readOnly.close();
+    program.ended(pid, exit);
     // Before the state allows the next start, which writes a new record.
     try {
       record.delete();

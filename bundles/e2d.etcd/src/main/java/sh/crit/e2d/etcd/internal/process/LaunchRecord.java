@@ -141,6 +141,11 @@ record LaunchRecord(String configured, EtcdBinary binary, List<String> trust, Li
     return new EtcdProgram.Difference(wanted, found);
   }
 
+  /** Returns those of {@code etcd.flags}. */
+  List<String> additionalFlags() {
+    return flags.stream().filter(flag -> !TlsFiles.isFlag(flag, flags)).toList();
+  }
+
   /** Members that have changed to TLS do not go back. */
   private boolean undoesTls(String flag) {
     return flag.startsWith(EtcdSettings.LISTEN_PEER) && servesPeersByTls();

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import sh.crit.e2d.common.json.ConsoleLog;
 
 /**
  * A line of etcd's log.
@@ -41,7 +42,8 @@ record LogLine(Level level, String message, Map<String, String> fields) {
   }
 
   /** Parses a line; every line can be parsed. */
-  static LogLine parse(String line) {
+  static LogLine parse(String text) {
+    String line = ConsoleLog.asJson(text);
     if (line.startsWith("{")) {
       try {
         return ofJson(JsonParser.parseString(line).getAsJsonObject());

@@ -59,15 +59,14 @@ final class ReadOnlyPort {
   private void listen(int privatePort) {
     ListenUrl url = settings.listenClient();
     TlsFiles files = settings.server();
+    List<String> flags = RunningFlags.of(settings.files()).orElse(settings.flags());
     PemFiles pem = new PemFiles(files.caCert(), files.cert(), files.key());
     try {
       proxy =
           Optional.of(
               new ReadOnlyProxy(
                   new InetSocketAddress(url.host(), url.port()),
-                  url.https()
-                      ? Optional.of(new ClientTls(pem, settings.flags()))
-                      : Optional.empty(),
+                  url.https() ? Optional.of(new ClientTls(pem, flags)) : Optional.empty(),
                   keys,
                   privatePort,
                   rejected));

@@ -82,7 +82,7 @@ final class UpgradeSnapshot {
   void make(EtcdBinary binary, EtcdLaunch launch)
       throws IOException, E2dException, InterruptedException {
     Set<Path> before = snapshots();
-    EtcdSettings eager = withEagerSnapshots(programs.settingsForData());
+    EtcdSettings eager = withEagerSnapshots(programs.settingsForData(binary));
     logs.begin();
     Process process =
         launcher.execute(

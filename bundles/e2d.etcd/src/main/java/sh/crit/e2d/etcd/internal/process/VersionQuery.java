@@ -3,7 +3,6 @@ package sh.crit.e2d.etcd.internal.process;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
@@ -19,7 +18,6 @@ import sh.crit.e2d.common.process.ProgramOutput;
 final class VersionQuery {
   private static final int MAX_BYTES = 4096;
   private static final int QUOTED = 80;
-  private static final Duration FLAGS_TIMEOUT = Duration.ofSeconds(10);
 
   private VersionQuery() {}
 
@@ -47,16 +45,7 @@ final class VersionQuery {
 
   /** Runs the query. The started process never outlives this call. */
   static Answer ask(Path binary, Duration timeout) throws IOException, InterruptedException {
-    return ask(binary, List.of(), timeout);
-  }
-
-  /** Runs the query with further flags before, which etcd parses first: it refuses unknown ones. */
-  private static Answer ask(Path binary, List<String> flags, Duration timeout)
-      throws IOException, InterruptedException {
-    List<String> line = new ArrayList<>(List.of(binary.toString()));
-    line.addAll(flags);
-    line.add("--version");
-    ProcessBuilder builder = new ProcessBuilder(line);
+    ProcessBuilder builder = new ProcessBuilder(binary.toString(), "--version");
     builder.redirectErrorStream(true);
     ChildEnvironment.isolate(builder);
     ProgramOutput said = ProgramOutput.of(builder.start(), timeout, MAX_BYTES);
@@ -64,42 +53,18 @@ final class VersionQuery {
   }
 
   /**
-   * Lets etcd check the configured flags, while another etcd still serves.
+   * Checks that this version of etcd can take the configured flags.
    *
    * @throws E2dException BAD_CONFIGURATION with etcd's message when it refuses one
    */
   static void mustTake(Path binary, List<String> flags) throws E2dException {
-    if (flags.isEmpty()) {
-      return;
-    }
-    try {
-      Answer answer = ask(binary, flags, FLAGS_TIMEOUT);
-      if (EtcdVersion.find(answer.text()).isEmpty()) {
-        throw new E2dException(
-            ErrorCode.BAD_CONFIGURATION,
-            "etcd.flags",
-            String.join(" ", flags),
-            "etcd.flags: " + binary + " refuses them: it " + answer.quoted());
-      }
-      Optional<String> refusal = EtcdTrial.refusal(binary, flags);
-      if (refusal.isPresent()) {
-        throw new E2dException(
-            ErrorCode.BAD_CONFIGURATION,
-            "etcd.flags",
-            String.join(" ", flags),
-            "etcd.flags: " + binary + " refuses them: " + refusal.get());
-      }
-    } catch (IOException e) {
+    Optional<String> refusal = FlagTrial.run(EtcdTrial.fitting(flags), binary, flags);
+    if (refusal.isPresent()) {
       throw new E2dException(
-          ErrorCode.ETCD_MISSING,
+          ErrorCode.BAD_CONFIGURATION,
           "etcd.flags",
           binary.toString(),
-          binary + " does not run: " + e.getMessage(),
-          e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new E2dException(
-          ErrorCode.CANCELLED, "etcd.flags", binary.toString(), "interrupted", e);
+          "etcd.flags: " + binary + " refuses them: " + refusal.get());
     }
   }
 }

@@ -16,7 +16,9 @@ import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
+import sh.crit.e2d.etcd.internal.process.FlagChoice;
 import sh.crit.e2d.etcd.internal.process.KeptVersion;
+import sh.crit.e2d.etcd.internal.process.RunningFlags;
 import sh.crit.e2d.spi.etcd.DatabaseWriter;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.etcd.MemberRemains;
@@ -38,6 +40,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   private final LeaseExpiry leases;
   private final WriterChoice writers;
   private final long quota;
+  private Optional<EtcdConfig> node = Optional.empty();
 
   /** Begins with {@link #tidy}. */
   @Activate
@@ -47,6 +50,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
         locator(context, config),
         FreeSpace::ofSystem,
         EtcdQuota.among(config.flags()));
+    node = Optional.of(config);
     tidy();
   }
 
@@ -125,6 +129,9 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   @Override
   public void requireSupported(String storageVersion) throws E2dException {
     StorageVersion.requireSupported(writers.etcd(), storageVersion);
+    if (node.isPresent() && RunningFlags.of(files).isPresent()) {
+      FlagChoice.requireForRestore(node.get(), writers.etcd(), storageVersion);
+    }
   }
 
   @Override

@@ -32,6 +32,22 @@ class ExitDiagnosisTest {
         + "\",\"stacktrace\":\"crc mismatch\"}";
   }
 
+  @Test
+  void readsTheLevelsOfAConsoleLog() {
+    String entry =
+        "2026-01-02T03:04:05.000006Z\t%s\tetcdmain/etcd.go:183\tfailed\t{\"error\": \"%s\"}";
+    ExitDiagnosis clues = new ExitDiagnosis();
+    clues.accept(LogLine.parse(entry.formatted("warn", "read: unexpected EOF")));
+    clues.accept(LogLine.parse(entry.formatted("info\traft", "crc mismatch")));
+    clues.accept(LogLine.parse(entry.formatted("warn", "crc mismatch").replace("\"}", "")));
+    assertEquals(
+        Reason.KILLED, clues.conclude(OptionalInt.of(137), false, Optional::empty).reason());
+    clues.accept(LogLine.parse(entry.formatted("fatal", "crc mismatch")));
+    assertEquals(
+        new EtcdExit(Reason.CORRUPT, 1, "failed: crc mismatch"),
+        clues.conclude(OptionalInt.of(1), false, Optional::empty));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "DISK_FULL, failed to create WAL, no space left on device",

@@ -37,6 +37,7 @@ class StopDuringStartTest {
   @BeforeEach
   void makeNode() {
     node = new TestNode("a", dir.resolve("data"));
+    node.flags = List.of();
     asked = dir.resolve("asked");
     mayAnswer = dir.resolve("may-answer");
   }
