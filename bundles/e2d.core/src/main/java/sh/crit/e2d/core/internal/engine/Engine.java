@@ -379,6 +379,11 @@ public final class Engine implements AutoCloseable {
     return corruptionReported;
   }
 
+  /** Whether the loop has ended, so that {@link #snapshot} no longer changes. */
+  public boolean isClosed() {
+    return triggers.isClosed();
+  }
+
   /** Ends the loop; etcd keeps running. */
   @Override
   public void close() {

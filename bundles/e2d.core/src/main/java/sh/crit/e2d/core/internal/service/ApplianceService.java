@@ -95,7 +95,10 @@ public final class ApplianceService implements Appliance {
     this.engine = engine;
     this.orders = orders;
     this.completion =
-        new OrderCompletion(engine::snapshot, parts.restorer()::underWay, OrderWait.REAL);
+        new OrderCompletion(
+            () -> engine.snapshot().filter(any -> !engine.isClosed()),
+            parts.restorer()::underWay,
+            OrderWait.REAL);
     this.reconciler = new ConfigReconciler(parts, engine, orders);
     this.space = orders.space();
     this.status =

@@ -30,6 +30,7 @@ final class OrderCompletion {
   private static final int LOOKS_TO_BEGIN = 40;
 
   private static final int LOOKS_BETWEEN_LINES = 20;
+  private static final String CONTINUES = "this continues; e2d status shows the progress";
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
   private final Supplier<Optional<EngineState>> state;
@@ -39,7 +40,8 @@ final class OrderCompletion {
   /**
    * Creates it.
    *
-   * @param state what the engine knows at present
+   * @param state what the engine knows at present; empty when changed settings of etcd have
+   *     replaced it
    */
   OrderCompletion(
       Supplier<Optional<EngineState>> state,
@@ -133,6 +135,9 @@ final class OrderCompletion {
     long most = ending.longest().toMillis() / LOOK_MILLIS;
     for (long look = 0; look < (first.isPresent() ? most : LOOKS_TO_BEGIN); look++) {
       Optional<EngineState> now = state.get();
+      if (now.isEmpty()) {
+        return CONTINUES;
+      }
       first = first.or(() -> now.filter(ending.begun()));
       if (first.isPresent() && now.filter(ending.done()).isPresent()) {
         return ending.result().of(first.get(), now.get());
@@ -152,7 +157,7 @@ final class OrderCompletion {
         wait.pause(LOOK_MILLIS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        return "this continues; e2d status shows the progress";
+        return CONTINUES;
       }
     }
     return "this is not done yet; e2d status shows what it waits for";
