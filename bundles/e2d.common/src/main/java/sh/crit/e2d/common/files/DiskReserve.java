@@ -190,6 +190,16 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     }
   }
 
+  /** Whether two places may take their room from each other. They need not exist. */
+  public static boolean mayShare(Path one, Path other) {
+    try {
+      return shareSpace(existing(one), existing(other));
+    } catch (IOException e) {
+      // A container may hide its mounts.
+      return true;
+    }
+  }
+
   private static boolean shareSpace(Path one, Path other) throws IOException {
     if (Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"))) {
       return true;

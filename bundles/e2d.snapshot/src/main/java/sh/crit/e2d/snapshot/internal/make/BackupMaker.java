@@ -396,9 +396,13 @@ public final class BackupMaker {
     begins.accept(origin.revision());
     try {
       Optional<EtcdContent.Proof> proof = member.proof(origin.revision());
+      String url = catalog.store().url(object);
       Report report =
           writer.upload(
-              catalog, object, () -> SnapshotGuard.open(member, origin, settings), progress);
+              catalog,
+              object,
+              () -> SnapshotGuard.open(member, origin, settings.files(), url),
+              progress);
       Entry written = Entry.of(id, object, clock.instant(), origin, report).withProof(proof);
       progress.accept("backup " + id + " is stored; reading it back");
       reader.verify(catalog.store(), written, progress);

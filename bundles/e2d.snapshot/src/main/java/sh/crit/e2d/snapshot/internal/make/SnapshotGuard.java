@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.make;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
@@ -73,21 +75,25 @@ final class SnapshotGuard {
     this.room = room;
   }
 
-  /** Opens a snapshot that includes a state, and guards it until the member has sent it. */
-  static EtcdContent.Snapshot open(OwnMember member, Origin state, BackupSettings settings)
+  /**
+   * Opens a snapshot that includes a state, and guards it until the member has sent it.
+   *
+   * @param target the URL of the backup
+   */
+  static EtcdContent.Snapshot open(OwnMember member, Origin state, NodeFiles files, String target)
       throws E2dException {
+    Path directory = files.home().resolve("snapshot");
+    boolean shared =
+        target.startsWith("file:") && DiskReserve.mayShare(directory, Path.of(URI.create(target)));
     String endpoint = member.endpoint();
     SpooledSnapshot snapshot = new SpooledSnapshot(member.snapshot(endpoint, state));
     long bytes = snapshot.outstanding();
-    Path directory = settings.files().home().resolve("snapshot");
+
     SnapshotGuard guard =
         new SnapshotGuard(
             snapshot,
             () -> member.cluster().status(endpoint, BLOCKED).dbInUse(),
-            new Room(
-                directory,
-                () -> DiskReserve.spare(directory, bytes),
-                settings.url().startsWith("file:") ? bytes : 0));
+            new Room(directory, () -> DiskReserve.spare(directory, bytes), shared ? bytes : 0));
     // The disk of the spool may hang together with the store, so the guard never touches it.
     repeat("guard", guard::look);
     repeat("spool", guard::spoolIfDue);
