@@ -48,6 +48,16 @@ public record NodeFiles(Path dataDir) {
     return member().resolve("restored.json");
   }
 
+  /** What a recovery has yet to change in the member's data; absent when it is done. */
+  public Path pendingRecovery() {
+    return member().resolve("recovering");
+  }
+
+  /** Two lines: the member's revision before its last recovery, and its Raft index after it. */
+  public Path recoveredRevision() {
+    return member().resolve("recovered");
+  }
+
   /** The directory of all files of e2d. */
   public Path home() {
     return dataDir.resolve("e2d");
@@ -211,6 +221,11 @@ public record NodeFiles(Path dataDir) {
   /** What the founders of a restore have agreed on about leases; may be lost. */
   public Path restoreLeases() {
     return home().resolve("restore.leases");
+  }
+
+  /** The nodes' user in etcd that the founders of a restore have agreed on; may be lost. */
+  public Path restoreLogin() {
+    return home().resolve("restore.login");
   }
 
   /**

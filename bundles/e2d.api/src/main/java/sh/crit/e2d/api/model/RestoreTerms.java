@@ -10,8 +10,12 @@ package sh.crit.e2d.api.model;
  * @param ageMillis for how long time has gone on for the leases; {@link #DERIVED} if each founder
  *     derives that from the ballot's time
  * @param leases the SHA-256 of what is known of single leases; empty if nothing is
+ * @param index the Raft index at which the cluster begins; 0 if a founder's version of e2d cannot
+ *     raise it. Such a version does not restore leases strictly either
+ * @param login the SHA-256 of the nodes' user in etcd, which replaces the backup's; empty for none
  */
-public record RestoreTerms(Replay replay, long revision, long ageMillis, String leases) {
+public record RestoreTerms(
+    Replay replay, long revision, long ageMillis, String leases, long index, String login) {
   public static final long DERIVED = -1;
 
   /** Those of a ballot that restores nothing, or that an earlier version has passed on. */
@@ -32,6 +36,19 @@ public record RestoreTerms(Replay replay, long revision, long ageMillis, String 
   public RestoreTerms {
     replay = replay == null ? Replay.UNDECIDED : replay;
     leases = leases == null ? "" : leases;
+    login = login == null ? "" : login;
+  }
+
+  /** Terms that leave the Raft index and the users as they are. */
+  public RestoreTerms(Replay replay, long revision, long ageMillis, String leases) {
+    this(replay, revision, ageMillis, leases, 0, "");
+  }
+
+  /**
+   * The same terms for founders that all can raise the Raft index, which begins at the revision.
+   */
+  public RestoreTerms forClients(String agreedLogin) {
+    return new RestoreTerms(replay, revision, ageMillis, leases, revision, agreedLogin);
   }
 
   /** The terms that give the same database as an earlier version of e2d makes. */

@@ -48,6 +48,18 @@ public interface EtcdChanges {
     return KnownLeases.ANY_KEYS;
   }
 
+  /** Returns the keys of a lease; empty if they are too many for locks. */
+  default Optional<List<Bytes>> leasedKeys(String endpoint, long lease, Duration deadline)
+      throws E2dException {
+    return Optional.empty();
+  }
+
+  /** Whether a key exists, and has not been deleted since a revision. */
+  default boolean existsSince(String endpoint, Bytes key, long revision, Duration deadline)
+      throws E2dException {
+    return true;
+  }
+
   /**
    * A lease of a running etcd.
    *

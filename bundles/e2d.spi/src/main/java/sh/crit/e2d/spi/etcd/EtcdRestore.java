@@ -101,6 +101,24 @@ public interface EtcdRestore {
     return true;
   }
 
+  /** Returns the user as which this node logs in to etcd with a password; empty if it has none. */
+  default String loginName() {
+    return "";
+  }
+
+  /** Returns that user with a new hash of its password, for {@link Order#login}. */
+  default Optional<Bytes> login() throws E2dException {
+    return Optional.empty();
+  }
+
+  /**
+   * Makes the next start in the mode {@link EtcdLaunch.Mode#RECOVER} raise revision, Raft index and
+   * term before it serves clients, who may have seen higher ones.
+   *
+   * @param login see {@link Order#login}
+   */
+  default void prepareRecovery(LastSessions sessions, Optional<Bytes> login) throws E2dException {}
+
   /** How soon a temporary etcd ends leases and gives up requests. */
   enum Pace {
     USUAL,
@@ -129,6 +147,9 @@ public interface EtcdRestore {
    * @param revision the revision that the data gets, with any tool, and up to which it counts as
    *     compacted. Only a database that has reached it already gets the bump instead. 0 for none
    * @param leases overrules the age for single leases
+   * @param index the Raft index at which the member begins; 0 leaves it to the tool. etcd answers a
+   *     request with an old token only once it has reached the index in that token
+   * @param login replaces the user of its name, if the database has authentication enabled
    */
   record Order(
       Path database,
@@ -140,11 +161,40 @@ public interface EtcdRestore {
       long bumpRevision,
       Duration age,
       long revision,
-      KnownLeases leases) {
+      KnownLeases leases,
+      long index,
+      Optional<Bytes> login) {
     public Order {
       founders = List.copyOf(founders);
       Objects.requireNonNull(age, "age");
       Objects.requireNonNull(leases, "leases");
+    }
+
+    /** An order that leaves the Raft index and the users as they are. */
+    public Order(
+        Path database,
+        boolean hashed,
+        Path into,
+        String name,
+        List<Ballot.Founder> founders,
+        String token,
+        long bumpRevision,
+        Duration age,
+        long revision,
+        KnownLeases leases) {
+      this(
+          database,
+          hashed,
+          into,
+          name,
+          founders,
+          token,
+          bumpRevision,
+          age,
+          revision,
+          leases,
+          0,
+          Optional.empty());
     }
 
     /** An order that goes by the bump and the age alone. */

@@ -93,6 +93,12 @@ public interface EtcdStandby {
   void expireLeases(String endpoint, State read, Duration age) throws E2dException;
 
   /**
+   * Takes from leases the keys that they had given up on the primary, unless the role has changed.
+   */
+  default void releaseLocks(String endpoint, State read, LastSessions sessions)
+      throws E2dException {}
+
+  /**
    * Lists the keys that were changed after a revision, without those of e2d: first the existing
    * ones, then the deleted ones, each in order.
    *

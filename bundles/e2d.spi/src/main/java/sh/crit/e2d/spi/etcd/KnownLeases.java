@@ -14,8 +14,11 @@ import java.util.Optional;
  *
  * @param leases sorted by ID
  * @param complete whether every living lease without keys is listed, so that the others have ended
+ * @param strict whether a lease with other keys than it had last loses them, however long it is.
+ *     Earlier versions keep it, and all founders must do the same. It is not part of {@link
+ *     #toBytes}
  */
-public record KnownLeases(List<Lease> leases, boolean complete) {
+public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) {
   private static final int LEASE_BYTES = 3 * Long.BYTES + 1;
   private static final Comparator<Lease> BY_ID = Comparator.comparingLong(Lease::id);
 
@@ -41,15 +44,24 @@ public record KnownLeases(List<Lease> leases, boolean complete) {
    *
    * @param keys the fingerprint of the keys that it had last, which is the sum of their {@link
    *     #share}s. If the database has others, a lock may have changed hands in the lost writes, and
-   *     its former holder must not get it back. The lease then counts as not renewed
+   *     its former holder must not get it back. The lease then ends, or stays without keys if it
+   *     had none
    */
   public record Lease(long id, long ttlSeconds, Fate fate, long keys) {
     public Lease(long id, long ttlSeconds, Fate fate) {
       this(id, ttlSeconds, fate, ANY_KEYS);
     }
 
-    private boolean fits(long found) {
+    /** Whether it may keep the keys with this fingerprint. */
+    public boolean fits(long found) {
       return keys == ANY_KEYS || keys == found;
+    }
+
+    /**
+     * Whether it is granted anew if the data lacks it, or has it with keys that it has given up.
+     */
+    public boolean livesWithoutKeys() {
+      return fate == Fate.ALIVE && fits(0);
     }
   }
 
@@ -60,6 +72,15 @@ public record KnownLeases(List<Lease> leases, boolean complete) {
 
   public KnownLeases {
     leases = leases.stream().sorted(BY_ID).toList();
+  }
+
+  public KnownLeases(List<Lease> leases, boolean complete) {
+    this(leases, complete, false);
+  }
+
+  /** Returns the same knowledge, to be applied {@link #strict}ly. */
+  public KnownLeases strictly() {
+    return leases.isEmpty() ? this : new KnownLeases(leases, complete, true);
   }
 
   /**
@@ -76,7 +97,8 @@ public record KnownLeases(List<Lease> leases, boolean complete) {
       return ttlSeconds > ageSeconds && (hasKeys || !complete) ? ttlSeconds : 0;
     }
     Fate fate = known.get().fate();
-    boolean stale = !known.get().fits(keys) && ttlSeconds <= ageSeconds;
+    boolean certain = strict && (keys != ANY_KEYS || known.get().keys() == 0);
+    boolean stale = !known.get().fits(keys) && (certain || ttlSeconds <= ageSeconds);
     return fate == Fate.EXPIRED || stale || (fate == Fate.REVOKED && !hasKeys)
         ? 0
         : known.get().ttlSeconds();
@@ -84,7 +106,7 @@ public record KnownLeases(List<Lease> leases, boolean complete) {
 
   /** Returns the leases that the restored database must have. */
   public List<Lease> alive() {
-    return leases.stream().filter(lease -> lease.fate() == Fate.ALIVE && lease.fits(0)).toList();
+    return leases.stream().filter(Lease::livesWithoutKeys).toList();
   }
 
   private Optional<Lease> find(long id) {

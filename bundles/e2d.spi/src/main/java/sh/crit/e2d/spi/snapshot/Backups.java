@@ -9,6 +9,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.etcd.LastSessions;
 
 /**
  * The backups of the configured store, for restoring a cluster.
@@ -111,6 +112,16 @@ public interface Backups {
    */
   default Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
     return Optional.empty();
+  }
+
+  /** Whether etcd's users or roles are known to have changed after a state. */
+  default boolean hasFormerUsers(String id) throws E2dException {
+    return false;
+  }
+
+  /** Returns what the store knows of the locks of a cluster. */
+  default LastSessions lastSessions(long clusterId) throws E2dException {
+    return LastSessions.NONE;
   }
 
   /** Returns about the highest revision that any cluster of this store is known to have reached. */

@@ -14,6 +14,9 @@ public record RestoreTime(long millis) {
   /** Far more revisions than a cluster can have made since its backup, as etcd's manual advises. */
   public static final long BUMP = 1_000_000_000L;
 
+  /** What a recovery adds to Raft's term. Clients may refuse a lower one than they have seen. */
+  public static final long TERM_BUMP = 100_000;
+
   /**
    * How fast the revision of a restore grows with its time. It is above what ten restores by
    * earlier versions have added, and stays exact in JSON for centuries.
@@ -42,8 +45,17 @@ public record RestoreTime(long millis) {
    * @param highest about the highest revision that any node or store knows of
    */
   public long revision(long highest) {
+    return above(highest, BUMP);
+  }
+
+  /** The same for a recovery. It stays below that of a later restore that knows nothing of it. */
+  public long recoveredRevision(long highest) {
+    return above(highest, BUMP / 10);
+  }
+
+  private long above(long highest, long bump) {
     long timed = REVISIONS_PER_MILLI * elapsed();
-    return timed >= highest + MIN_LEAD ? timed : highest + BUMP;
+    return timed >= highest + MIN_LEAD ? timed : highest + bump;
   }
 
   /** Returns the age of a state, for its leases. */

@@ -31,7 +31,9 @@ final class RecoverySteps {
 
   void addTo(StepTable table) {
     table.on(Step.Halt.class, (step, run) -> parts.process().stop(StepRunner.STOP_TIMEOUT));
-    table.on(Step.Recover.class, (step, run) -> recoverAlone(confirmUnchanged(step.ballot()), run));
+    table.on(
+        Step.Recover.class,
+        (step, run) -> recoverAlone(confirmUnchanged(step.ballot()), false, run));
     table.on(Step.GoOnAlone.class, this::goOnAlone);
     table.on(Step.MoveAside.class, this::moveAside);
     table.on(Step.StoreRemains.class, (step, run) -> storeRemains());
@@ -55,14 +57,15 @@ final class RecoverySteps {
 
   private void goOnAlone(Step.GoOnAlone alone, StepRun run) throws E2dException {
     parts.process().stop(StepRunner.STOP_TIMEOUT);
-    recoverAlone(confirmFreshest(alone), run);
+    recoverAlone(confirmFreshest(alone), true, run);
   }
 
   /**
    * Saves the members that are given up, and the last entry, before the recovery. If the recovery
    * does not happen, the record does not count, because those members are still in the data.
    */
-  private void recoverAlone(DataDescriptor data, StepRun run) throws E2dException {
+  private void recoverAlone(DataDescriptor data, boolean ordered, StepRun run) throws E2dException {
+    parts.restorer().prepareRecovery(data.clusterId(), ordered);
     List<Long> others =
         data.members().stream().map(Member::id).filter(id -> id != data.memberId()).toList();
     List<RecoveryRecord> records = new ArrayList<>(Recoveries.of(run.state(), data));

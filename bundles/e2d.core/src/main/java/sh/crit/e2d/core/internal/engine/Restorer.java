@@ -110,6 +110,14 @@ public interface Restorer {
     return List.of();
   }
 
+  /** Tells what an ordered restore or recovery with these other members means for clients. */
+  default List<String> effectsOnClients(List<NodeInfo> members) {
+    return List.of();
+  }
+
+  /** Sees to it that the clients of a cluster go on working when this member continues alone. */
+  default void prepareRecovery(long clusterId, boolean ordered) throws E2dException {}
+
   /** Reads a backup to its end and verifies it. Keeps nothing of it. */
   void prove(String backup) throws E2dException;
 

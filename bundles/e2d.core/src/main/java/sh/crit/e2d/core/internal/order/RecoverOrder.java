@@ -15,6 +15,7 @@ import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.CompetingNodes;
+import sh.crit.e2d.core.internal.engine.Restorer;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
 /**
@@ -23,8 +24,10 @@ import sh.crit.e2d.spi.order.PreparedOrder;
  */
 final class RecoverOrder {
   private final NodeControl control;
+  private final Restorer restorer;
 
-  RecoverOrder(NodeControl control) {
+  RecoverOrder(Restorer restorer, NodeControl control) {
+    this.restorer = restorer;
     this.control = control;
   }
 
@@ -91,6 +94,7 @@ final class RecoverOrder {
     silentHolders(own).forEach(p -> effects.add(mayBeFresher(p)));
     effects.add(extent(seen, own));
     effects.add("all later writes are lost");
+    effects.addAll(restorer.effectsOnClients(List.of()));
     seen.etcd()
         .refusal()
         .map(

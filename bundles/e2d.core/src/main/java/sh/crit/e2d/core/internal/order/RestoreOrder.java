@@ -219,6 +219,7 @@ final class RestoreOrder {
     }
     effects.add(version(backup.etcdVersion()));
     effects.add("the restored cluster has a new cluster ID and higher revisions");
+    effects.addAll(restorer.effectsOnClients(otherMembers(cluster)));
     return effects;
   }
 
@@ -242,6 +243,12 @@ final class RestoreOrder {
         : stays + ", although the backup is of " + Lineage.line(ofBackup);
   }
 
+  private List<NodeInfo> otherMembers(CurrentCluster cluster) throws E2dException {
+    return control.present().stream()
+        .filter(p -> cluster.reading().members().stream().anyMatch(m -> m.isAt(p.peerUrl())))
+        .toList();
+  }
+
   /**
    * Verifies the backup and asks all nodes whether they can restore it, before any etcd is stopped.
    * Otherwise the cluster might stay down.
@@ -253,11 +260,7 @@ final class RestoreOrder {
     }
     restorer.prove(backup.id());
     CurrentCluster cluster = control.cluster();
-    restorer.requireReady(
-        control.present().stream()
-            .filter(p -> cluster.reading().members().stream().anyMatch(m -> m.isAt(p.peerUrl())))
-            .toList(),
-        backup.id());
+    restorer.requireReady(otherMembers(cluster), backup.id());
     return control.change(
         cluster,
         RestoreOffers.change(backup.id()),

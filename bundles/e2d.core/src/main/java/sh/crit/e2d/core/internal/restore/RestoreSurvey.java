@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,6 +42,11 @@ final class RestoreSurvey implements AutoCloseable {
   /** Asks for the highest revision that a node has seen. Only versions that know terms answer. */
   private static final String SEEN = "restore-revision";
 
+  /**
+   * The text of that question. Versions that can raise the Raft index begin their answer with it.
+   */
+  private static final String INDEX = "+";
+
   /** Asks for the {@link Finding} in a node's store for a ballot. */
   private static final String STORE = "restore-basis";
 
@@ -51,7 +57,8 @@ final class RestoreSurvey implements AutoCloseable {
   private final Questions questions;
   private final Supplier<Optional<Observation>> seen;
   private final LongSupplier nanos;
-  private final AgreedLeases leases;
+  private final AgreedFile leases;
+  private final BooleanSupplier logsIn;
   private final AtomicLong highestSeen = new AtomicLong();
 
   /** A store may hang, and other questions to this node still need a thread. */
@@ -69,7 +76,8 @@ final class RestoreSurvey implements AutoCloseable {
   record Finding(long highest, State state) {}
 
   /** See {@link Backups.Basis}. The leases are named by their hash. */
-  record State(long revision, long ageMillis, String leases, long leasesSeen) {}
+  record State(
+      long revision, long ageMillis, String leases, long leasesSeen, boolean formerUsers) {}
 
   /**
    * What all know.
@@ -81,13 +89,19 @@ final class RestoreSurvey implements AutoCloseable {
   record Result(long highest, Optional<State> state, Optional<E2dException> failure) {}
 
   RestoreSurvey(
-      Supplier<Optional<Backups>> backups, StoreRestorer.Peers peers, AgreedLeases leases) {
+      Supplier<Optional<Backups>> backups,
+      StoreRestorer.Peers peers,
+      AgreedFile leases,
+      BooleanSupplier logsIn) {
+    this.logsIn = logsIn;
     this.backups = backups;
     this.questions = peers.questions();
     this.seen = peers.seen();
     this.nanos = peers.nanos();
     this.leases = leases;
-    this.telling = questions.answer(SEEN, Asker.ANYBODY, unused -> "" + highestSeen.get());
+    this.telling =
+        questions.answer(
+            SEEN, Asker.ANYBODY, text -> (text.equals(INDEX) ? INDEX : "") + highestSeen.get());
     this.reading = questions.answer(STORE, Asker.ANYBODY, this::answer);
   }
 
@@ -113,7 +127,12 @@ final class RestoreSurvey implements AutoCloseable {
 
   /** Asks the nodes for the revisions that they have seen; earlier versions do not know that. */
   Map<NodeInfo, Reply> greet(List<NodeInfo> nodes) {
-    return ask(nodes, SEEN, "", QUICK);
+    return ask(nodes, SEEN, INDEX, QUICK);
+  }
+
+  /** Whether the node that gave this reply to {@link #greet} can raise the Raft index. */
+  static boolean raisesIndex(Reply reply) {
+    return reply.outcome() == Outcome.ANSWERED && reply.text().startsWith(INDEX);
   }
 
   /**
@@ -169,7 +188,7 @@ final class RestoreSurvey implements AutoCloseable {
   }
 
   private static long number(Reply reply) {
-    return reply.outcome() == Outcome.ANSWERED && reply.text().matches("\\d{1,17}")
+    return reply.outcome() == Outcome.ANSWERED && reply.text().matches("\\+?\\d{1,17}")
         ? Long.parseLong(reply.text())
         : 0;
   }
@@ -230,9 +249,11 @@ final class RestoreSurvey implements AutoCloseable {
   private Finding inOwnStore(Ballot ballot) throws E2dException {
     Backups store = backups.get().orElseThrow(StoreRestorer::notStarted);
     Optional<Backups.Basis> basis = Optional.empty();
+    boolean formerUsers = false;
     try {
       basis =
           store.basis(ballot.backup(), Instant.ofEpochMilli(ballot.time()), ballot.instead() != 0);
+      formerUsers = logsIn.getAsBoolean() && store.hasFormerUsers(ballot.backup());
     } catch (E2dException e) {
       if (e.code() == ErrorCode.UNREACHABLE || e.code() == ErrorCode.CANCELLED) {
         throw e;
@@ -240,15 +261,18 @@ final class RestoreSurvey implements AutoCloseable {
       LOG.debug("this node's store does not have backup {}", ballot.backup(), e);
     }
     long highest = Math.max(store.highestRevision(), basis.map(Backups.Basis::revision).orElse(0L));
-    return new Finding(highest, basis.map(found -> state(ballot, found)).orElse(null));
+    return new Finding(highest, basis.isEmpty() ? null : state(ballot, basis.get(), formerUsers));
   }
 
-  private State state(Ballot ballot, Backups.Basis basis) {
+  private State state(Ballot ballot, Backups.Basis basis, boolean formerUsers) {
     return new State(
         basis.revision(),
         TimeShift.age(ballot, basis.asOf()).toMillis(),
-        leases.offer(TimeShift.agesLeases(ballot) ? basis.leases() : KnownLeases.NONE),
-        basis.leasesSeen());
+        TimeShift.agesLeases(ballot) && !basis.leases().equals(KnownLeases.NONE)
+            ? leases.offer(basis.leases().toBytes())
+            : "",
+        basis.leasesSeen(),
+        formerUsers);
   }
 
   private static E2dException refusal(ErrorCode code, String why) {

@@ -8,6 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -21,6 +25,7 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.RestoreTerms;
 import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.RestoreView;
@@ -28,8 +33,11 @@ import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.snapshot.Backups;
@@ -40,6 +48,9 @@ import sh.crit.e2d.spi.standby.Standbys;
 public final class StoreRestorer implements Restorer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRestorer.class);
 
+  /** A recovery waits no longer for the store. */
+  private static final long SESSIONS_SECONDS = 5;
+
   private final RestoreWorkspace directory;
   private final Supplier<Optional<Backups>> backups;
   private final Supplier<Optional<Snapshots>> snapshots;
@@ -48,7 +59,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final SharedDatabase shared;
   private final PeerBackups peers;
   private final RestoreReadiness readiness;
-  private final AgreedLeases leases;
+  private final AgreedFile leases;
+  private final AgreedFile login;
   private final RestoreSurvey survey;
   private final TermsDecider terms;
   private final FormerVersion former;
@@ -79,7 +91,11 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
       Asker asker,
       Supplier<List<NodeInfo>> heard,
       Supplier<Optional<Observation>> seen,
-      LongSupplier nanos) {}
+      LongSupplier nanos) {
+    private AgreedFile agreed(String topic, Asker allowed, Path file) {
+      return new AgreedFile(topic, allowed, file, questions, heard);
+    }
+  }
 
   /**
    * @param backups the current service; empty while no bundle makes backups
@@ -102,9 +118,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.running = new RunningRestores(others.nanos());
     this.seen = others.seen();
     this.peers = new PeerBackups(others.questions(), others.heard());
-    this.leases = new AgreedLeases(files.restoreLeases(), others.questions(), others.heard());
-    this.survey = new RestoreSurvey(backups, others, leases);
-    this.terms = new TermsDecider(survey, leases, restore, others.heard());
+    this.leases = others.agreed("restore-leases", Asker.ANYBODY, files.restoreLeases());
+    this.login = others.agreed("restore-login", others.asker(), files.restoreLogin());
+    this.survey = new RestoreSurvey(backups, others, leases, () -> !restore.loginName().isEmpty());
+    this.terms = new TermsDecider(survey, leases, login, restore, others.heard());
     this.former = new FormerVersion(backups, others);
     this.shared =
         new SharedDatabase(
@@ -251,7 +268,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
             TimeShift.bump(ballot),
             TimeShift.agreedAge(ballot, fetched.asOf()),
             ballot.terms().revision(),
-            leases.obtain(ballot.terms().leases())));
+            knownLeases(ballot.terms()),
+            ballot.terms().index(),
+            login.obtain(ballot.terms().login()).map(Bytes::of)));
     restore.keepVersion(directory.prepared(ballot), etcdVersion(ballot));
     marker(ballot).writeTo(directory.prepared(ballot));
     listener.restoring(ballot.backup(), database, fetched);
@@ -261,6 +280,45 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private String etcdVersion(Ballot ballot) {
     String running = ballot.instead() == 0 ? "" : restore.lastVersion();
     return running.isEmpty() ? former.of(ballot) : running;
+  }
+
+  private KnownLeases knownLeases(RestoreTerms agreed) throws E2dException {
+    KnownLeases known =
+        leases.obtain(agreed.leases()).map(KnownLeases::of).orElse(KnownLeases.NONE);
+    if (agreed.index() == 0) {
+      LOG.warn("a founder has an earlier e2d, so after the restore, {}", TermsDecider.RESTART);
+      return known;
+    }
+    return known.strictly();
+  }
+
+  @Override
+  public List<String> effectsOnClients(List<NodeInfo> members) {
+    return terms.effectsOnClients(members);
+  }
+
+  @Override
+  public void prepareRecovery(long clusterId, boolean ordered) throws E2dException {
+    restore.prepareRecovery(lastSessions(clusterId), ordered ? terms.ownLogin() : Optional.empty());
+  }
+
+  private LastSessions lastSessions(long clusterId) {
+    FutureTask<LastSessions> reading = new FutureTask<>(() -> backups().lastSessions(clusterId));
+    Thread thread = new Thread(reading, "e2d-last-sessions");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      return reading.get(SESSIONS_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn(
+          "no store tells which locks were released in the lost writes; if one is held again, restart its client");
+      LOG.debug("the record of leases cannot be read", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      reading.cancel(true);
+    }
+    return LastSessions.NONE;
   }
 
   /** Refuses a backup that is known to need a later etcd, so that no retry downloads it again. */
@@ -421,5 +479,6 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     survey.close();
     former.close();
     leases.close();
+    login.close();
   }
 }

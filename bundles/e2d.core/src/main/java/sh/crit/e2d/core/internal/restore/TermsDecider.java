@@ -1,5 +1,6 @@
 package sh.crit.e2d.core.internal.restore;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,9 +16,11 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.RestoreTerms;
 import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.core.internal.restore.RestoreSurvey.State;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.spi.standby.Standbys;
 
 /**
  * Decides the {@link RestoreTerms} of a ballot before this node promises it. The proposer decides
@@ -25,8 +28,15 @@ import sh.crit.e2d.spi.gossip.Questions.Reply;
  * as that version does, and no promise is made if revisions would then go back.
  */
 record TermsDecider(
-    RestoreSurvey survey, AgreedLeases leases, EtcdRestore etcd, Supplier<List<NodeInfo>> heard) {
+    RestoreSurvey survey,
+    AgreedFile leases,
+    AgreedFile login,
+    EtcdRestore etcd,
+    Supplier<List<NodeInfo>> heard) {
   private static final Logger LOG = LoggerFactory.getLogger(TermsDecider.class);
+
+  /** What the operator has to do after a restore beside an earlier version. */
+  static final String RESTART = "restart the clients that log in with a password or use locks";
 
   /**
    * Returns the ballot that this node promises. If the proposer's terms are for earlier versions,
@@ -36,6 +46,7 @@ record TermsDecider(
   Ballot decide(Ballot ballot) throws E2dException {
     Ballot decided = ballot.terms().bindAll() ? ballot : ballot.with(terms(ballot));
     leases.obtain(decided.terms().leases());
+    login.obtain(decided.terms().login());
     return decided;
   }
 
@@ -57,11 +68,64 @@ record TermsDecider(
     long revision =
         TimeShift.revision(
             ballot, known.highest(), known.state().map(State::revision).orElse(known.highest()));
-    return known
-        .state()
-        .map(s -> new RestoreTerms(Replay.LATEST_TTL, revision, s.ageMillis(), s.leases()))
-        // A node of an earlier version may have the backup, and send its database.
-        .orElse(new RestoreTerms(Replay.FIRST_TTL, revision, RestoreTerms.DERIVED, ""));
+    RestoreTerms terms =
+        known
+            .state()
+            .map(s -> new RestoreTerms(Replay.LATEST_TTL, revision, s.ageMillis(), s.leases()))
+            // A node of an earlier version may have the backup, and send its database.
+            .orElse(new RestoreTerms(Replay.FIRST_TTL, revision, RestoreTerms.DERIVED, ""));
+    List<NodeInfo> founders =
+        with(Outcome.ANSWERED, greeted).stream()
+            .filter(node -> ballot.includes(node.peerUrl()))
+            .toList();
+    return founders.stream().map(greeted::get).allMatch(RestoreSurvey::raisesIndex)
+        ? terms.forClients(agreedLogin(ballot, known, founders))
+        : terms;
+  }
+
+  /**
+   * The nodes keep their password only in a restore that somebody has ordered, as one of former
+   * users always is. Otherwise a secret that was generated anew would lock out the clients.
+   */
+  private String agreedLogin(Ballot ballot, RestoreSurvey.Result known, List<NodeInfo> founders) {
+    boolean ordered = ballot.instead() != 0 || known.state().filter(State::formerUsers).isPresent();
+    return ordered
+            && !Standbys.isFollowed(ballot.backup())
+            && !etcd.loginName().isEmpty()
+            && login.reaches(founders)
+        ? ownLogin().map(user -> login.offer(user.toArray())).orElse("")
+        : "";
+  }
+
+  /** A cluster must come back even if this fails. */
+  Optional<Bytes> ownLogin() {
+    try {
+      return etcd.login();
+    } catch (E2dException e) {
+      LOG.warn("etcd's user {} may get a former password: {}", etcd.loginName(), e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** See {@link sh.crit.e2d.core.internal.engine.Restorer#effectsOnClients}. */
+  List<String> effectsOnClients(List<NodeInfo> members) {
+    Map<NodeInfo, Reply> greeted = survey.greet(members);
+    List<NodeInfo> earlier =
+        members.stream().filter(node -> !RestoreSurvey.raisesIndex(greeted.get(node))).toList();
+    List<String> effects = new ArrayList<>();
+    effects.add(
+        earlier.isEmpty()
+            ? "if a lock that was released in the lost writes is held again, restart its client"
+            : names(earlier) + " has an earlier e2d or does not answer, so afterwards " + RESTART);
+    if (!etcd.loginName().isEmpty()) {
+      effects.add(
+          "etcd's user "
+              + etcd.loginName()
+              + (earlier.isEmpty() && login.reaches(members)
+                  ? " has the password that the nodes are configured with afterwards"
+                  : " gets the password of the backup; if that is another one, no backups are made until you log in with it and run etcdctl user passwd"));
+    }
+    return effects;
   }
 
   /** Returns the founders that know no terms. A restarted node may be heard twice for a while. */

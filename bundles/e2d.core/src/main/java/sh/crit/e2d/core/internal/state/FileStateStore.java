@@ -36,6 +36,9 @@ public final class FileStateStore implements StateStore {
   /** The same while it may still restore one by terms that earlier versions do not know. */
   private static final int SCHEMA_WITH_TERMS = 3;
 
+  /** The same for terms with a Raft index. */
+  private static final int SCHEMA_WITH_INDEX = 4;
+
   private final Path file;
   private Optional<NodeState> onDisk = Optional.empty();
 
@@ -80,7 +83,7 @@ public final class FileStateStore implements StateStore {
   }
 
   private NodeState checked(Document document) throws E2dException {
-    if (document == null || document.schema() < SCHEMA || document.schema() > SCHEMA_WITH_TERMS) {
+    if (document == null || document.schema() < SCHEMA || document.schema() > SCHEMA_WITH_INDEX) {
       throw unusable("is empty or of another version", null);
     }
     return new NodeState(
@@ -171,7 +174,7 @@ public final class FileStateStore implements StateStore {
   private static int schema(FoundingRecord founding) {
     Optional<Ballot> open = founding.current().filter(b -> !founding.committed());
     if (open.filter(b -> b.terms().bindAll()).isPresent()) {
-      return SCHEMA_WITH_TERMS;
+      return open.get().terms().index() == 0 ? SCHEMA_WITH_TERMS : SCHEMA_WITH_INDEX;
     }
     return open.filter(b -> b.time() != 0).isPresent() ? SCHEMA_WITH_TIME : SCHEMA;
   }

@@ -34,6 +34,7 @@ import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.spi.gossip.Gossip;
@@ -89,9 +90,11 @@ class RestoreTermsTest {
     for (Node node : List.of(n1, n2)) {
       node.restorer.prepare(ballot, node.founder.name());
 
-      assertEquals(leases(20_000), node.order.leases());
+      assertEquals(leases(20_000).strictly(), node.order.leases());
       assertEquals(Duration.ofSeconds(84), node.order.age());
       assertEquals(TIMED, node.order.revision());
+      assertEquals(TIMED, node.order.index());
+      assertEquals(Optional.empty(), node.order.login(), "nobody has ordered it");
     }
   }
 
@@ -127,7 +130,34 @@ class RestoreTermsTest {
 
     RestoreTerms terms = n1.restorer.withTerms(proposal(Standbys.FOLLOWED + "b1", NOW)).terms();
 
-    assertEquals(new RestoreTerms(Replay.LATEST_TTL, TIMED - 9_000_000 + BUMP, 0, ""), terms);
+    assertEquals(
+        new RestoreTerms(Replay.LATEST_TTL, TIMED - 9_000_000 + BUMP, 0, "").forClients(""), terms);
+  }
+
+  @Test
+  void formerUsersGetThePasswordOfTheProposerOnAllFounders() throws Exception {
+    nodes.forEach(node -> node.formerUsers = true);
+
+    n2.restorer.prepare(n2.restorer.withTerms(n1.restorer.withTerms(proposal())), "n2");
+
+    assertEquals(Optional.of(Bytes.of("hash of n1")), n2.order.login());
+  }
+
+  @Test
+  void besideAVersionThatCannotRaiseTheIndexTheTermsHaveNothingThatItWouldDrop() throws Exception {
+    nodes.forEach(node -> node.formerUsers = true);
+    n1.basis = new Backups.Basis(7, Optional.of(NOW), leases(1), 1);
+    n3.lacksIndex = true;
+
+    Ballot ballot = n1.restorer.withTerms(proposal());
+    n1.restorer.prepare(ballot, "n1");
+
+    assertEquals(
+        new RestoreTerms(Replay.LATEST_TTL, TIMED, 60_000, ballot.terms().leases()),
+        ballot.terms());
+    assertEquals(leases(1), n1.order.leases());
+    assertTrue(
+        n1.restorer.effectsOnClients(n1.others()).get(0).matches("n3 .*restart the clients.*"));
   }
 
   @Test
@@ -201,6 +231,8 @@ class RestoreTermsTest {
     long highest;
     boolean earlier;
     boolean silent;
+    boolean lacksIndex;
+    boolean formerUsers;
     boolean raises = true;
     Order order;
 
@@ -263,7 +295,9 @@ class RestoreTermsTest {
       try {
         return bytes.containsKey(topic)
             ? new Reply(Outcome.ANSWERED, "", bytes.get(topic).answer(Optional.empty(), text))
-            : new Reply(Outcome.ANSWERED, answers.get(topic).answer(text));
+            : new Reply(
+                Outcome.ANSWERED,
+                answers.get(topic).answer(lacksIndex && text.equals("+") ? "" : text));
       } catch (E2dException e) {
         return new Reply(Outcome.REFUSED, e.getMessage());
       }
@@ -326,6 +360,21 @@ class RestoreTermsTest {
     @Override
     public boolean toolRaisesRevision() {
       return raises;
+    }
+
+    @Override
+    public boolean hasFormerUsers(String id) {
+      return formerUsers;
+    }
+
+    @Override
+    public String loginName() {
+      return "root";
+    }
+
+    @Override
+    public Optional<Bytes> login() {
+      return Optional.of(Bytes.of("hash of " + founder.name()));
     }
 
     @Override

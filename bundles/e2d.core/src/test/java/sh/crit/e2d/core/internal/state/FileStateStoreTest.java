@@ -98,7 +98,7 @@ class FileStateStoreTest {
         "{",
         "[]",
         "null",
-        "{\"schema\":4,\"name\":\"a\",\"votes\":[]}",
+        "{\"schema\":5,\"name\":\"a\",\"votes\":[]}",
         "{\"schema\":1,\"name\":\"a\"}",
         "{\"schema\":1,\"name\":\"a\",\"votes\":[{\"number\":1}]}"
       })

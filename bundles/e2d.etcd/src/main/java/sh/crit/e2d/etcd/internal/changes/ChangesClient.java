@@ -1,6 +1,8 @@
 package sh.crit.e2d.etcd.internal.changes;
 
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.LeaseOption;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.client.LeaseCalls;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /** Watches and replays changes over connections that another object owns. */
@@ -57,6 +60,22 @@ public final class ChangesClient implements EtcdChanges {
   @Override
   public long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException {
     return new LeaseCalls(endpoint, channels, deadline).keys(lease);
+  }
+
+  @Override
+  public Optional<List<Bytes>> leasedKeys(String endpoint, long lease, Duration deadline)
+      throws E2dException {
+    return new LeaseCalls(endpoint, channels, deadline).keyNames(lease);
+  }
+
+  @Override
+  public boolean existsSince(String endpoint, Bytes key, long revision, Duration deadline)
+      throws E2dException {
+    return new UnaryCalls("etcd.lease", endpoint, channels, deadline)
+            .get(ByteString.copyFrom(key.toArray()), GetOption.builder().withKeysOnly(true))
+            .getKvs()
+            .stream()
+            .anyMatch(found -> found.getCreateRevision() <= revision);
   }
 
   /**

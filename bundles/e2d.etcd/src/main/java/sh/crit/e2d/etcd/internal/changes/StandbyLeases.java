@@ -23,6 +23,8 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.etcd.LastSessions;
 
 /**
  * The leases of a standby. The changes of a primary tell of a lease only by its keys: it is granted
@@ -189,6 +191,20 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     for (long lease : whileStandby(calls, read)) {
       if (calls.leases().describe(lease, LeaseOption.DEFAULT).getGrantedTTL() <= age.toSeconds()) {
         revoke(calls, lease);
+      }
+    }
+  }
+
+  /** See {@link EtcdStandby#releaseLocks}. */
+  public void release(State read, LastSessions sessions) throws E2dException {
+    UnaryCalls calls = calls();
+    for (KnownLeases.Lease lease : sessions.after(read.position().revision())) {
+      if (!lease.fits(calls.leases().keys(lease.id()))
+          && StandbyKeys.roleRevision(calls.standbyKeys()) == read.roleRevision()) {
+        revoke(calls, lease.id());
+        if (lease.livesWithoutKeys()) {
+          grant(calls, lease.id(), lease.ttlSeconds());
+        }
       }
     }
   }

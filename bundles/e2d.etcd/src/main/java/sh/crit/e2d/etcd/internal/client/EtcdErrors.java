@@ -82,7 +82,7 @@ public final class EtcdErrors {
           "auth: permission denied",
           NO_USER,
           WRONG_PASSWORD,
-          "correct etcd.user and etcd.password, or the password in etcd.rootPasswordFile");
+          "correct etcd.user and etcd.password, or the password in etcd.rootPasswordFile; if a restore has brought back a former password, log in with that and run etcdctl user passwd");
 
   private EtcdErrors() {}
 

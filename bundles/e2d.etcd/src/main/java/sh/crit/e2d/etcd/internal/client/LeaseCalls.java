@@ -26,6 +26,7 @@ import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 
@@ -123,20 +124,28 @@ public final class LeaseCalls {
 
   /** Returns the fingerprint of a lease's keys, unless they are too many for a lock. */
   public long keys(long lease) throws E2dException {
+    MessageDigest sha256 = Sha256.begin();
+    return keyNames(lease)
+        .map(keys -> keys.stream().mapToLong(key -> KnownLeases.share(sha256, key.toArray())).sum())
+        .orElse(KnownLeases.ANY_KEYS);
+  }
+
+  /** Returns the keys of a lease, unless they are too many for a lock. */
+  public Optional<List<Bytes>> keyNames(long lease) throws E2dException {
     LeaseTimeToLiveRequest request =
         LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
-    MessageDigest sha256 = Sha256.begin();
     try {
-      return byStub(LeaseGrpc.getLeaseTimeToLiveMethod(), request, MAX_KEY_BYTES)
-          .getKeysList()
-          .stream()
-          .mapToLong(key -> KnownLeases.share(sha256, key.toByteArray()))
-          .sum();
+      return Optional.of(
+          byStub(LeaseGrpc.getLeaseTimeToLiveMethod(), request, MAX_KEY_BYTES)
+              .getKeysList()
+              .stream()
+              .map(key -> Bytes.of(key.toByteArray()))
+              .toList());
     } catch (E2dException e) {
       if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
         throw e;
       }
-      return KnownLeases.ANY_KEYS;
+      return Optional.empty();
     }
   }
 

@@ -19,6 +19,7 @@ import sh.crit.e2d.etcd.internal.changes.StandbyLeases;
 import sh.crit.e2d.etcd.internal.data.EtcdDataDirectory;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.LastSessions;
 
 /** The calls for standbys and their primaries, over connections that another object owns. */
 final class StandbyClient implements EtcdStandby {
@@ -94,6 +95,13 @@ final class StandbyClient implements EtcdStandby {
   public void expireLeases(String endpoint, State read, Duration age) throws E2dException {
     try (StandbyLeases leases = new StandbyLeases(endpoint, channels)) {
       leases.expire(read, age);
+    }
+  }
+
+  @Override
+  public void releaseLocks(String endpoint, State read, LastSessions sessions) throws E2dException {
+    try (StandbyLeases leases = new StandbyLeases(endpoint, channels)) {
+      leases.release(read, sessions);
     }
   }
 

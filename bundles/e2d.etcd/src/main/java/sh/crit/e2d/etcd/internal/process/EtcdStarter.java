@@ -68,7 +68,10 @@ final class EtcdStarter {
   Started start(EtcdBinary binary, EtcdLaunch launch) throws E2dException, IOException {
     if (launch.mode() == EtcdLaunch.Mode.RECOVER) {
       tail.keep();
-    } else if (launch.mode() == EtcdLaunch.Mode.RESTART) {
+    }
+    new RecoveryJump(settings.files(), new UpgradeSnapshot(settings, program, launcher, logs))
+        .before(binary, launch);
+    if (launch.mode() == EtcdLaunch.Mode.RESTART) {
       new UpgradeSnapshot(settings, program, launcher, logs).makeFor(binary, launch);
     }
     return execute(

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -81,23 +82,36 @@ final class UpgradeSnapshot {
    */
   void make(EtcdBinary binary, EtcdLaunch launch)
       throws IOException, E2dException, InterruptedException {
-    Set<Path> before = snapshots();
+    make(binary, launch, line -> line, file -> true);
+  }
+
+  /** Changes a command line. */
+  interface Flags {
+    List<String> of(List<String> usual) throws IOException;
+  }
+
+  /** The same with other flags, until it has written a wanted snapshot. */
+  void make(EtcdBinary binary, EtcdLaunch launch, Flags flags, Predicate<Path> wanted)
+      throws IOException, E2dException, InterruptedException {
+    Set<Path> before = snapshots(wanted);
     EtcdSettings eager = withEagerSnapshots(programs.settingsForData(binary));
     logs.begin();
     Process process =
         launcher.execute(
-            programs.arguments(binary, eager, launch), settings.files().home(), logs.current());
+            flags.of(programs.arguments(binary, eager, launch)),
+            settings.files().home(),
+            logs.current());
     try {
       programs.started(process.pid(), binary, eager);
       StallDetector loading =
           new StallDetector(
               STALL, System::nanoTime, () -> ProcessWork.loaded(process.pid(), directory()));
-      while (snapshots().equals(before) && !loading.isStalled()) {
+      while (snapshots(wanted).equals(before) && !loading.isStalled()) {
         if (process.waitFor(LOOK.toNanos(), TimeUnit.NANOSECONDS)) {
           throw new IOException("etcd has ended with exit code " + process.exitValue());
         }
       }
-      if (snapshots().equals(before)) {
+      if (snapshots(wanted).equals(before)) {
         throw new IOException(
             "etcd wrote none, and made no progress for " + STALL.toSeconds() + " s");
       }
@@ -115,9 +129,12 @@ final class UpgradeSnapshot {
     return usual.withFlags(flags);
   }
 
-  private Set<Path> snapshots() throws IOException {
+  private Set<Path> snapshots(Predicate<Path> wanted) throws IOException {
     try (Stream<Path> files = Files.list(directory())) {
-      return files.filter(file -> file.toString().endsWith(".snap")).collect(Collectors.toSet());
+      return files
+          .filter(file -> file.toString().endsWith(".snap"))
+          .filter(wanted)
+          .collect(Collectors.toSet());
     }
   }
 

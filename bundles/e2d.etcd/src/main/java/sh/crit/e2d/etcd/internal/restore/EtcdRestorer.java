@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.restore;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
@@ -9,9 +10,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.common.etcd.EtcdQuota;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
@@ -19,8 +22,11 @@ import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.FlagChoice;
 import sh.crit.e2d.etcd.internal.process.KeptVersion;
 import sh.crit.e2d.etcd.internal.process.RunningFlags;
+import sh.crit.e2d.etcd.internal.writer.PendingRecovery;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.DatabaseWriter;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.spi.etcd.MemberRemains;
 
 /**
@@ -41,6 +47,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   private final WriterChoice writers;
   private final long quota;
   private Optional<EtcdConfig> node = Optional.empty();
+  private final NodeLogin login;
 
   /** Begins with {@link #tidy}. */
   @Activate
@@ -49,7 +56,8 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
         new NodeFiles(Path.of(config.dataDir())),
         locator(context, config),
         FreeSpace::ofSystem,
-        EtcdQuota.among(config.flags()));
+        EtcdQuota.among(config.flags()),
+        NodeLogin.of(config));
     node = Optional.of(config);
     tidy();
   }
@@ -59,7 +67,8 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
    *
    * @param etcd locates the etcd whose directory also has the restore tool
    */
-  EtcdRestorer(NodeFiles files, BinaryLocator etcd, FreeSpace space, long quota) {
+  EtcdRestorer(NodeFiles files, BinaryLocator etcd, FreeSpace space, long quota, NodeLogin login) {
+    this.login = login;
     writers = new WriterChoice(etcd, space);
     this.quota = quota;
     this.files = files;
@@ -150,6 +159,31 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
       return restorer.toolBumps(files.home());
     } catch (InterruptedException e) {
       throw MemberRestorer.cancelled(files.member(), e);
+    }
+  }
+
+  @Override
+  public String loginName() {
+    return login.name();
+  }
+
+  @Override
+  public Optional<Bytes> login() throws E2dException {
+    return login.hash(scratches, files.home().resolve("hashing"));
+  }
+
+  @Override
+  public void prepareRecovery(LastSessions sessions, Optional<Bytes> user) throws E2dException {
+    try {
+      new PendingRecovery(sessions, user).save(files);
+    } catch (IOException e) {
+      Path file = files.pendingRecovery();
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "etcd.recover",
+          file.toString(),
+          file + " cannot be written: " + FileErrors.reason(e),
+          e);
     }
   }
 

@@ -154,7 +154,9 @@ final class LeaseExpiry {
             order.bumpRevision(),
             Duration.ZERO,
             order.revision(),
-            KnownLeases.NONE));
+            KnownLeases.NONE,
+            order.index(),
+            order.login()));
   }
 
   /** The keys of this database cannot be read, so each of its leases counts as having some. */
@@ -197,7 +199,8 @@ final class LeaseExpiry {
               .filter(
                   lease ->
                       !remaining.contains(lease.id())
-                          && Collections.binarySearch(expired, lease.id()) < 0)
+                          && (order.leases().strict()
+                              || Collections.binarySearch(expired, lease.id()) < 0))
               .toList();
       if (!changed(scratch.endpoint(), expired, missing, pace)) {
         return false;

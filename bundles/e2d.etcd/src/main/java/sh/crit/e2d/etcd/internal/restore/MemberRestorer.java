@@ -3,6 +3,7 @@ package sh.crit.e2d.etcd.internal.restore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
@@ -17,12 +19,14 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.DatabaseReader;
+import sh.crit.e2d.etcd.internal.data.IndexRaiser;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltFile;
 import sh.crit.e2d.etcd.internal.data.bbolt.BucketEraser;
 import sh.crit.e2d.etcd.internal.process.BinaryLocator;
 import sh.crit.e2d.etcd.internal.process.EtcdBinary;
 import sh.crit.e2d.etcd.internal.process.PeerNames;
 import sh.crit.e2d.etcd.internal.writer.RevisionRaiser;
+import sh.crit.e2d.etcd.internal.writer.UserRecords;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
 import sh.crit.e2d.spi.etcd.Lineage;
 
@@ -114,7 +118,7 @@ final class MemberRestorer {
       if (cleared(order, restored, "alarm")) {
         makeRoom(order, tool, temporary.product());
       }
-      raiseRevision(order, restored);
+      adapt(order, new NodeFiles(temporary.product()));
       temporary.deliver();
     }
     LOGGER
@@ -163,10 +167,17 @@ final class MemberRestorer {
     }
   }
 
-  private static void raiseRevision(Order order, Path restored) throws IOException, E2dException {
+  private static void adapt(Order order, NodeFiles restored) throws IOException, E2dException {
     try {
       if (order.revision() > 0) {
-        RevisionRaiser.raise(restored, order.revision(), order.bumpRevision());
+        RevisionRaiser.raise(restored.database(), order.revision(), order.bumpRevision());
+      }
+      if (order.login().isPresent()) {
+        UserRecords.admit(restored.database(), order.login().get());
+      }
+      if (order.index() > 0) {
+        IndexRaiser member = new IndexRaiser(restored.member());
+        member.raise(order.index(), member.term(), List.of());
       }
     } catch (CorruptDataException e) {
       throw damaged(order.database(), e);

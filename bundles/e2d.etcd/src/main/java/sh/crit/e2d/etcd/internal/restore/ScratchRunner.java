@@ -50,6 +50,10 @@ final class ScratchRunner implements AutoCloseable {
     return open(workDir, empty -> start.apply(database, backlog, empty));
   }
 
+  ScratchHandle runEmpty(Path workDir) throws E2dException {
+    return open(workDir, start::serveEmpty);
+  }
+
   private interface Use {
     void begin(ScratchHandle scratch) throws E2dException, IOException, InterruptedException;
   }

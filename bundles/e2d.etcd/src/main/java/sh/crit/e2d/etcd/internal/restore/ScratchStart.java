@@ -82,6 +82,22 @@ final class ScratchStart {
     }
   }
 
+  /** Serves an etcd without data. */
+  void serveEmpty(ScratchHandle scratch) throws E2dException, IOException, InterruptedException {
+    Path workDir = scratch.files().workDir();
+    List<String> command =
+        List.of(
+            etcd.locate().path().toString(), "--heartbeat-interval=10", "--election-timeout=100");
+    for (int attempt = 1;
+        !serves(command, ABSENT.peerUrl(), OwnEtcds.files(workDir), 0, scratch);
+        attempt++) {
+      if (attempt == ATTEMPTS) {
+        throw failure(
+            ErrorCode.ADDRESS_IN_USE, workDir, "its ports were taken " + ATTEMPTS + " times");
+      }
+    }
+  }
+
   /**
    * Restores the database, and has etcd apply a backlog to it. That etcd has no quorum, so it ends
    * no lease and makes no revision of its own.

@@ -171,6 +171,9 @@ public final class DirectWriter implements DatabaseWriter {
           leases.age(keys, age.toSeconds(), known);
           deleteKeysOfEndedLeases();
           revoked[0] = leases.removeEnded();
+          if (known.strict()) {
+            leases.grantMissing(known);
+          }
         });
     return revoked[0];
   }

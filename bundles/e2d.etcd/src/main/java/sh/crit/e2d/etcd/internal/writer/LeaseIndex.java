@@ -106,6 +106,10 @@ final class LeaseIndex {
             table.set(row, STATE, GRANTED);
           }
         });
+    grantMissing(known);
+  }
+
+  void grantMissing(KnownLeases known) throws IOException {
     for (KnownLeases.Lease lease : known.alive()) {
       if (!allows(lease.id())) {
         add(lease.id(), lease.ttlSeconds(), GRANTED);

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +23,10 @@ import sh.crit.e2d.etcd.internal.data.DataTree;
 import sh.crit.e2d.etcd.internal.data.wal.LogReader;
 import sh.crit.e2d.etcd.internal.data.wal.Segment;
 import sh.crit.e2d.etcd.internal.data.wal.TornRecord;
+import sh.crit.e2d.etcd.internal.writer.PendingRecovery;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
+import sh.crit.e2d.spi.etcd.LastSessions;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Starts as the only member, on a log whose last entry is not recorded as committed. */
@@ -75,6 +80,47 @@ class RecoverTest {
     try (Stream<Path> copies = Files.list(node.files.aside())) {
       assertEquals(1, copies.count());
     }
+  }
+
+  @Test
+  void jumpsAfterTheEndOfTheLogIsApplied() throws Exception {
+    new PendingRecovery(LastSessions.NONE, Optional.empty()).save(node.files);
+
+    node.supervisor().start(node.launch(Mode.RECOVER));
+
+    assertHasJumped();
+  }
+
+  @Test
+  void aRestartFinishesAJumpThatHasOnlyReachedTheDatabase() throws Exception {
+    PendingRecovery pending = new PendingRecovery(LastSessions.NONE, Optional.empty());
+    pending.save(node.files);
+    EtcdSupervisor supervisor = node.supervisor();
+    supervisor.start(node.launch(Mode.RECOVER));
+    node.awaitServing();
+    supervisor.stop(Duration.ofMinutes(1));
+    Path segment = new DataTree(node.files.dataDir()).lastSegment();
+    long end =
+        LogReader.read(List.of(Segment.of(segment).orElseThrow()), entry -> false).end().offset();
+    pending.save(node.files);
+    pending.apply(node.files, new RestoreTime(0), false);
+    DataTree.zero(segment, end, Long.BYTES);
+
+    supervisor.start(node.launch(Mode.RESTART));
+
+    assertHasJumped();
+  }
+
+  private void assertHasJumped() throws Exception {
+    node.awaitServing();
+    assertTrue(node.etcdctl("get", "key", "-w", "fields").contains("\"ModRevision\" : 2\n"));
+    node.etcdctl("put", "key", "later");
+    assertTrue(node.etcdctl("get", "key").contains("later"));
+    String status = node.etcdctl("endpoint", "status", "-w", "json");
+    for (String raised : List.of("revision", "raftIndex", "raftTerm")) {
+      assertTrue(status.matches("(?s).*\"" + raised + "\":\\d{6}.*"), status);
+    }
+    assertFalse(Files.exists(node.files.pendingRecovery()));
   }
 
   @Test

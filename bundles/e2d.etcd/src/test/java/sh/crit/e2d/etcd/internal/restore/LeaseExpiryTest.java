@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -105,7 +106,18 @@ class LeaseExpiryTest {
         boolean first = member.name.equals(names[0]);
         restorer.restore(
             new Order(
-                snapshot, first, prepared, member.name, founders, "fresh", 1000, age, 9000, known));
+                snapshot,
+                first,
+                prepared,
+                member.name,
+                founders,
+                "fresh",
+                1000,
+                age,
+                9000,
+                known,
+                9000,
+                Optional.empty()));
         assertTrue(first || Files.notExists(dataDir.resolve("e2d/scratch")), "no etcd is needed");
         assertEquals(List.of("prepared"), RestoreBench.names(prepared.getParent()));
         restorer.adopt(prepared);
@@ -156,6 +168,20 @@ class LeaseExpiryTest {
       assertEquals(
           List.of("0000000000000015", "0000000000000099", "found 2 leases"),
           EtcdTools.etcdctl(member.clientUrl, "lease", "list").lines().sorted().toList());
+    }
+  }
+
+  @Test
+  void aSessionThatHasReleasedItsKeysGoesOnWithoutThemAtARaisedIndex() throws Exception {
+    known = new KnownLeases(List.of(new Lease(0x10, 3600, Fate.ALIVE, 0)), true).strictly();
+
+    for (RealEtcd member : restored(AGE, "a", "b", "c")) {
+      assertEquals(List.of("/apart", "/kept/let-go"), keys(member));
+      assertEquals(
+          "found 1 leases\n0000000000000010\n",
+          EtcdTools.etcdctl(member.clientUrl, "lease", "list"));
+      String status = EtcdTools.etcdctl(member.clientUrl, "endpoint", "status", "-w", "json");
+      assertTrue(status.matches("(?s).*\"raftIndex\":90\\d\\d.*"), status);
     }
   }
 

@@ -34,7 +34,8 @@ final class RestoreBench {
             SearchPath.parse(System.getenv("PATH")),
             new NodeFiles(dataDir).etcdLaunch()),
         space,
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        NodeLogin.NONE);
   }
 
   static EtcdRestorer restorer(Path dataDir) {

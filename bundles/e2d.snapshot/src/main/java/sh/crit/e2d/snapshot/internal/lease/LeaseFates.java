@@ -1,15 +1,20 @@
 package sh.crit.e2d.snapshot.internal.lease;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.spi.etcd.KnownLeases.Fate;
+import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.spi.snapshot.Backups.Basis;
 import sh.crit.e2d.spi.storage.Store;
 
@@ -18,7 +23,7 @@ import sh.crit.e2d.spi.storage.Store;
  * milliseconds since 1970.
  *
  * <p>A lock must not return to a former holder. So if a lease has gained or lost keys in the writes
- * that are lost, it counts as not renewed since the restored state, and for at least a minute.
+ * that are lost, it does not keep those of the restored state.
  *
  * @param revision of the state
  * @param asOf the time of the state's last write, or of its backup
@@ -28,7 +33,7 @@ import sh.crit.e2d.spi.storage.Store;
 public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   /** See {@link sh.crit.e2d.spi.snapshot.Backups#basis}. */
   public static Basis basis(
-      LeaseStore records, Store store, Point state, Instant now, boolean rewinds)
+      LeaseStore records, Store store, Listing listing, Point state, Instant now, boolean rewinds)
       throws E2dException {
     Entry backup = state.chain().base();
     Optional<Instant> asOf = state.chain().time(state.revision());
@@ -39,16 +44,50 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
     if (record.isEmpty()) {
       return new Basis(state.revision(), asOf, KnownLeases.NONE, 0);
     }
+    long current = listing.newest().orElse(backup).origin().clusterId();
+    Optional<LeaseRecord> successor =
+        current == backup.origin().clusterId() ? Optional.empty() : records.read(store, current);
     return new LeaseFates(
             state.revision(), asOf.orElseThrow().toEpochMilli(), now.toEpochMilli(), rewinds)
-        .of(record.get(), backup.asOf().get().toEpochMilli());
+        .of(record.get(), successor, backup.asOf().get().toEpochMilli());
   }
 
-  Basis of(LeaseRecord record, long backupMillis) {
+  /** See {@link sh.crit.e2d.spi.snapshot.Backups#lastSessions}. */
+  public static LastSessions lastSessions(LeaseStore records, Store store, long clusterId)
+      throws E2dException {
+    return records.read(store, clusterId).map(LeaseFates::lastSessions).orElse(LastSessions.NONE);
+  }
+
+  private static LastSessions lastSessions(LeaseRecord record) {
+    return new LastSessions(
+        record.last().revision(),
+        record.leases().stream()
+            .filter(lease -> lease.keys() != KnownLeases.ANY_KEYS)
+            .map(
+                lease ->
+                    new KnownLeases.Lease(
+                        lease.id(),
+                        lease.ttlSeconds(),
+                        lease.hasEnded() ? Fate.REVOKED : Fate.ALIVE,
+                        lease.lastKeys(false)))
+            .toList());
+  }
+
+  /**
+   * Returns the fates.
+   *
+   * @param successor the record of a cluster that was restored since, and where sessions went on
+   */
+  Basis of(LeaseRecord record, Optional<LeaseRecord> successor, long backupMillis) {
     Moment last = record.last();
     long slack = revision < last.revision() ? 0 : LeaseTracker.excessMillis(record.period());
     long latest = latestRenewal(record);
-    boolean lost = revision < last.revision();
+    Map<Long, Long> keys = new HashMap<>();
+    Stream.concat(Stream.of(record), successor.stream())
+        .filter(later -> revision < later.last().revision())
+        .flatMap(later -> later.leases().stream())
+        .filter(lease -> lease.lastKeys(rewinds) != KnownLeases.ANY_KEYS)
+        .forEach(lease -> keys.put(lease.id(), lease.lastKeys(rewinds)));
     List<KnownLeases.Lease> known =
         record.leases().stream()
             .filter(lease -> tellsOfTheState(record, lease))
@@ -58,7 +97,7 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
                         lease.id(),
                         lease.ttlSeconds(),
                         fate(lease, latest),
-                        lost && !lease.hasEnded() ? lease.keys() : KnownLeases.ANY_KEYS))
+                        keys.getOrDefault(lease.id(), KnownLeases.ANY_KEYS)))
             .toList();
     return new Basis(
         revision,

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /**
  * The leases of a cluster at one time. Neither backups nor changes tell when a lease was renewed or
@@ -23,6 +24,12 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
   static final int MAX_LEASES = 100_000;
 
   static final int MAX_MOMENTS = 60;
+
+  /**
+   * In place of a fingerprint: all keys of the lease were deleted, but no client is known to renew
+   * it. They may have been data, which somebody who goes back on purpose wants to have again.
+   */
+  static final long EMPTIED = KnownLeases.ANY_KEYS + 2;
 
   private static final byte[] MAGIC = "E2LEASE\n".getBytes(StandardCharsets.US_ASCII);
   private static final int VERSION = 1;
@@ -40,6 +47,18 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
   record Lease(long id, long ttlSeconds, long deadline, long since, long until, long keys) {
     Lease withKeys(long now) {
       return new Lease(id, ttlSeconds, deadline, since, until, now);
+    }
+
+    boolean hasFingerprint() {
+      return keys != KnownLeases.ANY_KEYS && keys != EMPTIED;
+    }
+
+    /** Returns the fingerprint that a state from before the lost writes must have. */
+    long lastKeys(boolean rewinds) {
+      if (keys != EMPTIED) {
+        return keys;
+      }
+      return rewinds ? KnownLeases.ANY_KEYS : 0;
     }
 
     long ttlMillis() {

@@ -53,6 +53,9 @@ public final class LeaseRecorder {
 
   private long keysRevision;
 
+  private final UnrenewedLeases unrenewed;
+  private long unrenewedRevision;
+
   private record Term(long clusterId, long number, LeaseTracker tracker) {}
 
   public LeaseRecorder(
@@ -66,6 +69,7 @@ public final class LeaseRecorder {
     this.etcd = etcd;
     this.member = member;
     this.clock = clock;
+    this.unrenewed = new UnrenewedLeases(etcd, member);
   }
 
   /** Makes the next turn upload a record even without news, so that it is later than a backup. */
@@ -102,6 +106,11 @@ public final class LeaseRecorder {
     MemberStatus status = member.status();
     LeaseRecord seen =
         tracker(status).look(living.get(), new Moment(status.revision(), clock.millis()));
+    if (status.revision() != unrenewedRevision) {
+      LeaseTracker tracker = tracker(status);
+      seen = tracker.withKeys(seen, unrenewed.look(tracker.unrenewed()), seen.last());
+      unrenewedRevision = status.revision();
+    }
     LeaseRecord record = withKeys(seen, status);
     if (forced || isNews(record)) {
       upload(record);

@@ -45,6 +45,11 @@ final class LeaseTracker {
   private record Tracked(Lease lease, long pace, long seen) {
     /** An election renews all leases, which says nothing of their clients. */
     static final long FORMER = -1;
+
+    /** Whether a client keeps it alive, or has taken a lock with it. */
+    boolean isSession() {
+      return pace > 0 || (lease.hasFingerprint() && lease.ttlSeconds() > LOCK_SECONDS);
+    }
   }
 
   /**
@@ -100,13 +105,19 @@ final class LeaseTracker {
   List<Long> locks(long now) {
     return tracked.values().stream()
         .filter(each -> !each.lease().hasEnded())
-        .filter(
-            each ->
-                each.pace() > 0
-                    || (each.lease().keys() != KnownLeases.ANY_KEYS
-                        && each.lease().ttlSeconds() > LOCK_SECONDS)
-                    || isFreshAndShort(each.lease(), now))
+        .filter(each -> each.isSession() || isFreshAndShort(each.lease(), now))
         .map(each -> each.lease().id())
+        .toList();
+  }
+
+  /** Returns the long leases that no client is known to renew yet, the youngest first. */
+  List<Long> unrenewed() {
+    return tracked.values().stream()
+        .filter(each -> !each.isSession())
+        .map(Tracked::lease)
+        .filter(lease -> !lease.hasEnded() && lease.ttlSeconds() > LOCK_SECONDS)
+        .sorted(Comparator.comparingLong(Lease::since).reversed())
+        .map(Lease::id)
         .toList();
   }
 
@@ -168,7 +179,7 @@ final class LeaseTracker {
             was.deadline(),
             was.since(),
             now.revision(),
-            KnownLeases.ANY_KEYS),
+            gone.isSession() ? 0 : KnownLeases.ANY_KEYS),
         0,
         now.millis());
   }

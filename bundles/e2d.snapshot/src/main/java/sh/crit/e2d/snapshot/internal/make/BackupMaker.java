@@ -141,8 +141,9 @@ public final class BackupMaker {
     Origin now = upToDate(catalog, stored);
     Optional<String> keyId = writer.keyId();
     Optional<Entry> usable = own.filter(e -> isUsable(e, keyId));
+    long kept = RecoveredRevision.since(own, now, settings.files());
     boolean wentBack =
-        (now.revision() < stored || hasOtherKeys(usable, now, source.memberId()))
+        (kept < stored || hasOtherKeys(usable, now, source.memberId()))
             && !majority.findsDifference();
     Timeline timeline = timeline(before, now, wentBack, replacing);
     boolean fresh =
@@ -153,7 +154,9 @@ public final class BackupMaker {
             || rule.needsRightTime(before, chain)
             || needsRenewal(catalog, before, own.get(), now);
     String incident =
-        wentBack ? olderDataIncident(own.get(), stored, now) : damageIncident(chain, fresh);
+        wentBack && kept > 0
+            ? olderDataIncident(own.get(), stored, now)
+            : damageIncident(chain, fresh);
     Entry entry =
         fresh
             ? store(

@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.service;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
+import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Point;
@@ -24,6 +26,7 @@ import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
 import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
@@ -167,7 +170,24 @@ public final class BackupOffers implements Backups {
       Entry base = catalog.find(listing, wanted.id());
       Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
       LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
-      return Optional.of(LeaseFates.basis(records, catalog.store(), point, now, rewinds));
+      return Optional.of(LeaseFates.basis(records, catalog.store(), listing, point, now, rewinds));
+    }
+  }
+
+  @Override
+  public boolean hasFormerUsers(String id) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.listing();
+      Entry base = catalog.find(listing, PointId.parse(id).id());
+      return UserChanges.after(catalog, listing, base, Set.of(), Optional.empty()).isPresent();
+    }
+  }
+
+  @Override
+  public LastSessions lastSessions(long clusterId) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return LeaseFates.lastSessions(
+          new LeaseStore(fetcher.replayer().chunks()), catalog.store(), clusterId);
     }
   }
 

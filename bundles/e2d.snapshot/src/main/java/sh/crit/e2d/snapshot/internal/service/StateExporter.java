@@ -88,7 +88,7 @@ record StateExporter(
     ExportChoice choice = new ExportChoice(points, catalog, listing, cluster, clock.instant());
     Iterator<Point> ways = choice.find(id, at).iterator();
     while (true) {
-      Terms terms = terms(catalog, ways.next(), !(id + at).isEmpty());
+      Terms terms = terms(catalog, listing, ways.next(), !(id + at).isEmpty());
       try {
         Optional<Instant> written =
             points.byTime(catalog, listing, clock.instant()).written(terms.point());
@@ -109,16 +109,17 @@ record StateExporter(
     }
   }
 
-  private Terms terms(Catalog catalog, Point point, boolean rewinds) throws E2dException {
+  private Terms terms(Catalog catalog, Listing listing, Point point, boolean rewinds)
+      throws E2dException {
     Instant now = clock.instant();
     LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
-    Backups.Basis basis = LeaseFates.basis(records, catalog.store(), point, now, rewinds);
+    Backups.Basis basis = LeaseFates.basis(records, catalog.store(), listing, point, now, rewinds);
     RestoreTime time = new RestoreTime(now.toEpochMilli());
     return new Terms(
         point,
         time.revision(Math.max(point.revision(), RevisionMark.highest(catalog))),
         time.age(basis.asOf()),
-        basis.leases());
+        basis.leases().strictly());
   }
 
   /** The file gets its name only when it is whole and durable. */
@@ -197,6 +198,11 @@ record StateExporter(
           "etcd's users and roles are those of "
               + HumanText.time(base.time())
               + "; repeat later changes of them");
+    }
+    // An odd version has authentication disabled.
+    if (base.origin().authVersion() % 2 == 0) {
+      notes.add(
+          "after the restore, restart the clients that log in with a password, because etcd leaves requests with their old tokens unanswered");
     }
     return notes;
   }

@@ -27,6 +27,7 @@ class LeaseFatesTest {
   private final Map<Long, Long> paces = new HashMap<>();
   private final List<LeaseRecord> records = new ArrayList<>();
   private LeaseTracker tracker = new LeaseTracker(1, Optional.empty());
+  private Optional<LeaseRecord> successor = Optional.empty();
   private long now;
   private long revision = 5;
 
@@ -61,12 +62,13 @@ class LeaseFatesTest {
   }
 
   private Basis restore(long state, long lastWrite, long outage, boolean rewinds) {
-    return new LeaseFates(state, lastWrite * 1000, (now + outage) * 1000, rewinds).of(last(), 0);
+    return new LeaseFates(state, lastWrite * 1000, (now + outage) * 1000, rewinds)
+        .of(last(), successor, 0);
   }
 
   private long ttl(Basis basis, long id, long ttl, boolean hasKeys, long outage) {
     long age = now + outage - basis.asOf().orElseThrow().getEpochSecond();
-    return basis.leases().restoredTtl(id, ttl, hasKeys ? 11 : 0, age);
+    return basis.leases().strictly().restoredTtl(id, ttl, hasKeys ? 11 : 0, age);
   }
 
   private boolean isBack(long id, long ttl, long outage) {
@@ -191,7 +193,42 @@ class LeaseFatesTest {
 
     assertFalse(isBackAt5(7, 30));
     assertTrue(isBackAt5(8, 30), "it has the keys that it had");
-    assertTrue(isBackAt5(9, 9000), "it needs no renewal to live");
+    assertFalse(isBackAt5(9, 9000));
+    assertEquals(
+        9000,
+        restore(5, 0, 5, false).leases().restoredTtl(9, 9000, 11, 105),
+        "as earlier versions do");
+    assertEquals(Set.of(7L, 9L), alive(restore(5, 0, 5, false)), "their sessions go on");
+  }
+
+  @Test
+  void aLockWhoseSessionWasClosedInTheLostWritesDoesNotReturn() {
+    keepAlive(7, 300, 10);
+    pass(30);
+    paces.clear();
+    etcd.clear();
+    revision++;
+    pass(10);
+    assertFalse(isBackAt5(7, 300));
+  }
+
+  @Test
+  void aLockThatWasReleasedAfterARestoreDoesNotReturnWithTheNext() {
+    keepAlive(7, 300, 10);
+    pass(30);
+    assertTrue(isBackAt5(7, 300));
+    successor = Optional.of(tracker.withKeys(last(), Map.of(7L, 0L), new Moment(9000, now * 1000)));
+    assertFalse(isBackAt5(7, 300));
+  }
+
+  @Test
+  void deletedKeysOfALeaseThatNobodyRenewsReturnOnlyOnPurpose() {
+    grant(7, 300);
+    pass(10);
+    records.add(
+        tracker.withKeys(last(), Map.of(7L, LeaseRecord.EMPTIED), new Moment(6, now * 1000)));
+    assertFalse(isBackAt5(7, 300));
+    assertEquals(300, ttl(restore(5, 0, 5, true), 7, 300, true, 5));
   }
 
   private boolean isBackAt5(long id, long ttl) {

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.standby.Standbys;
@@ -227,6 +228,16 @@ public final class FollowedBackups implements Backups {
   public Optional<LastEtcd> lastEtcd(String id) throws E2dException {
     Optional<LastEtcd> last = own.lastEtcd(plain(id));
     return last.isEmpty() && Standbys.isFollowed(id) ? of(id).lastEtcd(plain(id)) : last;
+  }
+
+  @Override
+  public boolean hasFormerUsers(String id) throws E2dException {
+    return of(id).hasFormerUsers(plain(id));
+  }
+
+  @Override
+  public LastSessions lastSessions(long clusterId) throws E2dException {
+    return own.lastSessions(clusterId);
   }
 
   @Override

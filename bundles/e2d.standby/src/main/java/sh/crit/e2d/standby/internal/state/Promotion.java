@@ -6,6 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.etcd.LastSessions;
 
 /** Turns a standby into a primary, in two steps that any of its nodes may take. */
 public record Promotion(StandbyParts parts) {
@@ -16,6 +17,7 @@ public record Promotion(StandbyParts parts) {
   private static final Duration MIN_AGE = Duration.ofMinutes(1);
 
   private static final Duration OWN_STORE = Duration.ofMillis(500);
+  private static final Duration FOLLOWED_STORE = Duration.ofSeconds(2);
 
   /** Leases of at most this time may have run out in a standby whose data has this age. */
   public static Duration leaseAge(Duration age) {
@@ -59,11 +61,25 @@ public record Promotion(StandbyParts parts) {
     if (takeover.leaseSeconds() > 0) {
       Duration age = Duration.ofSeconds(takeover.leaseSeconds());
       parts.etcd().expireLeases(parts.node().clientUrl(), state, age);
+      parts.etcd().releaseLocks(parts.node().clientUrl(), state, lastSessions(role));
     }
     long last = state.position().revision();
     if (parts.set(state, role.with(takeover.completed(last, parts.state().revision())))) {
       LOG.info("this cluster has taken over from {} at its revision {}", role.source(), last);
       parts.node().wake();
+    }
+  }
+
+  private LastSessions lastSessions(ClusterRole role) {
+    StandbyStore store = parts.store().within(FOLLOWED_STORE);
+    try {
+      return store.call(
+          role.source(),
+          () ->
+              store.replication().backups(role.source()).lastSessions(role.history().clusterId()));
+    } catch (E2dException e) {
+      LOG.warn("locks that were released in the lost writes stay: {}", e.getMessage());
+      return LastSessions.NONE;
     }
   }
 }

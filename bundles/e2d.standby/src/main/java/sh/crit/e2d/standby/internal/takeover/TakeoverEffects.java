@@ -52,6 +52,10 @@ final class TakeoverEffects {
         state.revision() - state.position().revision() >= RAISED
             ? "its revisions are higher than all of the primary, so clients that watch list again"
             : "its revisions are not raised, which this etcd cannot do: restart all clients");
+    if (own.index() < RAISED) {
+      effects.add(
+          "an earlier e2d has founded this standby: restart the clients that log in with a password");
+    }
     effects.add("it backs up to " + parts.node().ownStore());
     return effects;
   }
@@ -91,6 +95,7 @@ final class TakeoverEffects {
     effects.add(
         "leases of up to %d s have run out, and their keys are deleted"
             .formatted(Promotion.leaseAge(lag.age(complete)).toSeconds()));
+    effects.add("if a lock that was released in the lost writes is held again, restart its client");
     return effects;
   }
 

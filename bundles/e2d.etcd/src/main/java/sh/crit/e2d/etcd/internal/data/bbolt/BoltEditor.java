@@ -15,7 +15,8 @@ import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 /**
  * Puts a single key into a database that nobody has open, in a time that does not depend on its
  * size. Like bbolt, it writes new copies of the pages on the way to the key. It splits none, which
- * bbolt does when it next changes them. The file is not synced.
+ * bbolt does when it next changes them. A crash leaves the old or the new value, which is durable
+ * once the caller syncs the file.
  */
 public final class BoltEditor {
   /** Makes bbolt find the free pages by itself, as it always does for etcd. */
@@ -123,6 +124,7 @@ public final class BoltEditor {
 
   /** bbolt writes a transaction to the meta page of its parity. */
   private void commit(long rootPage) throws IOException {
+    out.force(false);
     long transaction = file.transaction() + 1;
     ByteBuffer raw = ByteBuffer.allocate(Meta.BYTES).order(ByteOrder.nativeOrder());
     new Meta(file.pageSize(), rootPage, pages, transaction).write(raw, NO_FREE_LIST);

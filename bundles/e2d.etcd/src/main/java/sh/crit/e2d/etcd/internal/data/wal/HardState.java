@@ -1,7 +1,5 @@
 package sh.crit.e2d.etcd.internal.data.wal;
 
-import com.google.protobuf.CodedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 
 /**
@@ -22,13 +20,7 @@ public record HardState(long term, long vote, long commit) {
 
   /** Encodes all fields, also those that are zero, as etcd does. */
   byte[] bytes() throws IOException {
-    ByteArrayOutputStream message = new ByteArrayOutputStream();
-    CodedOutputStream out = CodedOutputStream.newInstance(message);
-    out.writeUInt64(1, term);
-    out.writeUInt64(2, vote);
-    out.writeUInt64(3, commit);
-    out.flush();
-    return message.toByteArray();
+    return new MessageBuilder().number(1, term).number(2, vote).number(3, commit).build();
   }
 
   /**

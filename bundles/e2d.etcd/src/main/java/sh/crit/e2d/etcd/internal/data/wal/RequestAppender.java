@@ -1,7 +1,5 @@
 package sh.crit.e2d.etcd.internal.data.wal;
 
-import com.google.protobuf.CodedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.util.List;
@@ -27,14 +25,12 @@ public final class RequestAppender {
     return index;
   }
 
-  private static byte[] entry(long term, long index, byte[] request) throws IOException {
-    ByteArrayOutputStream message = new ByteArrayOutputStream();
-    CodedOutputStream out = CodedOutputStream.newInstance(message);
-    out.writeEnum(1, LogEntry.NORMAL);
-    out.writeUInt64(2, term);
-    out.writeUInt64(3, index);
-    out.writeByteArray(4, request);
-    out.flush();
-    return message.toByteArray();
+  static byte[] entry(long term, long index, byte[] request) throws IOException {
+    return new MessageBuilder()
+        .number(1, LogEntry.NORMAL)
+        .number(2, term)
+        .number(3, index)
+        .bytes(4, request)
+        .build();
   }
 }

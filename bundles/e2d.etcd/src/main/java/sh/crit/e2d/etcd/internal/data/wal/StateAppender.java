@@ -35,6 +35,12 @@ public final class StateAppender {
     this.frame = frame(crc, RecordHeader.STATE, state.bytes());
   }
 
+  /** Appends several encoded records instead, of which a crash leaves all or none. */
+  StateAppender(LogEnd end, byte[] frames) {
+    this.end = end;
+    this.frame = frames;
+  }
+
   /** Encodes a record, and adds it to the checksum. */
   static byte[] frame(RollingCrc crc, long type, byte[] data) throws IOException {
     crc.update(data);

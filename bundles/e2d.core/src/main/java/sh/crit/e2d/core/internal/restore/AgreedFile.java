@@ -16,7 +16,6 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
@@ -24,20 +23,19 @@ import sh.crit.e2d.spi.gossip.Questions.Outcome;
 import sh.crit.e2d.spi.gossip.Questions.Reply;
 
 /**
- * The list of leases that a ballot names by its hash. Each founder has it on its disk before it
- * promises, so the restore does not depend on what becomes of the store's record. It holds no keys.
- * Safe for several threads.
+ * A part of the terms that a ballot names by its hash. Each founder has it on its disk before it
+ * promises, so the restore does not depend on what becomes of its source. Safe for several threads.
  */
-final class AgreedLeases implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AgreedLeases.class);
-
-  /** Asks for a piece of a list, by its hash and an offset. A short piece is the last. */
-  private static final String TOPIC = "restore-leases";
+final class AgreedFile implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AgreedFile.class);
 
   private static final Duration PIECE = Duration.ofSeconds(10);
 
-  /** Far above the longest list. */
+  /** Far above the longest list of leases. */
   private static final int MAX_BYTES = 8 << 20;
+
+  /** Asks for a piece by the hash and an offset. A short piece is the last. */
+  private final String topic;
 
   private final Path file;
   private final Questions questions;
@@ -45,35 +43,40 @@ final class AgreedLeases implements AutoCloseable {
   private final Gossip.Subscription answering;
   private volatile byte[] offered = {};
 
-  AgreedLeases(Path file, Questions questions, Supplier<List<NodeInfo>> heard) {
+  AgreedFile(
+      String topic, Asker asker, Path file, Questions questions, Supplier<List<NodeInfo>> heard) {
+    this.topic = topic;
     this.file = file;
     this.questions = questions;
     this.heard = heard;
-    this.answering = questions.answerWithBytes(TOPIC, Asker.ANYBODY, (from, text) -> piece(text));
+    this.answering = questions.answerWithBytes(topic, asker, (from, text) -> piece(text));
   }
 
-  /** Keeps a list for a ballot that is being made, and returns its hash; empty for none. */
-  String offer(KnownLeases leases) {
-    if (leases.equals(KnownLeases.NONE)) {
-      return "";
-    }
-    byte[] bytes = leases.toBytes();
+  /** Whether these nodes and this one may ask each other for it. */
+  boolean reaches(List<NodeInfo> nodes) {
+    return nodes.stream()
+        .allMatch(
+            node -> questions.ask(node, topic, "", PIECE).join().outcome() == Outcome.ANSWERED);
+  }
+
+  /** Keeps the content for a ballot that is being made, and returns its hash. */
+  String offer(byte[] bytes) {
     offered = bytes;
     return Sha256.of(bytes);
   }
 
   /**
-   * Returns the list with a hash, and has it on the disk afterwards.
+   * Returns the content with a hash, if that is not empty, and has it on the disk afterwards.
    *
    * @throws E2dException UNREACHABLE if no node provides it
    */
-  KnownLeases obtain(String hash) throws E2dException {
+  Optional<byte[]> obtain(String hash) throws E2dException {
     if (hash.isEmpty()) {
-      return KnownLeases.NONE;
+      return Optional.empty();
     }
     Optional<byte[]> saved = saved().filter(bytes -> hasHash(bytes, hash));
     if (saved.isPresent()) {
-      return KnownLeases.of(saved.get());
+      return saved;
     }
     byte[] bytes =
         Optional.of(offered)
@@ -84,14 +87,14 @@ final class AgreedLeases implements AutoCloseable {
                         .map(node -> download(node, hash))
                         .filter(got -> hasHash(got, hash))
                         .findFirst())
-            .orElseThrow(() -> missing("no other node provides the agreed list of leases"));
+            .orElseThrow(() -> missing("no other node provides the agreed " + file.getFileName()));
     try {
       Files.deleteIfExists(file);
       DurableFile.create(file, bytes);
     } catch (IOException e) {
       throw RestoreWorkspace.unusable(file, e);
     }
-    return KnownLeases.of(bytes);
+    return Optional.of(bytes);
   }
 
   /** Frees the memory. The file stays, because a founder that is late may still ask for it. */
@@ -107,7 +110,7 @@ final class AgreedLeases implements AutoCloseable {
     try {
       return Optional.of(Files.readAllBytes(file));
     } catch (IOException e) {
-      LOG.debug("this node has no list of leases: {}", e.toString());
+      LOG.debug("this node has no {}: {}", file, e.toString());
       return Optional.empty();
     }
   }
@@ -116,7 +119,7 @@ final class AgreedLeases implements AutoCloseable {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (int size = Questions.MAX_CONTENT_BYTES;
         size == Questions.MAX_CONTENT_BYTES && all.size() < MAX_BYTES; ) {
-      Reply reply = questions.ask(node, TOPIC, hash + " " + all.size(), PIECE).join();
+      Reply reply = questions.ask(node, topic, hash + " " + all.size(), PIECE).join();
       byte[] piece = new byte[reply.outcome() == Outcome.ANSWERED ? reply.bytes().remaining() : 0];
       reply.bytes().duplicate().get(piece);
       all.writeBytes(piece);
@@ -126,6 +129,9 @@ final class AgreedLeases implements AutoCloseable {
   }
 
   private ByteBuffer piece(String question) throws E2dException {
+    if (question.isEmpty()) {
+      return ByteBuffer.allocate(0);
+    }
     String[] words = question.split(" ", 2);
     if (words.length != 2 || !words[1].matches("\\d{1,8}")) {
       throw new E2dException(ErrorCode.BAD_USAGE, "core.restore", "", "not a valid request");
@@ -134,7 +140,7 @@ final class AgreedLeases implements AutoCloseable {
         Optional.of(offered)
             .filter(own -> hasHash(own, words[0]))
             .or(() -> saved().filter(own -> hasHash(own, words[0])))
-            .orElseThrow(() -> missing("has no such list of leases"));
+            .orElseThrow(() -> missing("has no such " + file.getFileName()));
     int from = Math.min(bytes.length, Integer.parseInt(words[1]));
     return ByteBuffer.wrap(bytes, from, Math.min(bytes.length - from, Questions.MAX_CONTENT_BYTES))
         .slice();

@@ -1,0 +1,32 @@
+package sh.crit.e2d.snapshot.internal.make;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
+
+/** Sees through the jump of a recovery, which would hide that it has given up stored writes. */
+final class RecoveredRevision {
+  private RecoveredRevision() {}
+
+  /**
+   * Returns the revision up to which a cluster has the history of its last backup: the present one,
+   * or that before a recovery. It is 0 if this node cannot tell, because another one has recovered.
+   */
+  static long since(Optional<Entry> last, Origin now, NodeFiles files) {
+    Origin before = last.map(Entry::origin).orElse(now);
+    long recoveries = Math.round((double) (now.term() - before.term()) / RestoreTime.TERM_BUMP);
+    long unknown = recoveries > 0 ? 0 : now.revision();
+    try {
+      List<String> noted = Files.readAllLines(files.recoveredRevision());
+      boolean since = noted.size() == 2 && Long.parseLong(noted.get(1)) > before.index();
+      return since && recoveries <= 1 ? Long.parseLong(noted.get(0)) : unknown;
+    } catch (IOException | NumberFormatException e) {
+      return unknown;
+    }
+  }
+}
