@@ -79,7 +79,7 @@ public final class OrderService {
     this.defrag = new DefragOrder(parts, control, defragmentation, online);
     this.space = new SpaceMaintenance(parts, control, defragmentation);
     this.corruption = new CorruptionAlarm(control, engine);
-    this.recovery = new RecoverOrder(parts.restorer(), control);
+    this.recovery = new RecoverOrder(parts, control);
     this.forget = new ForgetOrder(control);
     this.restore = new RestoreOrder(parts, control);
     this.undelete = new UndeleteOrder(control, this::isStandby, undeletions);

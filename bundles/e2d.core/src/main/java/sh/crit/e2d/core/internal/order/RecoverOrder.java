@@ -15,7 +15,7 @@ import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.CompetingNodes;
-import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
 /**
@@ -24,10 +24,10 @@ import sh.crit.e2d.spi.order.PreparedOrder;
  */
 final class RecoverOrder {
   private final NodeControl control;
-  private final Restorer restorer;
+  private final EngineParts parts;
 
-  RecoverOrder(Restorer restorer, NodeControl control) {
-    this.restorer = restorer;
+  RecoverOrder(EngineParts parts, NodeControl control) {
+    this.parts = parts;
     this.control = control;
   }
 
@@ -64,8 +64,11 @@ final class RecoverOrder {
    *
    * @throws E2dException PRECONDITION_FAILED when etcd cannot continue alone with it
    */
-  private static DataDescriptor usableData(Observation seen) throws E2dException {
-    DataDescriptor own = NodeControl.data(seen);
+  private DataDescriptor usableData(Observation seen) throws E2dException {
+    DataDescriptor own =
+        seen.etcd().running() && seen.etcd().data().value().isEmpty()
+            ? ofSilentEtcd()
+            : NodeControl.data(seen);
     if (!own.isIntact()) {
       throw NodeControl.refused("there is no intact data on this node");
     }
@@ -76,6 +79,25 @@ final class RecoverOrder {
               + " --skip-hash-check");
     }
     return own;
+  }
+
+  /**
+   * An etcd that has started without a quorum does not answer, so its files are read. As for any
+   * running etcd, the term of the last entry counts as unknown.
+   */
+  private DataDescriptor ofSilentEtcd() {
+    DataDescriptor read = parts.data().inspect();
+    return new DataDescriptor(
+        read.state(),
+        read.clusterId(),
+        read.memberId(),
+        read.memberName(),
+        read.term(),
+        0,
+        read.index(),
+        read.revision(),
+        read.members(),
+        read.detail());
   }
 
   /** The log of a running etcd can be compared only after it has stopped, so the step does that. */
@@ -94,7 +116,7 @@ final class RecoverOrder {
     silentHolders(own).forEach(p -> effects.add(mayBeFresher(p)));
     effects.add(extent(seen, own));
     effects.add("all later writes are lost");
-    effects.addAll(restorer.effectsOnClients(List.of()));
+    effects.addAll(parts.restorer().effectsOnClients(List.of()));
     seen.etcd()
         .refusal()
         .map(

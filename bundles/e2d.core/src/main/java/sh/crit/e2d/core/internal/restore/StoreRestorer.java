@@ -300,6 +300,11 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   @Override
   public void prepareRecovery(long clusterId, boolean ordered) throws E2dException {
     restore.prepareRecovery(lastSessions(clusterId), ordered ? terms.ownLogin() : Optional.empty());
+    warnOfOldEtcd();
+  }
+
+  private void warnOfOldEtcd() {
+    TermsDecider.onOldEtcd(restore.lastVersion()).ifPresent(advice -> LOG.warn("{}", advice));
   }
 
   private LastSessions lastSessions(long clusterId) {
@@ -440,6 +445,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   public void mark(List<String> endpoints, Ballot ballot, Duration deadline) throws E2dException {
     if (marker(ballot).putInto(content, endpoints, deadline)) {
       LOG.info("marked the cluster as restored from backup {}", ballot.backup());
+      warnOfOldEtcd();
     }
   }
 

@@ -125,7 +125,16 @@ record TermsDecider(
                   ? " has the password that the nodes are configured with afterwards"
                   : " gets the password of the backup; if that is another one, no backups are made until you log in with it and run etcdctl user passwd"));
     }
+    onOldEtcd(etcd.lastVersion()).ifPresent(effects::add);
     return effects;
+  }
+
+  /** etcd 3.4.23 refuses a login that carries an old token, as that of a newer Go client does. */
+  static Optional<String> onOldEtcd(String version) {
+    return version.startsWith("3.4")
+        ? Optional.of(
+            "restart the Go programs that log in with a password if they hang, because etcd 3.4 may refuse their next login")
+        : Optional.empty();
   }
 
   /** Returns the founders that know no terms. A restarted node may be heard twice for a while. */
