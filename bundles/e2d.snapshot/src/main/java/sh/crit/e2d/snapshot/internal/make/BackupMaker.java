@@ -139,8 +139,7 @@ public final class BackupMaker {
         own.isPresent() ? points.readable(catalog, before, own.get(), true) : Optional.empty();
     long stored = chain.map(Chain::reach).orElse(own.map(e -> e.origin().revision()).orElse(0L));
     Origin now = upToDate(catalog, stored);
-    Optional<String> keyId = writer.keyId();
-    Optional<Entry> usable = own.filter(e -> isUsable(e, keyId));
+    Optional<Entry> usable = usable(own);
     long kept = RecoveredRevision.since(own, now, settings.files());
     boolean wentBack =
         (kept < stored || hasOtherKeys(usable, now, source.memberId()))
@@ -376,6 +375,11 @@ public final class BackupMaker {
         ("%s: has revision %s of this cluster, but this member is only at %s, without a quorum"
                 + " that could confirm its state")
             .formatted(url, stored, now.revision()));
+  }
+
+  private Optional<Entry> usable(Optional<Entry> own) throws E2dException {
+    Optional<String> keyId = writer.keyId();
+    return own.filter(e -> isUsable(e, keyId));
   }
 
   /** Whether the backup is verified and in the configured format. If not, a new one is made. */
