@@ -123,7 +123,7 @@ class AuthenticationTest {
   private EtcdClient rootClient(Path file) {
     RootUser root = new RootUser(file, etcd.clientUrl);
     return new EtcdClient(
-        PemFiles.NONE, root.user(), List.of(), Optional.empty(), 0, Optional.of(root));
+        PemFiles.NONE, root.user(), List.of(), Optional.empty(), () -> 0, Optional.of(root));
   }
 
   @Test
