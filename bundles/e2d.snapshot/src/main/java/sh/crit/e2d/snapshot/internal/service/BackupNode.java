@@ -141,7 +141,7 @@ public final class BackupNode {
     Chains chains = new Chains(chunks);
     Points points = new Points(chains, chunks);
     Pruner pruner = new Pruner(settings, points, timing);
-    Fetcher fetcher = fetcher(parts, new Replayer(chunks, chains.copies()), disks);
+    Fetcher fetcher = fetcher(parts, new Replayer(chunks, chains.copies()), disks, pruner);
     election = election(known);
     leads = election.<BooleanSupplier>map(one -> one::isElected).orElse(parts.leads());
     status = known.status();
@@ -162,11 +162,12 @@ public final class BackupNode {
     repair = repair();
     survivor = new SurvivorRounds(settings.files(), member, service, status, timing);
     replication = new StandbyStores(settings, stores, chunks, offers, users(), recorder, timing);
-    history = new HistoryReader(known, chunks, chains, replication);
+    history = new HistoryReader(known, chunks, chains, replication, pruner.inUse());
   }
 
-  private Fetcher fetcher(Parts parts, Replayer replayer, LocalDisks disks) {
-    return new Fetcher(new BackupReader(parts.cipher(), settings.caKey()), parts, replayer, disks);
+  private Fetcher fetcher(Parts parts, Replayer replayer, LocalDisks disks, Pruner pruner) {
+    return new Fetcher(
+        new BackupReader(parts.cipher(), settings.caKey()), parts, replayer, disks, pruner.inUse());
   }
 
   private OwnMember member(Parts parts) {
@@ -188,6 +189,7 @@ public final class BackupNode {
     BackupReader reader = fetcher.reader();
     ChunkStore chunks = fetcher.replayer().chunks();
     LatestWrites latest = new LatestWrites(known, users(), points, recorder);
+    ChainCopy chainCopy = new ChainCopy(chains, chunks);
     // The last writes of a lost cluster may use the room that is kept for etcd.
     Stores unreserved = parts.stores().countedBy(traffic.own());
     Catalog.Opening forRemains = () -> new Catalog(unreserved.open(known.url()), known.cache());
@@ -198,7 +200,7 @@ public final class BackupNode {
         pruner,
         disk,
         tester,
-        new Copier(known.stores(), reader, points, new ChainCopy(chains, chunks), latest, timing),
+        new Copier(known.stores(), reader, points, chainCopy, latest, pruner.inUse(), timing),
         new Unpacker(fetcher, points, parts.restore(), users(), timing, random::nextInt),
         new StoreOutlook(
             known, catalog -> service.refreshStatus(catalog), new Spans(chains), traffic, timing),

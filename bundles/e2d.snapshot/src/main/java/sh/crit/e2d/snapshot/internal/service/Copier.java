@@ -8,6 +8,7 @@ import java.security.DigestInputStream;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -44,6 +45,7 @@ record Copier(
     Points points,
     ChainCopy changes,
     LatestWrites latest,
+    BackupsInUse inUse,
     InstantSource clock) {
   private static final String OPERATION = "snapshot.copy";
 
@@ -62,6 +64,7 @@ record Copier(
     }
     Listing listing = from.confirmedListing();
     Entry wanted = from.find(listing, id);
+    Runnable release = inUse.hold(Set.of(wanted.id()));
     try (Catalog there = new Catalog(target(to), new CatalogCache())) {
       requireOther(from, there, to);
       Listing before = there.listing();
@@ -81,6 +84,8 @@ record Copier(
       Optional<String> warning = noteUsers(reached(from, wanted), from, copied, there).warning();
       warning.ifPresent(text -> progress.accept("warning: backup " + entry.id() + " " + text));
       return Views.withProblem(Views.of(there.store(), copied), warning);
+    } finally {
+      release.run();
     }
   }
 

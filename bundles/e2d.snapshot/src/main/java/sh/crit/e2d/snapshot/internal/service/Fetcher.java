@@ -52,7 +52,12 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * for a database that the writer does not know are they replayed in a scratch etcd, whose snapshot
  * the file then is. Safe for several threads.
  */
-record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, LocalDisks disks) {
+record Fetcher(
+    BackupReader reader,
+    BackupNode.Parts parts,
+    Replayer replayer,
+    LocalDisks disks,
+    BackupsInUse inUse) {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
   static final String OPERATION = "snapshot.fetch";
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -143,6 +148,11 @@ record Fetcher(BackupReader reader, BackupNode.Parts parts, Replayer replayer, L
    * @throws E2dException a {@link ReplayFailure} if the changes cannot all be applied
    */
   Report fetch(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress)
+      throws E2dException {
+    return inUse.during(point, () -> write(store, point, to, purpose, progress));
+  }
+
+  private Report write(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress)
       throws E2dException {
     requireNew(to);
     Job job = new Job(store, point, to, purpose, progress);

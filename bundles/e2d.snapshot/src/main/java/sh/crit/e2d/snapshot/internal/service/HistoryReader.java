@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
@@ -33,12 +34,15 @@ final class HistoryReader implements StoredHistory {
   private final ChunkStore chunks;
   private final Chains chains;
   private final Replication recording;
+  private final BackupsInUse inUse;
 
-  HistoryReader(KnownStore own, ChunkStore chunks, Chains chains, Replication recording) {
+  HistoryReader(
+      KnownStore own, ChunkStore chunks, Chains chains, Replication recording, BackupsInUse inUse) {
     this.own = own;
     this.chunks = chunks;
     this.chains = chains;
     this.recording = recording;
+    this.inUse = inUse;
   }
 
   @Override
@@ -85,6 +89,7 @@ final class HistoryReader implements StoredHistory {
     try {
       Opened opened = new Opened(catalog);
       opened.addTimelines(newest.apply(opened.listing), compacted);
+      opened.release = inUse.hold(Set.copyOf(opened.backups.stream().map(Entry::id).toList()));
       return opened;
     } catch (E2dException | RuntimeException e) {
       catalog.close();
@@ -97,6 +102,7 @@ final class HistoryReader implements StoredHistory {
     private final Listing listing;
     private final ChunkIndex index;
     private final List<Entry> backups = new ArrayList<>();
+    private Runnable release = () -> {};
 
     Opened(Catalog catalog) throws E2dException {
       this.catalog = catalog;
@@ -191,6 +197,8 @@ final class HistoryReader implements StoredHistory {
 
     @Override
     public void close() {
+      release.run();
+      release = () -> {};
       catalog.close();
     }
   }

@@ -34,6 +34,7 @@ final class Pruner {
   private final Points points;
   private final Timing timing;
   private final AgeClock ages;
+  private final BackupsInUse inUse;
   private final Map<String, Duration> reserved = new ConcurrentHashMap<>();
 
   Pruner(BackupSettings settings, Points points, Timing timing) {
@@ -41,8 +42,13 @@ final class Pruner {
     this.changes = new ChangeRetention(settings.keepChanges(), points);
     this.points = points;
     this.timing = timing;
+    this.inUse = new BackupsInUse(timing::elapsed);
     // With automatic backups, it is usual that the last one is nearly a day old.
     this.ages = new AgeClock(timing, Duration.ofDays(settings.auto() ? 2 : 1));
+  }
+
+  BackupsInUse inUse() {
+    return inUse;
   }
 
   /**
@@ -102,7 +108,10 @@ final class Pruner {
   int makeRoom(Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
     long wanted = listing.newest().map(e -> e.stored().bytes()).orElse(0L);
-    List<Entry> latestFirst = superfluous(catalog, listing, policy.thinned(), ages.now(listing));
+    List<Entry> latestFirst =
+        superfluous(catalog, listing, policy.thinned(), ages.now(listing)).stream()
+            .filter(e -> !inUse.contains(e.id()))
+            .toList();
     int deleted = 0;
     for (int i = latestFirst.size() - 1; i >= 0 && (wanted > 0 || deleted == 0); i--) {
       remove(catalog, latestFirst.get(i));
@@ -153,7 +162,7 @@ final class Pruner {
             .orElse(Instant.EPOCH)
             .plusSeconds(1);
     return superfluous(catalog, listing, NEWEST_ONLY, afterAll).stream()
-        .filter(e -> !isLastOfOtherCluster(listing, e))
+        .filter(e -> !isLastOfOtherCluster(listing, e) && !inUse.contains(e.id()))
         .sorted(Comparator.comparing((Entry e) -> !thin.contains(e)).thenComparing(Entry::time))
         .toList();
   }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -47,6 +48,7 @@ record RestoreTester(
     Point point = points.find(catalog, catalog.confirmedListing(), id);
     Entry backup = point.chain().base();
     Instant begin = clock.instant();
+    Runnable release = fetcher.inUse().hold(Set.of(backup.id()));
     try {
       Tested base = catalog.recordingDamage(backup, () -> restored(catalog, backup, progress));
       // The backup itself is intact, so any later problem concerns the changes.
@@ -75,6 +77,8 @@ record RestoreTester(
         catalog.recordDamage(backup, entry -> entry.drilledAs(failed));
       }
       throw e;
+    } finally {
+      release.run();
     }
   }
 

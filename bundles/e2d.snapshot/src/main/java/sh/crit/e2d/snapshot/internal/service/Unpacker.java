@@ -165,6 +165,9 @@ final class Unpacker {
   Snapshots.Target find(Catalog catalog, String id, Instant at) throws E2dException {
     Listing listing = catalog.confirmedListing();
     Point point = point(catalog, listing, id, at);
+    if (!id.isEmpty() || at != null) {
+      fetcher.inUse().plan(point);
+    }
     Entry base = point.chain().base();
     if (base.isForeign()) {
       Optional<StoredObject> object = catalog.store().find(base.object());

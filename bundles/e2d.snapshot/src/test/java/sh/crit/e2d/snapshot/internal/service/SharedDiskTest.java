@@ -1,9 +1,11 @@
 package sh.crit.e2d.snapshot.internal.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
 import sh.crit.e2d.testkit.disk.TinyDisk;
 
 /** The store and etcd's data are on one disk of 16 MiB, and a backup has 1 MiB. */
@@ -81,6 +84,30 @@ class SharedDiskTest {
   @Test
   void aRefusedBackupMakesRoomForItself() throws Exception {
     backUp(8, 25);
+  }
+
+  @Test
+  void theTargetOfAPlanStaysForAWhile() throws Exception {
+    node.service().find(bench.backup(node, 8).id(), null);
+    backUp(9, 25);
+    assertTrue(revisions().contains(8L));
+
+    bench.timing.pass(Duration.ofMinutes(30));
+    backUp(26, 36);
+    assertFalse(revisions().contains(8L));
+  }
+
+  @Test
+  void theHistoryStaysWhileItIsRead() throws Exception {
+    node.start();
+    backUp(8, 9);
+    try (StoredHistory.Reading history = node.history().own(bench.etcd.clusterId, 0)) {
+      disk.take(7);
+      bench.timing.pass(Duration.ofMinutes(1));
+      history.unpack(history.backups().get(0), OutputStream.nullOutputStream(), line -> {});
+    }
+    bench.timing.pass(Duration.ofMinutes(1));
+    assertEquals(List.of(9L), revisions());
   }
 
   @Test
