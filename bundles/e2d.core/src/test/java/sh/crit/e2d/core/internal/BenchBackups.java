@@ -16,6 +16,7 @@ public final class BenchBackups implements Restorer {
   public Optional<BackupState.Offer> newest = Optional.empty();
   public Optional<String> withheld = Optional.empty();
   public String problem = "";
+  public String etcdVersion = "3.5.30";
   public Optional<E2dException> failure = Optional.empty();
 
   /** What the operator is asked. */
@@ -59,7 +60,7 @@ public final class BenchBackups implements Restorer {
     check();
     String[] state = backup.split("@", 2);
     long revision = state.length == 2 ? Long.parseLong(state[1]) : 17;
-    return new Known(backup, "2026-01-02T03:04:05Z", revision, 4096, true, problem, "3.5.30");
+    return new Known(backup, "2026-01-02T03:04:05Z", revision, 4096, true, problem, etcdVersion);
   }
 
   @Override

@@ -33,6 +33,9 @@ public final class BenchProgram implements EtcdProgram, Defragmenter {
   /** Why the defragmentation was abandoned. */
   public Optional<String> abandoned = Optional.empty();
 
+  /** The versions that refuse the flags. */
+  public List<String> refusing = List.of();
+
   private final BenchEtcds etcds;
   private final BooleanSupplier running;
 
@@ -82,6 +85,14 @@ public final class BenchProgram implements EtcdProgram, Defragmenter {
 
   @Override
   public String nextVersion() {
+    return version;
+  }
+
+  @Override
+  public String versionToJoin(String clusterVersion) throws E2dException {
+    if (refusing.contains(clusterVersion)) {
+      throw new E2dException(ErrorCode.BAD_CONFIGURATION, "etcd.flags", "", "refuses them");
+    }
     return version;
   }
 

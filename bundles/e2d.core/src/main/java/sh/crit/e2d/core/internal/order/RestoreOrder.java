@@ -230,7 +230,9 @@ final class RestoreOrder {
     if (!Lineage.isSameLine(now, kept)) {
       return "etcd %s replaces %s, as it is configured".formatted(kept, now);
     }
-    if (Lineage.isLaterLine(process.program().versionToJoin(ofBackup), now)) {
+    // An earlier etcd will not run, so it is not asked whether it takes the flags.
+    if (Lineage.isLaterLine(ofBackup, now)
+        && Lineage.isLaterLine(process.program().versionToJoin(ofBackup), now)) {
       return "etcd changes from %s to the backup's version %s, unless that was made during an upgrade"
           .formatted(Lineage.line(now), Lineage.line(ofBackup));
     }

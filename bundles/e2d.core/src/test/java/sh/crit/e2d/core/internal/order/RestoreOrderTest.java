@@ -75,6 +75,15 @@ class RestoreOrderTest {
   }
 
   @Test
+  void theFlagsNeedNotSuitTheEarlierEtcdOfTheBackup() throws Exception {
+    othersAreHeard();
+    bench.backups.etcdVersion = "3.4.37";
+    bench.program.refusing = List.of("3.4.37");
+    String plan = bench.plan(Kind.RESTORE, "b7").toString();
+    assertTrue(plan.contains("keeps its version 3.5, although the backup is of 3.4"), plan);
+  }
+
+  @Test
   void makesAPlanAlthoughItsOwnEtcdCannotTellTheQuota() throws Exception {
     othersAreHeard();
     bench.running = false;
