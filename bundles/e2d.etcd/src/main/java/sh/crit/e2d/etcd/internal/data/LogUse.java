@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.internal.data;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.etcd.internal.data.wal.Segment;
 
@@ -21,14 +22,19 @@ public final class LogUse {
   }
 
   /**
-   * Returns the average size of its entries; 0 before its first file is full, or if it is unknown.
+   * Returns the size of its entries in the median file, because the index jumps after a restore or
+   * a join. It is 0 before the first file is full, or if it is unknown.
    */
   public static long entryBytes(NodeFiles files) {
     try {
       List<Segment> segments = MemberFiles.segments(new MemberFiles(files.member()).logDirectory());
-      int full = segments.size() - 1;
-      long entries = full < 1 ? 0 : segments.get(full).firstIndex() - segments.get(0).firstIndex();
-      return entries <= 0 ? 0 : full * SEGMENT_BYTES / entries;
+      long[] entries =
+          IntStream.range(1, segments.size())
+              .mapToLong(i -> segments.get(i).firstIndex() - segments.get(i - 1).firstIndex())
+              .filter(count -> count > 0)
+              .sorted()
+              .toArray();
+      return entries.length == 0 ? 0 : SEGMENT_BYTES / entries[(entries.length - 1) / 2];
     } catch (IOException e) {
       return 0;
     }

@@ -255,8 +255,9 @@ final class EtcdPrograms implements EtcdProgram {
 
       Optional<EtcdSelector.Replacement> instead = selector.replacement();
       EtcdBinary wanted = instead.isPresent() ? selector.wanted() : found;
-      List<String> flags =
-          choice.known(wanted).flatMap(FlagChoice.Verdict::flags).orElse(settings.flags());
+      // A refusal is no reason to restart an etcd that runs, least of all with fewer flags.
+      boolean refused = choice.known(wanted).flatMap(FlagChoice.Verdict::warning).isPresent();
+      List<String> flags = refused ? was.get().additionalFlags() : settings.flags();
       EtcdSettings next = withEnoughQuota(flags, was);
       Difference difference = was.get().differenceTo(LaunchRecord.of(next, wanted));
       List<String> lines = new ArrayList<>(difference.found());

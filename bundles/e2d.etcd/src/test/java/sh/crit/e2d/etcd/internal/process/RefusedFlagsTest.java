@@ -89,6 +89,22 @@ class RefusedFlagsTest {
   }
 
   @Test
+  void aNewProgramThatRefusesAFlagRestartsNothing() throws Exception {
+    String script = "#!/bin/sh\n%s\nexec " + node.binary + " \"$@\"\n";
+    node.binary = Files.writeString(dir.resolve("etcd"), script.formatted(""));
+    assertTrue(node.binary.toFile().setExecutable(true));
+    configure(GOOD);
+    serve(Mode.FOUND);
+
+    Files.writeString(
+        node.binary, script.formatted("case $* in *txn-ops*) echo no -max-txn-ops; exit 2; esac"));
+    etcd.program().reviewFlags(() -> true);
+
+    assertWarns("without the configured max-txn-ops");
+    assertEquals(List.of(), etcd.program().difference().wanted());
+  }
+
+  @Test
   void knowsTheFlagsOfAnEarlierRelease() throws Exception {
     configure(GOOD);
     serve(Mode.FOUND);
