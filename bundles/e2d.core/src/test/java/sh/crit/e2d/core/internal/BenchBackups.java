@@ -28,6 +28,13 @@ public final class BenchBackups implements Restorer {
   /** The answer of other nodes to whether they could restore a backup. */
   public Optional<E2dException> unready = Optional.empty();
 
+  public boolean recoveryPrepared;
+
+  @Override
+  public void prepareRecovery(long clusterId, boolean ordered) {
+    recoveryPrepared = true;
+  }
+
   @Override
   public Optional<BackupState.Offer> newest() throws E2dException {
     check();

@@ -69,6 +69,18 @@ class TakeoverTest {
   }
 
   @Test
+  void thePlanTellsIfThePrimaryHasJumpedBeyondTheStandby() throws E2dException {
+    powerOffThePrimary();
+    primary.etcd.revision = 2 * standby.etcd.revision;
+    primary.machines.forEach(machine -> machine.power(true));
+    world.pass(5000);
+    powerOffThePrimary();
+    world.pass(10_000);
+
+    plan(true, "jumped in a recovery: restart all clients");
+  }
+
+  @Test
   void theStatusAndThePlanTellOfFormerUsers() throws E2dException {
     world.usersChanged = true;
     world.pass(65_000);

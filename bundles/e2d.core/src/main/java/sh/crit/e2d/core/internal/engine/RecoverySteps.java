@@ -3,12 +3,14 @@ package sh.crit.e2d.core.internal.engine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.NodeState;
@@ -65,13 +67,31 @@ final class RecoverySteps {
    * does not happen, the record does not count, because those members are still in the data.
    */
   private void recoverAlone(DataDescriptor data, boolean ordered, StepRun run) throws E2dException {
-    parts.restorer().prepareRecovery(data.clusterId(), ordered);
+    if (ordered || !isMajorityHere(data)) {
+      parts.restorer().prepareRecovery(data.clusterId(), ordered);
+    }
     List<Long> others =
         data.members().stream().map(Member::id).filter(id -> id != data.memberId()).toList();
     List<RecoveryRecord> records = new ArrayList<>(Recoveries.of(run.state(), data));
     records.add(new RecoveryRecord(data.clusterId(), data.lastTerm(), data.index(), others));
     run.save(run.state().withRecoveries(records));
     parts.process().start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.RECOVER, List.of(), ""));
+  }
+
+  /**
+   * The freshest copy of a majority has all that clients have seen, as after a change of addresses,
+   * so their watches can go on. A recovery that is repeated has only one voter left, and keeps what
+   * its first attempt has prepared.
+   */
+  private boolean isMajorityHere(DataDescriptor own) {
+    List<DataDescriptor> copies =
+        Stream.concat(Stream.of(own), parts.heard().stream().map(NodeInfo::data)).toList();
+    List<Member> voters = own.members().stream().filter(m -> !m.learner()).toList();
+    long here =
+        voters.stream()
+            .filter(m -> copies.stream().anyMatch(copy -> copy.isOf(own.clusterId(), m.id())))
+            .count();
+    return here > voters.size() / 2;
   }
 
   /** All nodes agreed on exactly this data, so no other may be used. */

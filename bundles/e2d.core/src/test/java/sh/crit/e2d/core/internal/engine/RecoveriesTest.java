@@ -1,6 +1,7 @@
 package sh.crit.e2d.core.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,6 +65,21 @@ class RecoveriesTest {
     assertNull(outcome.failure());
     assertEquals(List.of(RECORD), bench.state.recoveries());
     assertEquals(1, bench.launches.size());
+    assertTrue(bench.backups.recoveryPrepared);
+  }
+
+  @Test
+  void revisionsDoNotJumpIfAMajorityHasItsData() {
+    bench.onDisk = Observations.intact(false);
+    NodeInfo peer =
+        member(bench.onDisk, position(3, 94), List.of()).peers().sightings().get(0).info();
+    bench.sightings.add(new PeerSighting(peer, bench.parts().scheduler().nanos()));
+
+    new StepRunner(bench.parts(), new RestartPermits(bench.parts()))
+        .run(RECOVER, "n1", NodeState.NEW);
+
+    assertEquals(1, bench.launches.size());
+    assertFalse(bench.backups.recoveryPrepared);
   }
 
   @Test

@@ -35,7 +35,7 @@ final class CatchUpEntries {
     if (!version.atLeast(3, 6)
         || isConfigured(settings)
         || (launch.mode().continues()
-            ? LogUse.isAlone(settings.files())
+            ? launch.mode() != EtcdLaunch.Mode.RECOVER && LogUse.isAlone(settings.files())
             : launch.initialCluster().size() == 1)) {
       return List.of();
     }

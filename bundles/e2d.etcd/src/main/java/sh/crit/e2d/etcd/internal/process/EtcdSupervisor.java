@@ -85,7 +85,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
         new EtcdStarter(settings, program, new Launcher(searchPath), logs, room, readOnly);
     this.state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.empty());
     Optional<ProcessHandle> running = finder.find();
-    if (running.isPresent()) {
+    if (running.isPresent() && !RecoveryJump.endsLeftover(settings.files(), running.get())) {
       adopt(running.get());
     }
   }

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.EtcdDataDirectory;
 import sh.crit.e2d.etcd.internal.data.IndexRaiser;
@@ -55,6 +56,24 @@ record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the recovery was interrupted", e);
+    }
+  }
+
+  /**
+   * Ends an etcd that a killed appliance has left at the private port, and returns whether it did.
+   * If it were adopted, other members could join it before the jump.
+   */
+  static boolean endsLeftover(NodeFiles files, ProcessHandle etcd) {
+    if (!Files.exists(files.pendingRecovery())
+        || !ProcessInfo.of(etcd).commandLine().contains(UpgradeSnapshot.EAGER)) {
+      return false;
+    }
+    LOGGER.info("stopping the etcd of a recovery that was interrupted");
+    try {
+      return ChildProcess.found(etcd).end(ChildProcess.KILL_TIMEOUT, ChildProcess.KILL_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 

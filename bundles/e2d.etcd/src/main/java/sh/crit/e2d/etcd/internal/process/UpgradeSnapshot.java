@@ -39,6 +39,7 @@ final class UpgradeSnapshot {
   private static final int MAX_SNAPSHOTS = 3;
 
   private static final String COUNT = "--snapshot-count=";
+  static final String EAGER = COUNT + 1;
 
   private final EtcdSettings settings;
   private final EtcdPrograms programs;
@@ -125,7 +126,7 @@ final class UpgradeSnapshot {
   private static EtcdSettings withEagerSnapshots(EtcdSettings usual) {
     List<String> flags = new ArrayList<>(usual.flags());
     flags.removeIf(flag -> flag.startsWith(COUNT));
-    flags.add(COUNT + 1);
+    flags.add(EAGER);
     return usual.withFlags(flags);
   }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.internal.client.EtcdClient;
 import sh.crit.e2d.etcd.internal.client.TestClients;
 import sh.crit.e2d.etcd.internal.testing.EtcdTools;
@@ -37,6 +38,8 @@ import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.LocalChange;
 import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Fences a real etcd, and applies the changes of a primary to it. */
@@ -156,6 +159,28 @@ class StandbyCallsTest {
     assertEquals(
         Optional.of(new LocalChange(Bytes.of("next"), state().revision(), false)),
         standby.mirror(url).localChange(state()));
+  }
+
+  @Test
+  void aTakeoverFreesOnlyTheLocksThatWereReleasedInTheLostWrites() throws Exception {
+    List<Revision> locks =
+        List.of(revision(1, put("released", 1, 7)), revision(2, put("held", 1, 8)));
+    standby.mirror(url).apply(state(), locks, Map.of(7L, 600L, 8L, 600L));
+    long held = KnownLeases.share(Sha256.begin(), Bytes.of("held").toArray());
+    List<KnownLeases.Lease> last =
+        List.of(
+            new KnownLeases.Lease(7, 600, KnownLeases.Fate.ALIVE, 0),
+            new KnownLeases.Lease(8, 600, KnownLeases.Fate.ALIVE, held),
+            new KnownLeases.Lease(9, 600, KnownLeases.Fate.ALIVE, 11));
+    long reached = state().position().revision();
+
+    standby.releaseLocks(url, state(), new LastSessions(reached, last));
+    assertTrue(etcdctl("get", "released").contains("released"));
+    standby.releaseLocks(url, state(), new LastSessions(reached + 1, last));
+
+    assertEquals("", etcdctl("get", "released"));
+    assertTrue(etcdctl("get", "held").contains("held"));
+    assertTrue(etcdctl("lease", "timetolive", "7").contains("TTL(600s)"));
   }
 
   @Test

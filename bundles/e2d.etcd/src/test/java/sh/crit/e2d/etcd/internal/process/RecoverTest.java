@@ -111,6 +111,21 @@ class RecoverTest {
     assertHasJumped();
   }
 
+  @Test
+  void theEtcdOfAnInterruptedJumpIsNotAdopted() throws Exception {
+    new PendingRecovery(LastSessions.NONE, Optional.empty()).save(node.files);
+    RealEtcd left = new RealEtcd("data", dir, "http").with(UpgradeSnapshot.EAGER);
+    try {
+      left.start("existing", left.founder()).awaitServing();
+
+      node.supervisor().start(node.launch(Mode.RESTART));
+
+      assertHasJumped();
+    } finally {
+      left.kill();
+    }
+  }
+
   private void assertHasJumped() throws Exception {
     node.awaitServing();
     assertTrue(node.etcdctl("get", "key", "-w", "fields").contains("\"ModRevision\" : 2\n"));

@@ -129,7 +129,8 @@ public final class LeaseRecorder {
     Map<Long, Long> keys = new HashMap<>();
     for (long lease : locks) {
       if (!current.contains(lease)) {
-        keys.put(lease, etcd.leaseKeys(member.endpoint(), lease, DEADLINE));
+        keys.put(
+            lease, tracker.toRecord(lease, etcd.leaseKeys(member.endpoint(), lease, DEADLINE)));
       }
     }
     long revision = keys.isEmpty() ? before.revision() : member.status().revision();

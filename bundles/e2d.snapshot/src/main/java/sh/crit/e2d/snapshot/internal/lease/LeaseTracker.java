@@ -50,6 +50,11 @@ final class LeaseTracker {
     boolean isSession() {
       return pace > 0 || (lease.hasFingerprint() && lease.ttlSeconds() > LOCK_SECONDS);
     }
+
+    /** A restore takes all keys from such a lease, so a new one must not go unnoticed. */
+    boolean isEmptied() {
+      return !isSession() && lease.keys() == LeaseRecord.EMPTIED;
+    }
   }
 
   /**
@@ -105,9 +110,17 @@ final class LeaseTracker {
   List<Long> locks(long now) {
     return tracked.values().stream()
         .filter(each -> !each.lease().hasEnded())
-        .filter(each -> each.isSession() || isFreshAndShort(each.lease(), now))
+        .filter(each -> each.isSession() || each.isEmptied() || isFreshAndShort(each.lease(), now))
         .map(each -> each.lease().id())
         .toList();
+  }
+
+  /** Returns what to record for one of the {@link #locks} whose keys have this fingerprint. */
+  long toRecord(long lease, long keys) {
+    if (!tracked.get(lease).isEmptied()) {
+      return keys;
+    }
+    return keys == 0 ? LeaseRecord.EMPTIED : KnownLeases.ANY_KEYS;
   }
 
   /** Returns the long leases that no client is known to renew yet, the youngest first. */

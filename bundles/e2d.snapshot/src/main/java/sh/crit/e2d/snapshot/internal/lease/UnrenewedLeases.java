@@ -59,7 +59,7 @@ final class UnrenewedLeases {
       } else if (!keys.get().isEmpty()) {
         held.put(lease, new Held(Set.copyOf(keys.get()), revision));
         prints.put(lease, KnownLeases.ANY_KEYS);
-      } else if (held.remove(lease) != null) {
+      } else if (held.replace(lease, new Held(Set.of(), revision)) != null) {
         prints.put(lease, LeaseRecord.EMPTIED);
       }
     }

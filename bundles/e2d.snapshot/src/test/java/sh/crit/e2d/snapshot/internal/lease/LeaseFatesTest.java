@@ -231,6 +231,21 @@ class LeaseFatesTest {
     assertEquals(300, ttl(restore(5, 0, 5, true), 7, 300, true, 5));
   }
 
+  @Test
+  void aLeaseThatWasEmptiedKeepsTheKeysThatItGetsLater() {
+    grant(7, 300);
+    pass(10);
+    records.add(
+        tracker.withKeys(last(), Map.of(7L, LeaseRecord.EMPTIED), new Moment(4, now * 1000)));
+    assertEquals(LeaseRecord.EMPTIED, tracker.toRecord(7, 0));
+
+    Map<Long, Long> read = new HashMap<>();
+    tracker.locks(now * 1000).forEach(id -> read.put(id, tracker.toRecord(id, 13)));
+    records.add(tracker.withKeys(last(), read, new Moment(6, now * 1000)));
+
+    assertTrue(isBackAt5(7, 300));
+  }
+
   private boolean isBackAt5(long id, long ttl) {
     return ttl(restore(5, 0, 5, false), id, ttl, true, 5) == ttl;
   }

@@ -48,16 +48,22 @@ final class TakeoverEffects {
     effects.add(
         "leases without keys are not carried over, nor changes of users and roles since the backup that this standby began with");
     effects.add("all etcds of this cluster restart at once, and take writes");
-    effects.add(
-        state.revision() - state.position().revision() >= RAISED
-            ? "its revisions are higher than all of the primary, so clients that watch list again"
-            : "its revisions are not raised, which this etcd cannot do: restart all clients");
+    effects.add(revisions());
     if (own.index() < RAISED) {
       effects.add(
           "an earlier e2d has founded this standby: restart the clients that log in with a password");
     }
     effects.add("it backs up to " + parts.node().ownStore());
     return effects;
+  }
+
+  private String revisions() {
+    if (state.revision() - state.position().revision() < RAISED) {
+      return "its revisions are not raised, which this etcd cannot do: restart all clients";
+    }
+    return state.revision() > plan.heartbeat().revision()
+        ? "its revisions are higher than all of the primary, so clients that watch list again"
+        : "its revisions are lower than those of the primary, which have jumped in a recovery: restart all clients";
   }
 
   private List<String> plannedEffects() {
