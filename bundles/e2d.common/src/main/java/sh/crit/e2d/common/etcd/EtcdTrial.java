@@ -49,6 +49,9 @@ public final class EtcdTrial {
   /** An etcd that says this of its own first request neither serves nor ends. */
   private static final String TOO_LARGE = "etcdserver: request is too large";
 
+  /** etcd starts with this, but refuses the lock that the next change of flags needs. */
+  private static final Pattern FEW_OPERATIONS = Pattern.compile("--max-txn-ops=0*[0-3]");
+
   /** These say something about the machine, not about the flags. */
   private static final Pattern CIRCUMSTANCE =
       Pattern.compile(
@@ -102,6 +105,9 @@ public final class EtcdTrial {
       throws IOException, InterruptedException {
     if (flags.isEmpty()) {
       return Optional.empty();
+    }
+    if (flags.stream().anyMatch(FEW_OPERATIONS.asMatchPredicate())) {
+      return Optional.of("--max-txn-ops is too small for e2d's own transactions, which need 4");
     }
     for (Start start : List.<Start>of(this::withoutData, this::withData)) {
       Optional<String> complaint = start.complaint(binary, flags);

@@ -26,6 +26,7 @@ class EtcdTrialTest {
     "--auth-token=foo, invalid auth options",
     "--no-such=1, not defined: -no-such",
     "--max-txn-ops=many, invalid value",
+    "--max-txn-ops=0, too small",
     "--listen-metrics-urls=https://127.0.0.1:0, must be provided",
   })
   void tellsWhichValueEtcdRefuses(String flag, String why) throws Exception {

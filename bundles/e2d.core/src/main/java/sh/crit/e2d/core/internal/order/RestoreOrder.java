@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -177,6 +178,12 @@ final class RestoreOrder {
 
   /** Returns 0 if this node's etcd does not answer, because a restore does not need it. */
   private long quota() {
+    // A quota that still waits for a restart takes effect with the restore.
+    List<String> pending = process.program().difference().wanted();
+    if (pending.stream().anyMatch(line -> line.contains(EtcdQuota.FLAG))) {
+      return EtcdQuota.among(
+          pending.stream().map(line -> line.replace("with --", "")).toArray(String[]::new));
+    }
     try {
       return control.client().status(control.config().clientUrl(), STATUS).dbQuota();
     } catch (E2dException e) {

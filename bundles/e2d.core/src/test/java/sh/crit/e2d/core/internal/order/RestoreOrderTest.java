@@ -25,6 +25,7 @@ import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 
 /** The conditions for restoring a backup over a running cluster, and what is saved then. */
@@ -72,6 +73,14 @@ class RestoreOrderTest {
     bench.etcds.files.put(1L, new DatabaseFile(1000, 1000, 4000));
     String plan = bench.plan(Kind.RESTORE, "b7").toString();
     assertTrue(plan.contains("the backup has 4.0 KiB, and the quota is 3.9 KiB"), plan);
+  }
+
+  @Test
+  void thePlanGoesByAQuotaThatWaitsForARestart() throws Exception {
+    othersAreHeard();
+    bench.program.difference =
+        new EtcdProgram.Difference(List.of("with --quota-backend-bytes=4000"), List.of());
+    assertTrue(bench.plan(Kind.RESTORE, "b7").toString().contains("the quota is 3.9 KiB"));
   }
 
   @Test

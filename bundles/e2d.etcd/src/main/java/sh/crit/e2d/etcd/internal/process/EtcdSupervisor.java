@@ -190,7 +190,10 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   public void permitRestart(RestartPermit permit) throws E2dException {
     Optional<EtcdBinary> binary = program.binary();
     Optional<ProcessHandle> process = ProcessHandle.of(state().pid());
-    if (binary.isPresent() && process.isPresent()) {
+    if (program.difference().wanted().stream().anyMatch(line -> line.matches("with(out)? --.*"))) {
+      // The next start must get the new flags, which may mend what keeps etcd from being restarted.
+      restart.delete();
+    } else if (binary.isPresent() && process.isPresent()) {
       restart.write(
           permit,
           binary.get(),

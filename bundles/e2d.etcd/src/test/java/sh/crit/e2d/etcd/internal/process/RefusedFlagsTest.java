@@ -25,6 +25,7 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.spi.etcd.EtcdLaunch;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
 import sh.crit.e2d.spi.etcd.EtcdProgram.Difference;
+import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.net.TestPki;
@@ -102,6 +103,16 @@ class RefusedFlagsTest {
 
     assertWarns("without the configured max-txn-ops");
     assertEquals(List.of(), etcd.program().difference().wanted());
+  }
+
+  @Test
+  void outdatedFlagsAreNotKeptForAnEarlyStart() throws Exception {
+    configure(GOOD);
+    serve(Mode.FOUND);
+    configure();
+    Files.writeString(node.files.etcdRestart(), "");
+    etcd.permitRestart(new RestartPermit(1, 2, node.peerUrl, List.of()));
+    assertFalse(Files.exists(node.files.etcdRestart()));
   }
 
   @Test
