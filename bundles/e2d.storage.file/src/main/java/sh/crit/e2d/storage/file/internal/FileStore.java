@@ -90,6 +90,11 @@ final class FileStore implements Store {
         || Files.exists(root, LinkOption.NOFOLLOW_LINKS)
         || !Files.isWritable(above)
         || mounts.looksUnmounted(above)) {
+      if (!there && Files.isDirectory(root)) {
+        // The first writer has made it meanwhile.
+        requireRoot();
+        return;
+      }
       throw new E2dException(
           ErrorCode.STORAGE_UNUSABLE,
           "storage.file",
