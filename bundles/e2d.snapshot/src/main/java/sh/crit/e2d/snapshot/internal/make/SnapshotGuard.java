@@ -93,10 +93,13 @@ final class SnapshotGuard {
         new SnapshotGuard(
             snapshot,
             () -> member.cluster().status(endpoint, BLOCKED).dbInUse(),
-            new Room(directory, () -> DiskReserve.spare(directory, bytes), shared ? bytes : 0));
+            new Room(
+                directory,
+                () -> DiskReserve.of(directory, bytes).balance(snapshot.held()),
+                shared ? bytes : 0));
     // The disk of the spool may hang together with the store, so the guard never touches it.
     repeat("guard", guard::look);
-    repeat("spool", guard::spoolIfDue);
+    repeat("spool", guard::tendSpool);
     return snapshot;
   }
 
@@ -113,14 +116,23 @@ final class SnapshotGuard {
         });
   }
 
-  /** Returns whether to try again. The rest gets smaller, so it may fit later. */
-  boolean spoolIfDue() {
+  /**
+   * Spools the rest when that is due and fits, and frees the room if etcd needs it. Returns whether
+   * to go on.
+   */
+  boolean tendSpool() {
+    if (snapshot.isSpooled()) {
+      if (snapshot.held() > 0 && room.spare().getAsLong() <= 0) {
+        giveWay("the disk of " + room.directory() + " is filling up; free some space");
+      }
+      return snapshot.held() > 0;
+    }
     long rest = snapshot.outstanding();
     if (rest > 0
         && waited.compareTo(GRACE) >= 0
         && room.spare().getAsLong() >= rest + room.forStore()) {
       snapshot.spool(room.directory(), room.spare());
-      return false;
+      return snapshot.isSpooled();
     }
     return rest > 0;
   }
@@ -133,6 +145,9 @@ final class SnapshotGuard {
     open = open.plus(LOOK);
     waited = waits ? waited.plus(LOOK) : waited;
     stalled = waits && outstanding == before ? stalled.plus(LOOK) : Duration.ZERO;
+    if (waits && waited.equals(STALL) && outstanding > 0 && !snapshot.isSpooled()) {
+      LOG.warn("etcd waits for the slow store{}", remedy());
+    }
     if (outstanding > 0 && open.compareTo(GRACE) >= 0) {
       harm().filter(any -> snapshot.outstanding() > 0).ifPresent(this::giveWay);
     }
@@ -159,7 +174,8 @@ final class SnapshotGuard {
     } catch (E2dException e) {
       // A refusal shows that the member is at work.
       return e.code() == ErrorCode.UNREACHABLE
-          ? Optional.of("it does not answer, as when a defragmentation waits for the backup")
+          ? Optional.of(
+              "etcd does not answer, as when a defragmentation waits for the backup; try again afterwards")
           : Optional.empty();
     }
   }

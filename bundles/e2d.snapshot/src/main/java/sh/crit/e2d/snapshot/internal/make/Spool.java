@@ -42,7 +42,7 @@ final class Spool implements AutoCloseable {
     byte[] block = new byte[BLOCK];
     int count;
     do {
-      if (written % CHECK == 0 && spare.getAsLong() == 0) {
+      if (written % CHECK == 0 && spare.getAsLong() <= 0) {
         throw new IOException("the rest of that disk is kept for etcd");
       }
       count = from.readNBytes(block, 0, BLOCK);
@@ -58,6 +58,10 @@ final class Spool implements AutoCloseable {
     written += count;
     whole = count < BLOCK;
     notifyAll();
+  }
+
+  synchronized long size() {
+    return written;
   }
 
   /** Works like {@link InputStream#read(byte[], int, int)}. */

@@ -118,6 +118,11 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     }
   }
 
+  /** Returns how many bytes it takes of the disk. */
+  long held() {
+    return released || spool == null ? 0 : spool.size();
+  }
+
   boolean isSpooled() {
     return spool != null;
   }

@@ -205,7 +205,7 @@ record Fetcher(
     return disks
         .reserve(directory, database)
         .map(reserve -> BackupSpace.of(job.backup(), job.to(), copies, reserve))
-        .filter(room -> job.isTest() || room.fits(least, changes) || disks.askMember())
+        .filter(room -> job.isTest() || room.fits(least, changes) || disks.mayServe())
         .orElse(repair);
   }
 

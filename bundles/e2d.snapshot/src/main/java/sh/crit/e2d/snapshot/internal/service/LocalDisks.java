@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.service;
 
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,27 @@ final class LocalDisks {
       return true;
     } catch (E2dException e) {
       LOG.debug("the member does not tell the size of its database", e);
+      return false;
+    }
+  }
+
+  /**
+   * Whether an etcd may need this machine's disks now. A command that runs without a node has no
+   * member to ask, and a pod does not see the processes of its machine.
+   */
+  boolean mayServe() {
+    return System.getenv("KUBERNETES_SERVICE_HOST") != null
+        || ProcessHandle.allProcesses().anyMatch(LocalDisks::isEtcd)
+        || askMember();
+  }
+
+  private static boolean isEtcd(ProcessHandle process) {
+    try {
+      return Files.readString(Path.of("/proc/" + process.pid() + "/comm"))
+          .strip()
+          .matches("etcd|k3s-server");
+    } catch (IOException e) {
+      // It has ended.
       return false;
     }
   }

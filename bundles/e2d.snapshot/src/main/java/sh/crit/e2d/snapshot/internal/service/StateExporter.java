@@ -199,11 +199,15 @@ record StateExporter(
               + HumanText.time(base.time())
               + "; repeat later changes of them");
     }
-    // An odd version has authentication disabled.
-    if (base.origin().authVersion() % 2 == 0) {
-      notes.add(
-          "after the restore, restart the clients that log in with a password, because etcd leaves requests with their old tokens unanswered");
-    }
+    clientsNote(base).ifPresent(notes::add);
     return notes;
+  }
+
+  /** Tells what is left to the operator where e2d does not start the restored etcd. */
+  static Optional<String> clientsNote(Entry base) {
+    // An odd version has authentication disabled.
+    return Optional.of(
+            "after the restore, restart the clients that log in with a password, because etcd leaves requests with their old tokens unanswered; the passwords are those of the backup")
+        .filter(any -> base.origin().authVersion() % 2 == 0);
   }
 }

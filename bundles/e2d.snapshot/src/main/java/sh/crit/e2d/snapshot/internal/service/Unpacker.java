@@ -147,6 +147,7 @@ final class Unpacker {
       if (!point.replays() && !report.database().proven()) {
         progress.accept("backup " + base.id() + " has no hash by etcd, so this cannot be checked");
       }
+      StateExporter.clientsNote(base).ifPresent(progress);
       progress.begin(Phase.CREATING, 0);
       // The hash was checked while the file was written.
       restore.restore(

@@ -92,7 +92,7 @@ class SnapshotGuardTest {
     for (long i = Duration.ofSeconds(seconds).dividedBy(SnapshotGuard.LOOK); i > 0; i--) {
       stored.write(snapshot.stream().readNBytes(bytesInEachLook));
       guard.look();
-      maySpool = maySpool && guard.spoolIfDue();
+      maySpool = maySpool && guard.tendSpool();
       if (member.closed) {
         return;
       }
@@ -116,7 +116,7 @@ class SnapshotGuardTest {
   void aFastStoreNeedsNoDisk() throws IOException {
     pass(1, 1_000_000);
     assertArrives();
-    assertFalse(guard.look() || guard.spoolIfDue() || Files.exists(spool));
+    assertFalse(guard.look() || guard.tendSpool() || Files.exists(spool));
   }
 
   @Test
@@ -187,6 +187,15 @@ class SnapshotGuardTest {
     member.meanwhile = () -> spare = 0;
     snapshot.spool(spool, () -> spare);
     assertFails("kept for etcd");
+  }
+
+  @Test
+  void aFinishedSpoolGivesItsRoomBackToo() throws IOException {
+    pass(2, 0);
+    assertTrue(guard.tendSpool());
+    spare = -1;
+    assertFalse(guard.tendSpool());
+    assertFails("filling up");
   }
 
   @Test
