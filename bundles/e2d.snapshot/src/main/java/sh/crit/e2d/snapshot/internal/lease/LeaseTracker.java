@@ -25,7 +25,7 @@ final class LeaseTracker {
 
   private static final Duration MIN_PERIOD = Duration.ofSeconds(10);
 
-  /** Each lease takes a request, so this limits them to 50 a second. */
+  /** Each lease takes one or two requests, so this limits them to 100 a second. */
   private static final Duration PERIOD_PER_LEASE = Duration.ofMillis(20);
 
   /** Leases up to this length are taken for locks before any renewal is seen. */

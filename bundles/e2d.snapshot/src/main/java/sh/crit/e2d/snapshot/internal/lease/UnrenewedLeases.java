@@ -21,7 +21,13 @@ import sh.crit.e2d.spi.etcd.KnownLeases;
  */
 final class UnrenewedLeases {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
-  private static final int MAX_LEASES = 100;
+
+  /**
+   * So many are read at a time. Only of the first batch are plain keys remembered, to bound the
+   * memory.
+   */
+  private static final int BATCH = 2000;
+
   private static final int MAX_KEYS = 8;
 
   private final EtcdChanges etcd;
@@ -37,20 +43,36 @@ final class UnrenewedLeases {
     this.member = member;
   }
 
-  /** Reads the keys of the first of these leases, and returns what to record for them. */
+  /** Reads the keys of these leases, and returns what to record for them. */
   Map<Long, Long> look(List<Long> leases) throws E2dException {
     ofData.retainAll(new HashSet<>(leases));
-    Map<Long, Optional<List<Bytes>>> found = new HashMap<>();
-    for (long lease :
-        leases.stream().filter(id -> !ofData.contains(id)).limit(MAX_LEASES).toList()) {
-      found.put(lease, etcd.leasedKeys(member.endpoint(), lease, DEADLINE));
+    List<Long> open = leases.stream().filter(id -> !ofData.contains(id)).toList();
+    Set<Long> remembered = Set.copyOf(open.subList(0, Math.min(BATCH, open.size())));
+    held.keySet().retainAll(remembered);
+    Map<Long, Long> prints = new HashMap<>();
+    for (int from = 0; from < open.size(); from += BATCH) {
+      prints.putAll(read(open.subList(from, Math.min(from + BATCH, open.size()))));
+      held.keySet().retainAll(remembered);
     }
-    held.keySet().retainAll(found.keySet());
-    long revision = found.isEmpty() ? 0 : member.status().revision();
+    return prints;
+  }
+
+  private Map<Long, Long> read(List<Long> leases) throws E2dException {
+    Map<Long, Optional<List<Bytes>>> found = new HashMap<>();
+    for (long lease : leases) {
+      found.put(
+          lease,
+          etcd.leasedKeys(member.endpoint(), lease, DEADLINE)
+              .filter(
+                  keys ->
+                      keys.size() <= MAX_KEYS
+                          || keys.stream().anyMatch(key -> isLock(key, lease))));
+    }
+    long revision = member.status().revision();
     Map<Long, Long> prints = new HashMap<>();
     for (var each : found.entrySet()) {
       long lease = each.getKey();
-      Optional<List<Bytes>> keys = each.getValue().filter(all -> all.size() <= MAX_KEYS);
+      Optional<List<Bytes>> keys = each.getValue();
       if (keys.isEmpty() || hasPassedOn(lease, keys.get())) {
         ofData.add(lease);
         prints.put(lease, KnownLeases.ANY_KEYS);
