@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
@@ -48,15 +49,19 @@ public interface EtcdChanges {
     return KnownLeases.ANY_KEYS;
   }
 
-  /** Returns the keys of a lease; empty if they are too many for locks. */
-  default Optional<List<Bytes>> leasedKeys(String endpoint, long lease, Duration deadline)
+  /**
+   * Passes on the keys of a lease in any order. They may not fit the heap together.
+   *
+   * @return a revision by which all of them existed
+   */
+  default long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
       throws E2dException {
-    return Optional.empty();
+    return 0;
   }
 
-  /** Whether a key exists, and has not been deleted since a revision. */
-  default boolean existsSince(String endpoint, Bytes key, long revision, Duration deadline)
-      throws E2dException {
+  /** Whether one of a few keys exists, and has not been deleted since a revision. */
+  default boolean anyExistsSince(
+      String endpoint, List<Bytes> keys, long revision, Duration deadline) throws E2dException {
     return true;
   }
 

@@ -1,6 +1,6 @@
 package sh.crit.e2d.etcd.internal.changes;
 
-import com.google.protobuf.ByteString;
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.LeaseOption;
@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.client.LeaseCalls;
@@ -63,19 +65,31 @@ public final class ChangesClient implements EtcdChanges {
   }
 
   @Override
-  public Optional<List<Bytes>> leasedKeys(String endpoint, long lease, Duration deadline)
+  public long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
       throws E2dException {
-    return new LeaseCalls(endpoint, channels, deadline).keyNames(lease);
+    return new LeaseCalls(endpoint, channels, deadline)
+        .forEachKey(lease, key -> keys.accept(Bytes.of(key)));
   }
 
   @Override
-  public boolean existsSince(String endpoint, Bytes key, long revision, Duration deadline)
+  public boolean anyExistsSince(String endpoint, List<Bytes> keys, long revision, Duration deadline)
       throws E2dException {
+    GetOption option = GetOption.builder().withKeysOnly(true).build();
     return new UnaryCalls("etcd.lease", endpoint, channels, deadline)
-            .get(ByteString.copyFrom(key.toArray()), GetOption.builder().withKeysOnly(true))
-            .getKvs()
-            .stream()
-            .anyMatch(found -> found.getCreateRevision() <= revision);
+        .call(
+            client -> {
+              CompletableFuture<Boolean> any = CompletableFuture.completedFuture(false);
+              for (Bytes key : keys) {
+                any =
+                    any.thenCombine(
+                        client.getKVClient().get(ByteSequence.from(key.toArray()), option),
+                        (found, answer) ->
+                            found
+                                || answer.getKvs().stream()
+                                    .anyMatch(each -> each.getCreateRevision() <= revision));
+              }
+              return any;
+            });
   }
 
   /**

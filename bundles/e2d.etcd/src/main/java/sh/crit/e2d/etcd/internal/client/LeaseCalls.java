@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.internal.client;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
@@ -7,6 +9,7 @@ import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberListResponse;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.options.LeaseOption;
 import io.grpc.CallOptions;
@@ -22,11 +25,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 
@@ -122,31 +126,48 @@ public final class LeaseCalls {
     return Optional.of(living);
   }
 
-  /** Returns the fingerprint of a lease's keys, unless they are too many for a lock. */
+  /** Returns the fingerprint of a lease's keys. */
   public long keys(long lease) throws E2dException {
     MessageDigest sha256 = Sha256.begin();
-    return keyNames(lease)
-        .map(keys -> keys.stream().mapToLong(key -> KnownLeases.share(sha256, key.toArray())).sum())
-        .orElse(KnownLeases.ANY_KEYS);
+    AtomicLong sum = new AtomicLong();
+    forEachKey(lease, key -> sum.addAndGet(KnownLeases.share(sha256, key)));
+    return sum.get();
   }
 
-  /** Returns the keys of a lease, unless they are too many for a lock. */
-  public Optional<List<Bytes>> keyNames(long lease) throws E2dException {
+  /** Passes on the keys of a lease, and returns a revision by which all of them existed. */
+  public long forEachKey(long lease, Consumer<byte[]> keys) throws E2dException {
     LeaseTimeToLiveRequest request =
         LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
     try {
-      return Optional.of(
-          byStub(LeaseGrpc.getLeaseTimeToLiveMethod(), request, MAX_KEY_BYTES)
-              .getKeysList()
-              .stream()
-              .map(key -> Bytes.of(key.toByteArray()))
-              .toList());
+      var answer = byStub(LeaseGrpc.getLeaseTimeToLiveMethod(), request, MAX_KEY_BYTES);
+      answer.getKeysList().forEach(key -> keys.accept(key.toByteArray()));
+      return answer.getHeader().getRevision();
     } catch (E2dException e) {
       if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
         throw e;
       }
-      return Optional.empty();
+      return streamKeys(request, keys);
     }
+  }
+
+  /** This takes a connection of its own, which is not worth it for the usual few keys. */
+  private long streamKeys(LeaseTimeToLiveRequest request, Consumer<byte[]> keys)
+      throws E2dException {
+    long revision = 0;
+    try (StreamedCall call =
+        StreamedCall.open(
+            OPERATION, url, channels, LeaseGrpc.getLeaseTimeToLiveMethod(), request, each)) {
+      for (int tag = call.nextTag(); tag != 0; tag = call.nextTag()) {
+        switch (WireFormat.getTagFieldNumber(tag)) {
+          case io.etcd.jetcd.api.LeaseTimeToLiveResponse.HEADER_FIELD_NUMBER ->
+              revision = call.read(in -> ResponseHeader.parseFrom(in.readBytes())).getRevision();
+          case io.etcd.jetcd.api.LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER ->
+              keys.accept(call.read(CodedInputStream::readByteArray));
+          default -> call.skip(tag);
+        }
+      }
+    }
+    return revision;
   }
 
   /** Returns the times of a lease, and its keys if they are wanted and fit a message of 4 MiB. */

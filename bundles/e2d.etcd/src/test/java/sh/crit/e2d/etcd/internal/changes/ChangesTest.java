@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -29,6 +30,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Feed;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
@@ -69,6 +71,33 @@ class ChangesTest {
 
   private static Revision next(Feed feed) throws E2dException {
     return feed.next(DEADLINE).orElseThrow();
+  }
+
+  @Test
+  void readsTheKeysOfALeaseHoweverManyTheyAre() throws Exception {
+    List<Change> many = new ArrayList<>();
+    long fingerprint = 0;
+    for (int i = 0; i < 1000; i++) {
+      many.add(put(i + "k".repeat(500), "", 7, 2, 1));
+      fingerprint += KnownLeases.share(Sha256.begin(), many.get(i).key().toArray());
+    }
+    String url = etcd.clientUrl;
+    try (Replay replay = client.replay(url, DEADLINE)) {
+      replay.grant(7, 300);
+      replay.grant(8, 300);
+      replay.apply(revision(2, many));
+      replay.apply(revision(3, List.of(put("late", "", 8, 3, 1))));
+    }
+    List<Bytes> keys = new ArrayList<>();
+    assertEquals(3, client.leasedKeys(url, 8, keys::add, DEADLINE));
+    assertEquals(List.of(Bytes.of("late")), keys);
+    assertEquals(3, client.leasedKeys(url, 7, keys::add, DEADLINE));
+    assertEquals(1001, keys.size());
+    assertEquals(fingerprint, client.leaseKeys(url, 7, DEADLINE));
+
+    List<Bytes> asked = List.of(Bytes.of("never"), Bytes.of("late"), Bytes.of("nor this"));
+    assertTrue(client.anyExistsSince(url, asked, 3, DEADLINE));
+    assertFalse(client.anyExistsSince(url, asked, 2, DEADLINE));
   }
 
   @Test

@@ -62,7 +62,7 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
     return new LastSessions(
         record.last().revision(),
         record.leases().stream()
-            .filter(lease -> lease.keys() != KnownLeases.ANY_KEYS)
+            .filter(lease -> lease.lastKeys(false) != KnownLeases.ANY_KEYS)
             .map(
                 lease ->
                     new KnownLeases.Lease(

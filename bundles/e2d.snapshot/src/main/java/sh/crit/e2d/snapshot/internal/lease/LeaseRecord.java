@@ -31,6 +31,12 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
    */
   static final long EMPTIED = KnownLeases.ANY_KEYS + 2;
 
+  /**
+   * In place of a fingerprint: a key has left the lease without being deleted. An earlier state has
+   * that key on this lease, so the lease never counts as {@link #EMPTIED}.
+   */
+  static final long PASSED_ON = KnownLeases.ANY_KEYS + 4;
+
   private static final byte[] MAGIC = "E2LEASE\n".getBytes(StandardCharsets.US_ASCII);
   private static final int VERSION = 1;
 
@@ -50,15 +56,15 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
     }
 
     boolean hasFingerprint() {
-      return keys != KnownLeases.ANY_KEYS && keys != EMPTIED;
+      return keys != KnownLeases.ANY_KEYS && keys != EMPTIED && keys != PASSED_ON;
     }
 
     /** Returns the fingerprint that a state from before the lost writes must have. */
     long lastKeys(boolean rewinds) {
-      if (keys != EMPTIED) {
+      if (hasFingerprint()) {
         return keys;
       }
-      return rewinds ? KnownLeases.ANY_KEYS : 0;
+      return keys == EMPTIED && !rewinds ? 0 : KnownLeases.ANY_KEYS;
     }
 
     long ttlMillis() {

@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.lease;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  * Stores what becomes of the leases. The leader's node does this, in regular turns, and uploads
  * only news. Safe for several threads.
  */
-public final class LeaseRecorder {
+public final class LeaseRecorder implements AutoCloseable {
   /**
    * While keys are written, a record is uploaded at least this often, to show that it is current.
    */
@@ -63,13 +64,14 @@ public final class LeaseRecorder {
       LeaseStore records,
       EtcdChanges etcd,
       OwnMember member,
-      InstantSource clock) {
+      InstantSource clock,
+      Path spool) {
     this.store = store;
     this.records = records;
     this.etcd = etcd;
     this.member = member;
     this.clock = clock;
-    this.unrenewed = new UnrenewedLeases(etcd, member);
+    this.unrenewed = new UnrenewedLeases(etcd, member, spool);
   }
 
   /** Makes the next turn upload a record even without news, so that it is later than a backup. */
@@ -91,6 +93,12 @@ public final class LeaseRecorder {
       }
     }
     return GLANCE;
+  }
+
+  /** Frees its temporary file. It does not wait for a turn that is under way. */
+  @Override
+  public void close() {
+    unrenewed.close();
   }
 
   private Duration look() throws E2dException {

@@ -123,14 +123,12 @@ final class LeaseTracker {
     return keys == 0 ? LeaseRecord.EMPTIED : KnownLeases.ANY_KEYS;
   }
 
-  /** Returns the long leases that no client is known to renew yet, the youngest first. */
-  List<Long> unrenewed() {
+  /** Returns the long leases that no client is known to renew yet. */
+  List<Lease> unrenewed() {
     return tracked.values().stream()
         .filter(each -> !each.isSession())
         .map(Tracked::lease)
         .filter(lease -> !lease.hasEnded() && lease.ttlSeconds() > LOCK_SECONDS)
-        .sorted(Comparator.comparingLong(Lease::since).reversed())
-        .map(Lease::id)
         .toList();
   }
 

@@ -87,5 +87,6 @@ final class LeaseRounds implements AutoCloseable {
   @Override
   public void close() {
     loop.close();
+    recorder.close();
   }
 }

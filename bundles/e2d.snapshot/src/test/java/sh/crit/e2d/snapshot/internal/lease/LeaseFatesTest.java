@@ -246,6 +246,20 @@ class LeaseFatesTest {
     assertTrue(isBackAt5(7, 300));
   }
 
+  @Test
+  void aLeaseThatHasPassedAKeyOnKeepsItsKeysAndIsNoSession() {
+    grant(7, 300);
+    pass(10);
+    records.add(
+        tracker.withKeys(last(), Map.of(7L, LeaseRecord.PASSED_ON), new Moment(6, now * 1000)));
+    assertTrue(isBackAt5(7, 300));
+
+    tracker = new LeaseTracker(1, Optional.of(last()));
+    pass(10);
+    assertEquals(List.of(), tracker.locks(now * 1000));
+    assertEquals(LeaseRecord.PASSED_ON, tracker.unrenewed().get(0).keys());
+  }
+
   private boolean isBackAt5(long id, long ttl) {
     return ttl(restore(5, 0, 5, false), id, ttl, true, 5) == ttl;
   }
