@@ -41,6 +41,11 @@ public interface Replication {
   /** The history to which a backup, or a state after it, belongs. */
   History history(String url, String backup) throws E2dException;
 
+  /** Raft's term at a backup, or at the one that a state follows; 0 if it is unknown. */
+  default long term(String url, String backup) throws E2dException {
+    return 0;
+  }
+
   /**
    * Whether the cluster of a store has changed its users or roles since this member got its own.
    */

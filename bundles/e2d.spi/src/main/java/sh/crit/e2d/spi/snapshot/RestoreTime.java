@@ -26,6 +26,9 @@ public record RestoreTime(long millis) {
   /** A clock that is not even a second ahead of a known revision is wrong, or was then. */
   private static final long MIN_LEAD = 1000 * REVISIONS_PER_MILLI;
 
+  /** The revisions of ten seconds. No backup is made and followed between two jumps so close. */
+  private static final long LEAST_JUMP = 10_000 * REVISIONS_PER_MILLI;
+
   private static final long SINCE = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
   /** A lock of which nothing is known may have changed hands in the lost writes. */
@@ -51,6 +54,17 @@ public record RestoreTime(long millis) {
   /** The same for a recovery. It stays below that of a later restore that knows nothing of it. */
   public long recoveredRevision(long highest) {
     return above(highest, BUMP / 10);
+  }
+
+  /**
+   * Whether a recovery that may have lost writes lies between two states of a cluster. Every backup
+   * has its term, whoever made it. Where a term is unknown, and so 0, the revisions have to tell.
+   */
+  public static boolean hasJumped(long term, long revision, long laterTerm, long laterRevision) {
+    // The recovered member may have missed some elections.
+    return term == 0 || laterTerm == 0
+        ? laterRevision - revision >= LEAST_JUMP
+        : laterTerm - term >= TERM_BUMP / 2;
   }
 
   private long above(long highest, long bump) {

@@ -120,6 +120,7 @@ final class RoleKeeper {
             state,
             source,
             store.call(source, () -> store.replication().history(source, origin.backup())),
+            store.call(source, () -> store.replication().term(source, origin.backup())),
             store.read(source).record().serial(),
             parts.memory().get().seen().id());
     if (parts

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 
 /** A standby in the simulator that would need some minutes to apply what it has missed. */
@@ -99,6 +100,19 @@ class CatchUpTest {
     fallBehind();
     world.pass(60_000);
     assertEquals(2, attempts);
+  }
+
+  @Test
+  void neverRestoresWhatCameAfterARecovery() {
+    primary.records = false;
+    primary.etcd.term += RestoreTime.TERM_BUMP;
+    primary.etcd.revision += RestoreTime.BUMP;
+    primary.store.backUp(primary.etcd);
+
+    world.pass(60_000);
+
+    assertSame(first, standby.etcd);
+    assertEquals(0, attempts);
   }
 
   @Test

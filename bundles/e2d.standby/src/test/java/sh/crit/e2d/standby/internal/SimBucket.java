@@ -39,7 +39,7 @@ final class SimBucket {
   private final SimRegions world;
   private int versions;
 
-  record Backup(String id, History history, long revision, Map<String, Long> keys) {}
+  record Backup(String id, History history, long term, long revision, Map<String, Long> keys) {}
 
   SimBucket(SimRegions world) {
     this.world = world;
@@ -97,7 +97,11 @@ final class SimBucket {
   void backUp(SimEtcd etcd) {
     backups.add(
         new Backup(
-            "b" + versions++, etcd.history(), etcd.revision, new LinkedHashMap<>(etcd.keys)));
+            "b" + versions++,
+            etcd.history(),
+            etcd.term,
+            etcd.revision,
+            new LinkedHashMap<>(etcd.keys)));
   }
 
   /** Makes a first backup, or stores the changes since the last call. */

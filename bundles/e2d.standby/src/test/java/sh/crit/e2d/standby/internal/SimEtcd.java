@@ -50,6 +50,7 @@ final class SimEtcd {
   int fenced;
 
   long revision;
+  long term = 2;
   String role = "";
   long roleRevision;
   Position position = Position.NONE;

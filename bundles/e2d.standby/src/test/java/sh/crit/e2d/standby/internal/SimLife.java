@@ -93,6 +93,11 @@ final class SimLife implements StandbyNode, Replication {
   }
 
   @Override
+  public long term(String url, String backup) throws E2dException {
+    return store(url).backup(backup).term();
+  }
+
+  @Override
   public boolean hasNewerUsers(String url) {
     return world.usersChanged;
   }

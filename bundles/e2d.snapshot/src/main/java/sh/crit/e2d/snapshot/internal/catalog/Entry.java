@@ -285,7 +285,14 @@ public record Entry(
   }
 
   /** Whether one of them continues the other. */
+  /** The jump of a recovery ends a timeline, also if an earlier e2d went on with its number. */
   public boolean sameTimeline(Entry other) {
+    return sameTimelineNumber(other)
+        && !origin.hasJumpedSince(other.origin)
+        && !other.origin.hasJumpedSince(origin);
+  }
+
+  public boolean sameTimelineNumber(Entry other) {
     return sameCluster(other) && origin.timeline().number() == other.origin.timeline().number();
   }
 }

@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
 import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
 
 /**
  * Where a backup comes from. Unknown numbers are 0 and unknown texts empty.
@@ -48,6 +49,11 @@ public record Origin(
   /** Whether etcd has changed its minor version since. */
   public boolean hasOtherEtcd(String current) {
     return !etcdVersion.isEmpty() && !Lineage.isSameLine(etcdVersion, current);
+  }
+
+  /** Whether a recovery that may have lost writes lies between a former state and this one. */
+  public boolean hasJumpedSince(Origin former) {
+    return RestoreTime.hasJumped(former.term, former.revision, term, revision);
   }
 
   public Origin on(Timeline other) {

@@ -3,8 +3,11 @@ package sh.crit.e2d.snapshot.internal.catalog;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -71,24 +74,20 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
     return new RetentionPolicy(Duration.ZERO, hourly, daily, atLeast);
   }
 
-  /** Each timeline is thinned separately, so that a new one does not displace the old. */
-  private record Span(long clusterId, long timeline, boolean verified, Instant begin) {}
+  private record Span(boolean verified, Instant begin) {}
 
+  /** Each timeline is thinned separately, so that a new one does not displace the old. */
   private static void keepLastOfEach(
       Listing listing, Duration age, ChronoUnit unit, Instant now, Set<String> kept) {
-    Set<Span> seen = new HashSet<>();
-    listing.entries().stream()
-        .sorted(Entry.LATEST_FIRST)
-        .filter(e -> within(age, e, now))
-        .filter(
-            e ->
-                seen.add(
-                    new Span(
-                        e.origin().clusterId(),
-                        e.origin().timeline().number(),
-                        e.verified().isPresent(),
-                        e.time().truncatedTo(unit))))
-        .forEach(e -> kept.add(e.id()));
+    Map<Span, List<Entry>> lasts = new HashMap<>();
+    for (Entry entry : listing.entries().stream().sorted(Entry.LATEST_FIRST).toList()) {
+      Span span = new Span(entry.verified().isPresent(), entry.time().truncatedTo(unit));
+      List<Entry> later = lasts.computeIfAbsent(span, any -> new ArrayList<>());
+      if (within(age, entry, now) && later.stream().noneMatch(entry::sameTimeline)) {
+        later.add(entry);
+        kept.add(entry.id());
+      }
+    }
   }
 
   /** A time in the future counts as recent. */

@@ -6,9 +6,9 @@ import java.util.Optional;
 
 /**
  * The history that a backup belongs to. Backups of one cluster and timeline continue each other by
- * their revisions. A new timeline begins when a cluster replaces another, or continues from older
- * data of its own. A restore uses the highest number, so that no clocks or contents have to be
- * compared.
+ * their revisions. A new timeline begins when a cluster replaces another, continues from older data
+ * of its own, or jumps in a recovery. A restore uses the highest number, so that no clocks or
+ * contents have to be compared.
  *
  * @param number grows with each new timeline of the store
  * @param beside whether the cluster only shares the store with another; no restore uses it by

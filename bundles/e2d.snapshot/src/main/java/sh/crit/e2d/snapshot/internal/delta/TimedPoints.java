@@ -120,7 +120,7 @@ public final class TimedPoints {
                 Comparator.comparingLong((Entry e) -> e.origin().timeline().number())
                     .thenComparing(Entry::time));
     return before.stream()
-        .filter(e -> e.equals(last.get()) || e.sameTimeline(last.get()))
+        .filter(e -> e.equals(last.get()) || e.sameTimelineNumber(last.get()))
         .max(
             Comparator.comparingLong((Entry e) -> e.origin().revision())
                 .thenComparing(Entry::time));

@@ -47,8 +47,8 @@ public final class FileBackup {
   }
 
   /**
-   * Only a cluster's first backup may begin a timeline, because no quorum shows that it still
-   * counts.
+   * Only a cluster's first backup, or its first since a recovery, may begin a timeline, because no
+   * quorum shows that it still counts.
    */
   void make(Catalog catalog, Listing listing, MemberRemains member, String node)
       throws E2dException {
@@ -65,7 +65,12 @@ public final class FileBackup {
             node,
             Timeline.FIRST,
             at.authVersion());
-    Optional<Timeline> held = listing.newestOf(at.clusterId()).map(e -> e.origin().timeline());
+    Optional<Timeline> held =
+        listing
+            .newestOf(at.clusterId())
+            .map(Entry::origin)
+            .filter(last -> last.timeline().beside() || !state.hasJumpedSince(last))
+            .map(Origin::timeline);
     Origin origin =
         state.on(
             held.isPresent()

@@ -18,9 +18,9 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  * without a claim on the store are kept beside the others.
  *
  * <p>A cluster's timeline also becomes current if the cluster was restored from this store, or if
- * its data was rolled back to a state before its last backup. While two clusters share a store,
- * each makes a backup at least every 12 hours, unless its interval is longer, so that neither seems
- * silent.
+ * its data was rolled back to a state before its last backup, or may have been in a recovery. While
+ * two clusters share a store, each makes a backup at least every 12 hours, unless its interval is
+ * longer, so that neither seems silent.
  */
 final class NextTimeline {
   /** A cluster without a backup for this time is assumed to be gone. */
@@ -58,7 +58,8 @@ final class NextTimeline {
         own.map(e -> e.origin().timeline())
             .filter(t -> !t.beside() && t.number() >= current.number());
     if (held.isPresent()) {
-      boolean begins = wentBack || !held.get().isWritten();
+      boolean begins =
+          wentBack || !held.get().isWritten() || now.hasJumpedSince(own.get().origin());
       return begins ? held.get().next(held.get().follows()) : held.get();
     }
     if (marker.run().filter(m -> wasRestoredFrom(listing, newest.get(), now, m, at)).isPresent()) {

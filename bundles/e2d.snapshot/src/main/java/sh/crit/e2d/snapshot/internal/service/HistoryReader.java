@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -102,6 +104,10 @@ final class HistoryReader implements StoredHistory {
     private final Listing listing;
     private final ChunkIndex index;
     private final List<Entry> backups = new ArrayList<>();
+
+    /** The timeline of each backup, which differs also where two have one number in the store. */
+    private final Map<String, Long> numbers = new HashMap<>();
+
     private Runnable release = () -> {};
 
     Opened(Catalog catalog) throws E2dException {
@@ -112,10 +118,12 @@ final class HistoryReader implements StoredHistory {
 
     void addTimelines(Optional<Entry> newest, long compacted) throws E2dException {
       long below = Long.MAX_VALUE;
+      long number = Long.MAX_VALUE;
       for (Optional<Entry> next = newest; next.isPresent(); next = former(next.get())) {
         List<Entry> timeline =
             listing.entries().stream()
                 .filter(next.get()::sameTimeline)
+                .filter(e -> !numbers.containsKey(e.id()))
                 .sorted(
                     Comparator.comparingLong((Entry e) -> e.origin().revision())
                         .thenComparing(Entry::time))
@@ -124,6 +132,10 @@ final class HistoryReader implements StoredHistory {
           return;
         }
         backups.addAll(0, timeline);
+        number = Math.min(number - 1, next.get().origin().timeline().number());
+        for (Entry backup : timeline) {
+          numbers.put(backup.id(), number);
+        }
         below = Math.min(compacted, timeline.get(0).origin().revision());
       }
     }
@@ -132,9 +144,15 @@ final class HistoryReader implements StoredHistory {
     private Optional<Entry> former(Entry later) {
       Timeline timeline = later.origin().timeline();
       return listing.entries().stream()
-          .filter(e -> e.origin().timeline().number() < timeline.number())
+          .filter(e -> !numbers.containsKey(e.id()))
+          .filter(
+              e ->
+                  e.origin().timeline().number() < timeline.number()
+                      || (e.sameTimelineNumber(later) && later.origin().hasJumpedSince(e.origin())))
           .filter(e -> e.sameCluster(later) || e.origin().clusterId() == timeline.follows())
-          .max(Comparator.comparingLong(e -> e.origin().timeline().number()));
+          .max(
+              Comparator.comparingLong((Entry e) -> e.origin().timeline().number())
+                  .thenComparingLong(e -> e.origin().revision()));
     }
 
     boolean reaches(long revision) {
@@ -152,7 +170,7 @@ final class HistoryReader implements StoredHistory {
                       e.id(),
                       e.origin().revision(),
                       e.asOf().orElseThrow(),
-                      e.origin().timeline().number(),
+                      numbers.get(e.id()),
                       e.databaseBytes().orElse(e.stored().bytes())))
           .toList();
     }

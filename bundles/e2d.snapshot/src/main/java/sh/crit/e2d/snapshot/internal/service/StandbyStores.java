@@ -141,10 +141,19 @@ final class StandbyStores implements Replication {
 
   @Override
   public History history(String url, String backup) throws E2dException {
+    return ChainTail.history(entry(url, backup));
+  }
+
+  @Override
+  public long term(String url, String backup) throws E2dException {
+    return entry(url, backup).origin().term();
+  }
+
+  private Entry entry(String url, String backup) throws E2dException {
     try (Catalog catalog = known.apply(url).open()) {
       Entry entry = catalog.find(catalog.confirmedListing(), PointId.parse(backup).id());
       entry.seal().ifPresent(format -> encrypted.add(url));
-      return ChainTail.history(entry);
+      return entry;
     }
   }
 

@@ -14,6 +14,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,11 +32,15 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.etcd.internal.data.EtcdDataDirectory;
 import sh.crit.e2d.etcd.internal.data.RecordReader;
+import sh.crit.e2d.etcd.internal.writer.PendingRecovery;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.spi.etcd.MemberRemains;
 import sh.crit.e2d.spi.snapshot.Backups.Offer;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.room.Seats;
@@ -93,6 +98,23 @@ class RemainsTest {
     etcd.etcdctl("user", "add", "root:secret");
     etcd.etcdctl("auth", "enable");
     bench.password = "secret";
+  }
+
+  @Test
+  void theFilesOfARecoveredMemberBeginATimeline() throws Exception {
+    RealEtcd etcd = backedUp("--snapshot-count=1");
+    String url = dir.resolve("store/etcd.snapshot").toUri().toString();
+    Replication store = bench.node(etcd).replication();
+    String before = bench.offer().id();
+    etcd.stop();
+    new PendingRecovery(LastSessions.NONE, Optional.empty())
+        .apply(new NodeFiles(etcd.dataDir), new RestoreTime(System.currentTimeMillis()), false);
+
+    bench.storeRemains(etcd);
+
+    String after = bench.offer().id();
+    assertEquals(store.term(url, before) + RestoreTime.TERM_BUMP, store.term(url, after));
+    assertEquals(store.history(url, before).timeline() + 1, store.history(url, after).timeline());
   }
 
   @Test

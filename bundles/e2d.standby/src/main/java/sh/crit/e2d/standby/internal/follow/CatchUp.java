@@ -157,6 +157,9 @@ public final class CatchUp {
     if (!FollowedBackups.continues(parts, role, offer)) {
       throw StandbyParts.refused("the newest backup is not of the cluster that it follows");
     }
+    if (FollowedBackups.hasJumped(parts, role, state.position().revision(), offer)) {
+      throw StandbyParts.refused(StandbyDuties.JUMPED);
+    }
     requireQuicker(offer, pace, begun);
     PreparedOrder restore =
         node.restore(

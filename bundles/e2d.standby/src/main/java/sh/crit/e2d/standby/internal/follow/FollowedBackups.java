@@ -14,6 +14,7 @@ import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
 import sh.crit.e2d.spi.standby.Standbys;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Heartbeat;
@@ -128,6 +129,17 @@ public final class FollowedBackups implements Backups {
             .history(role.source(), plain(offer.id()))
             .equals(role.history())
         && source(parts).filter(role.source()::equals).isPresent();
+  }
+
+  /**
+   * Whether the primary was recovered between a standby's position and this offer, so that it may
+   * lack what the standby has. The backups in between do not matter, and may be gone.
+   */
+  static boolean hasJumped(StandbyParts parts, ClusterRole role, long position, Offer offer)
+      throws E2dException {
+    // The term of an offer only ranks it, and is lowered if its data is in doubt.
+    long term = parts.store().replication().term(role.source(), plain(offer.id()));
+    return RestoreTime.hasJumped(role.sourceTerm(), position, term, offer.revision());
   }
 
   /** Whether another cluster than this one is heard in the store. Waits only if one may be. */

@@ -54,6 +54,9 @@ public final class StandbyDuties {
   private static final Duration MAX_HANDOVER = Duration.ofMinutes(1);
   private static final Duration BETWEEN_RESTORES = Duration.ofMinutes(10);
 
+  static final String JUMPED =
+      "its primary has jumped in revision, as in a recovery, and may have lost writes that this standby has";
+
   private final StandbyParts parts;
   private final StandbyNode node;
   private final StandbyLag lag;
@@ -327,8 +330,8 @@ public final class StandbyDuties {
 
   /**
    * A standby that nobody has written to has nothing of its own. It gives up its data only for a
-   * backup that has all of it: a primary that came back empty must not take the last copy with it.
-   * If a backup does not help, the next one is tried as soon as it is there.
+   * backup that has all of it: a primary that came back empty, or from a recovery, must not take
+   * the last copy with it. If a backup does not help, the next one is tried as soon as it is there.
    */
   private void startOver(State state, ClusterRole role) throws E2dException {
     boolean rested = node.isOver(restoredNanos, BETWEEN_RESTORES);
@@ -343,6 +346,12 @@ public final class StandbyDuties {
     if ((rested || !withoutChanges.equals(triedBackup))
         && offer.revision() >= position + (role.divergence() == null ? 1 : 0)
         && FollowedBackups.continues(parts, role, offer)) {
+      if (FollowedBackups.hasJumped(parts, role, position, offer)) {
+        if (parts.set(state, role.with(new ClusterRole.Divergence(JUMPED, true)))) {
+          LOG.warn("this standby waits for e2d follow: {}", JUMPED);
+        }
+        return;
+      }
       PreparedOrder restore = node.restore(offer.id(), () -> parts.restores().reserve(state));
       restoredNanos = node.nanos();
       triedBackup = withoutChanges;

@@ -17,6 +17,7 @@ import sh.crit.e2d.spi.snapshot.Replication;
  * @param cluster its ID; a restore brings along the role of another cluster, which does not count
  * @param source the store that is, or was, followed
  * @param history what is followed there
+ * @param sourceTerm Raft's term in the backup with which it began; 0 if it is unknown
  * @param sourceSerial that of the source's record at the beginning; a lower one is stale
  * @param supersedes the ID in the cluster's own record that does not stop it any more
  * @param divergence why no more changes are applied; null while they are
@@ -30,6 +31,7 @@ public record ClusterRole(
     String cluster,
     String source,
     Replication.History history,
+    long sourceTerm,
     long sourceSerial,
     long supersedes,
     Divergence divergence,
@@ -40,7 +42,8 @@ public record ClusterRole(
   /**
    * How a standby differs from its primary.
    *
-   * @param written whether somebody has written to it, so that only an operator may replace it
+   * @param written whether it may have writes that its primary lacks, so that only an operator may
+   *     replace it
    */
   public record Divergence(String what, boolean written) {}
 
@@ -68,11 +71,17 @@ public record ClusterRole(
 
   /** The role with which a cluster begins to follow a store, or to take back from it. */
   public static ClusterRole first(
-      State state, String source, Replication.History history, long sourceSerial, long supersedes) {
+      State state,
+      String source,
+      Replication.History history,
+      long sourceTerm,
+      long sourceSerial,
+      long supersedes) {
     return new ClusterRole(
         HexId.format(state.clusterId()),
         source,
         history,
+        sourceTerm,
         sourceSerial,
         supersedes,
         null,
@@ -109,17 +118,36 @@ public record ClusterRole(
   }
 
   public ClusterRole with(Takeover next) {
-    return new ClusterRole(cluster, source, history, sourceSerial, supersedes, null, 0, 0, next);
+    return new ClusterRole(
+        cluster, source, history, sourceTerm, sourceSerial, supersedes, null, 0, 0, next);
   }
 
   public ClusterRole with(Divergence found) {
     return new ClusterRole(
-        cluster, source, history, sourceSerial, supersedes, found, restoring, drainsTo, takeover);
+        cluster,
+        source,
+        history,
+        sourceTerm,
+        sourceSerial,
+        supersedes,
+        found,
+        restoring,
+        drainsTo,
+        takeover);
   }
 
   ClusterRole superseding(long id) {
     return new ClusterRole(
-        cluster, source, history, sourceSerial, id, divergence, restoring, drainsTo, takeover);
+        cluster,
+        source,
+        history,
+        sourceTerm,
+        sourceSerial,
+        id,
+        divergence,
+        restoring,
+        drainsTo,
+        takeover);
   }
 
   public ClusterRole restoringAt(Instant now) {
@@ -127,6 +155,7 @@ public record ClusterRole(
         cluster,
         source,
         history,
+        sourceTerm,
         sourceSerial,
         supersedes,
         divergence,
@@ -140,6 +169,7 @@ public record ClusterRole(
         cluster,
         source,
         history,
+        sourceTerm,
         sourceSerial,
         supersedes,
         divergence,

@@ -63,7 +63,7 @@ public final class TakeBackOrder {
     long shared =
         FollowOrder.since(record, before)
             .orElse(before.map(r -> r.takeover().ownRevision()).orElse(1L));
-    ClusterRole role = ClusterRole.first(state, source, null, theirs.serial(), record.id());
+    ClusterRole role = ClusterRole.first(state, source, null, 0, theirs.serial(), record.id());
     return new PreparedOrder(
         role.cluster() + " " + record.id() + " " + record.stage() + " " + doubts.size(),
         effects(record, known.isStopped()),
