@@ -88,6 +88,12 @@ class RefusalTest {
             + " another port",
         "clientAddr: 10.0.0.1:7980 | 1: clientAddr: has the port 7980 of gossipAddr on the same"
             + " host; choose another port",
+        "etcd: {flags: {listen-metrics-urls: 'http://0.0.0.0:7980'}} | 1: etcd.flags:"
+            + " listen-metrics-urls has the port 7980 of listen.gossip on the same host; choose another"
+            + " port",
+        "etcd: {flags: {listen-metrics-urls: 'http://[::]:2381,http://localhost:2379'}} | 1:"
+            + " etcd.flags: listen-metrics-urls has the port 2379 of listen.client on the same host;"
+            + " choose another port",
         "healthCheckInterval: 60 | 1: healthCheckInterval: 60 has no unit; write a duration such as"
             + " 30s, 5m or 1h30m",
         "healthCheckInterval: 5x | 1: healthCheckInterval: 5x has the unknown unit \"x\"; the units"

@@ -141,16 +141,44 @@ final class NetworkContradictions {
           boolean second = values.given(keys.get(j));
           Key<?> blamed = keys.get(second ? j : i);
           Key<?> other = keys.get(second ? i : j);
-          values.refuse(
-              blamed,
-              "has the port "
-                  + listeners.get(i).port()
-                  + " of "
-                  + values.problems().nameOf(other)
-                  + " on the same host; choose another port");
+          values.refuse(blamed, taken(listeners.get(i), other));
         }
       }
+      checkFlags(configuration, keys.get(i), listeners.get(i));
     }
+  }
+
+  /** Checks the ports that etcd opens only because of {@code etcd.flags}. */
+  private void checkFlags(Configuration configuration, Key<?> key, Listener own) {
+    for (String flag : List.of("listen-metrics-urls", "listen-client-http-urls")) {
+      String urls = configuration.get(Keys.ETCD_FLAGS).getOrDefault(flag, "");
+      if (values.isValid(key)
+          && Stream.of(urls.split(","))
+              .flatMap(url -> listener(url.strip()).stream())
+              .anyMatch(other -> clash(own, other))) {
+        values.refuse(Keys.ETCD_FLAGS, flag + " " + taken(own, key));
+      }
+    }
+  }
+
+  /** Empty for a socket file, for any free port, and for a mistake, which etcd reports itself. */
+  private static Optional<Listener> listener(String url) {
+    if (!url.matches("https?://.*:\\d+")) {
+      return Optional.empty();
+    }
+    try {
+      Address at = Address.ofPeer(url, 0);
+      String host = at.host().isEmpty() ? Address.ANY : at.host();
+      String bound = host.equals("localhost") ? "127.0.0.1" : host;
+      return Optional.of(new Listener(bound, new HostPort(bound, at.port()), false));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private String taken(Listener listener, Key<?> by) {
+    return "has the port %s of %s on the same host; choose another port"
+        .formatted(listener.port(), values.problems().nameOf(by));
   }
 
   private static boolean clash(Listener one, Listener other) {
