@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -88,7 +89,8 @@ final class AbandonedFiles {
     try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE);
         FileLock lock = channel.tryLock()) {
       return lock != null;
-    } catch (OverlappingFileLockException | NoSuchFileException e) {
+    } catch (OverlappingFileLockException | NoSuchFileException | AccessDeniedException e) {
+      // One that cannot be opened belongs to a command of another user, such as root.
       return false;
     }
   }

@@ -3,8 +3,13 @@ package sh.crit.e2d.storage.file.internal;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
@@ -12,6 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
  * locks, on others that use the same disk.
  */
 final class StoreLock {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreLock.class);
   private static final String FILE = ".e2d-store.lock";
 
   /** A file lock only works between processes, and ends when any handle of the file is closed. */
@@ -25,6 +31,9 @@ final class StoreLock {
 
   static <T> T holding(Path root, Work<T> work) throws IOException, E2dException {
     synchronized (WITHIN_PROCESS) {
+      if (!Files.exists(root.resolve(FILE), LinkOption.NOFOLLOW_LINKS)) {
+        createForOwner(root);
+      }
       try (FileChannel file =
               FileChannel.open(
                   root.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -34,6 +43,17 @@ final class StoreLock {
         }
         return work.run();
       }
+    }
+  }
+
+  /** A command of root must not leave a file that the node cannot lock. */
+  private static void createForOwner(Path root) {
+    try {
+      Path file = Files.createFile(root.resolve(FILE));
+      Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+          .setOwner(Files.getOwner(root));
+    } catch (IOException e) {
+      LOG.debug("the lock of {} is not given to its owner: {}", root, e.toString());
     }
   }
 }

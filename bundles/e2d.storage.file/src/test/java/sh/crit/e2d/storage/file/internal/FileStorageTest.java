@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +40,18 @@ class FileStorageTest {
 
   private void open(Path directory) throws E2dException {
     store = new FileStorage().open(directory.resolve("newest").toUri().toString());
+  }
+
+  @Test
+  void aCommandOfRootLeavesTheLockToTheOwnerOfTheStore() throws Exception {
+    assumeTrue(Files.getAttribute(backups, "unix:uid").equals(0), "needs root");
+    Files.setAttribute(backups, "unix:uid", 4711);
+
+    try (Upload upload = store.write("hold")) {
+      upload.complete(Condition.NONE);
+    }
+
+    assertEquals(4711, Files.getAttribute(backups.resolve(".e2d-store.lock"), "unix:uid"));
   }
 
   @ParameterizedTest

@@ -6,15 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.machine.Mounts;
+import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * A missing disk is distinguished from a directory that never existed, and nothing is created below
@@ -97,6 +100,24 @@ class MountsTest {
     Files.delete(root);
     mount();
     assertEquals(List.of(), store(root).list(""), "it was mounted");
+  }
+
+  /** The table is a pipe, so the reader waits there after it has missed the directory. */
+  @Test
+  void acceptsADirectoryThatTheFirstWriterMakesMeanwhile() throws Exception {
+    Path root = dir.resolve("backups");
+    Files.delete(table);
+    assertEquals(0, new ProcessBuilder("mkfifo", table.toString()).start().waitFor());
+    FutureTask<List<StoredObject>> reader = new FutureTask<>(() -> store(root).list(""));
+    new Thread(reader).start();
+
+    try (OutputStream pipe = Files.newOutputStream(table)) {
+      Files.createDirectory(root);
+      Files.delete(table);
+      pipe.write('\n');
+    }
+
+    assertEquals(List.of(), reader.get());
   }
 
   @Test
