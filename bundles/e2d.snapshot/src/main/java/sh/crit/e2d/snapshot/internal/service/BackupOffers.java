@@ -263,11 +263,20 @@ public final class BackupOffers implements Backups {
     RestoreForecast forecast = RestoreForecast.follow(catalog, to.progress());
     Listing listing = marks.applyTo(catalog.confirmedListing());
     Entry base = catalog.find(listing, wanted.id());
-    Point named = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
-    // Nobody has asked for the exact revision of an offer, which the backup itself may be beyond.
-    Point point = chooser.hasOffered(wanted) ? named.orLater() : named;
-    chooser.requireBest(catalog, listing, point);
-    forecast.found(point);
+    try (BackupsInUse.Hold hold = pruner.inUse().hold(catalog, listing, base.id())) {
+      Point named = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
+      // Nobody has asked for the exact revision of an offer, which the backup itself may be beyond.
+      Point point = chooser.hasOffered(wanted) ? named.orLater() : named;
+      hold.keepOnly(BackupsInUse.ids(point));
+      chooser.requireBest(catalog, listing, point);
+      forecast.found(point);
+      return fetch(catalog, listing, point, to);
+    }
+  }
+
+  private Fetched fetch(Catalog catalog, Listing listing, Point point, StateReader.Target to)
+      throws E2dException {
+    Entry base = point.chain().base();
     // If the operator was not asked here, either the users are current or an order's plan told.
     Doubts doubts =
         chooser.choice().isPresent()
@@ -303,6 +312,7 @@ public final class BackupOffers implements Backups {
   public void probe(String id, Path to) throws E2dException {
     try (Catalog catalog = known.open()) {
       reader.probe(catalog, id, to);
+      pruner.inUse().plan(catalog, Set.of(PointId.parse(id).id()));
     }
     pruner.reserve(PointId.parse(id).id());
   }

@@ -8,8 +8,9 @@ import java.security.DigestInputStream;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
@@ -64,17 +65,21 @@ record Copier(
     }
     Listing listing = from.confirmedListing();
     Entry wanted = from.find(listing, id);
-    Runnable release = inUse.hold(Set.of(wanted.id()));
-    try (Catalog there = new Catalog(target(to), new CatalogCache())) {
+    try (Catalog there = new Catalog(target(to), new CatalogCache());
+        BackupsInUse.Hold hold = inUse.hold(from, listing)) {
       requireOther(from, there, to);
+      List<Entry> others =
+          id.isEmpty() && !wanted.isForeign() ? others(from, listing, wanted) : List.of();
+      hold.keepOnly(
+          Stream.concat(Stream.of(wanted), others.stream())
+              .map(Entry::id)
+              .collect(Collectors.toSet()));
       Listing before = there.listing();
-      if (id.isEmpty() && !wanted.isForeign()) {
-        for (Entry former : others(from, listing, wanted)) {
-          progress.accept("some of the latest changes follow backup " + former.id());
-          Entry placed = placed(listing, before, former);
-          noteUsers(Point.of(former), from, placed, there);
-          copy(from, former.object(), placed, there, progress);
-        }
+      for (Entry former : others) {
+        progress.accept("some of the latest changes follow backup " + former.id());
+        Entry placed = placed(listing, before, former);
+        noteUsers(Point.of(former), from, placed, there);
+        copy(from, former.object(), placed, there, progress);
       }
       Entry entry = placed(listing, before, described(from, wanted, progress));
       noteUsers(Point.of(wanted), from, entry, there);
@@ -84,8 +89,6 @@ record Copier(
       Optional<String> warning = noteUsers(reached(from, wanted), from, copied, there).warning();
       warning.ifPresent(text -> progress.accept("warning: backup " + entry.id() + " " + text));
       return Views.withProblem(Views.of(there.store(), copied), warning);
-    } finally {
-      release.run();
     }
   }
 

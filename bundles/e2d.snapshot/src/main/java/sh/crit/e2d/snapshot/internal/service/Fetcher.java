@@ -142,17 +142,12 @@ record Fetcher(
 
   /**
    * Creates a file with a state, deleted after a failure. The file is not synced: it only serves to
-   * make a data directory, which is.
+   * make a data directory, which is. The caller holds the state, see {@link #inUse}.
    *
    * @return the backup as it was read, with the database of that file
    * @throws E2dException a {@link ReplayFailure} if the changes cannot all be applied
    */
   Report fetch(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress)
-      throws E2dException {
-    return inUse.during(point, () -> write(store, point, to, purpose, progress));
-  }
-
-  private Report write(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress)
       throws E2dException {
     requireNew(to);
     Job job = new Job(store, point, to, purpose, progress);

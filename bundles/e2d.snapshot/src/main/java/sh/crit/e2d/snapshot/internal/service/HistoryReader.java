@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
@@ -91,7 +90,7 @@ final class HistoryReader implements StoredHistory {
     try {
       Opened opened = new Opened(catalog);
       opened.addTimelines(newest.apply(opened.listing), compacted);
-      opened.release = inUse.hold(Set.copyOf(opened.backups.stream().map(Entry::id).toList()));
+      opened.release = inUse.hold(catalog, opened.listing)::close;
       return opened;
     } catch (E2dException | RuntimeException e) {
       catalog.close();

@@ -25,6 +25,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 /** Deletes backups that retention does not keep, and incomplete ones. Safe for several threads. */
 final class Pruner {
   private static final Logger LOG = LoggerFactory.getLogger(Pruner.class);
+  private static final String NOT_KEPT = "backup {} is deleted: retention does not keep it";
   private static final Duration RESERVED = Duration.ofDays(1);
   private static final RetentionPolicy NEWEST_ONLY =
       new RetentionPolicy(Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
@@ -42,7 +43,7 @@ final class Pruner {
     this.changes = new ChangeRetention(settings.keepChanges(), points);
     this.points = points;
     this.timing = timing;
-    this.inUse = new BackupsInUse(timing::elapsed);
+    this.inUse = new BackupsInUse(timing);
     // With automatic backups, it is usual that the last one is nearly a day old.
     this.ages = new AgeClock(timing, Duration.ofDays(settings.auto() ? 2 : 1));
   }
@@ -82,10 +83,17 @@ final class Pruner {
             .filter(e -> !history.contains(e.id()))
             .toList();
     if (dryRun) {
-      return superfluous;
+      return superfluous.stream().filter(inUse.read(catalog, now).negate()).toList();
     }
+    List<Entry> deleted = new ArrayList<>();
     for (Entry entry : superfluous) {
-      remove(catalog, entry);
+      if (remove(catalog, entry, now)) {
+        LOG.info(NOT_KEPT, entry.id());
+        deleted.add(entry);
+      }
+    }
+    if (!deleted.isEmpty()) {
+      inUse.tidy(catalog, now);
     }
     for (StoredObject orphan : listing.orphans()) {
       if (RetentionPolicy.abandoned(orphan.modified(), now)) {
@@ -95,7 +103,7 @@ final class Pruner {
       }
     }
     catalog.deleteOrphans(listing, now);
-    return superfluous;
+    return deleted;
   }
 
   /**
@@ -108,15 +116,16 @@ final class Pruner {
   int makeRoom(Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
     long wanted = listing.newest().map(e -> e.stored().bytes()).orElse(0L);
-    List<Entry> latestFirst =
-        superfluous(catalog, listing, policy.thinned(), ages.now(listing)).stream()
-            .filter(e -> !inUse.contains(e.id()))
-            .toList();
+    Instant now = ages.now(listing);
+    List<Entry> latestFirst = superfluous(catalog, listing, policy.thinned(), now);
     int deleted = 0;
     for (int i = latestFirst.size() - 1; i >= 0 && (wanted > 0 || deleted == 0); i--) {
-      remove(catalog, latestFirst.get(i));
-      wanted -= latestFirst.get(i).stored().bytes();
-      deleted++;
+      Entry entry = latestFirst.get(i);
+      if (remove(catalog, entry, now)) {
+        LOG.info(NOT_KEPT, entry.id());
+        wanted -= entry.stored().bytes();
+        deleted++;
+      }
     }
     return deleted;
   }
@@ -128,9 +137,10 @@ final class Pruner {
    * @return whether any was deleted
    */
   boolean giveWay(Catalog catalog, long wanted, long least) throws E2dException {
+    Listing listing = catalog.listing();
     List<Entry> victims = new ArrayList<>();
     long freed = 0;
-    for (Entry entry : expendable(catalog, catalog.listing())) {
+    for (Entry entry : expendable(catalog, listing)) {
       if (freed < wanted) {
         victims.add(entry);
         freed += entry.stored().bytes();
@@ -142,11 +152,14 @@ final class Pruner {
     if (freed < least) {
       return false;
     }
+    boolean deleted = false;
     for (Entry entry : victims) {
-      catalog.remove(entry);
-      LOG.warn("backup {} is deleted early, to leave room for etcd", entry.id());
+      if (remove(catalog, entry, ages.now(listing))) {
+        LOG.warn("backup {} is deleted early, to leave room for etcd", entry.id());
+        deleted = true;
+      }
     }
-    return !victims.isEmpty();
+    return deleted;
   }
 
   /**
@@ -162,7 +175,8 @@ final class Pruner {
             .orElse(Instant.EPOCH)
             .plusSeconds(1);
     return superfluous(catalog, listing, NEWEST_ONLY, afterAll).stream()
-        .filter(e -> !isLastOfOtherCluster(listing, e) && !inUse.contains(e.id()))
+        .filter(e -> !isLastOfOtherCluster(listing, e))
+        .filter(inUse.read(catalog, ages.now(listing)).negate())
         .sorted(Comparator.comparing((Entry e) -> !thin.contains(e)).thenComparing(Entry::time))
         .toList();
   }
@@ -182,9 +196,14 @@ final class Pruner {
         .toList();
   }
 
-  private static void remove(Catalog catalog, Entry entry) throws E2dException {
+  /** Deletes a backup unless it is in use. That is asked each time, because deleting takes long. */
+  private boolean remove(Catalog catalog, Entry entry, Instant now) throws E2dException {
+    if (inUse.read(catalog, now).test(entry)) {
+      LOG.info("backup {} is not deleted yet: it is in use", entry.id());
+      return false;
+    }
     catalog.remove(entry);
-    LOG.info("backup {} is deleted: retention does not keep it", entry.id());
+    return true;
   }
 
   /**

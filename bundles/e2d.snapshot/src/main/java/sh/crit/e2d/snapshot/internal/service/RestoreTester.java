@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -45,15 +44,24 @@ record RestoreTester(
       throws E2dException {
     RestoreMeter progress = RestoreMeter.ofTest(lines, () -> clock.elapsed().toNanos());
     RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
-    Point point = points.find(catalog, catalog.confirmedListing(), id);
+    Listing listing = catalog.confirmedListing();
+    try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
+      Point point = points.find(catalog, listing, id);
+      hold.keepOnly(BackupsInUse.ids(point));
+      return drill(catalog, point, id.isEmpty(), forecast, progress);
+    }
+  }
+
+  private Snapshots.Drill drill(
+      Catalog catalog, Point point, boolean newest, RestoreForecast forecast, RestoreMeter progress)
+      throws E2dException {
     Entry backup = point.chain().base();
     Instant begin = clock.instant();
-    Runnable release = fetcher.inUse().hold(Set.of(backup.id()));
     try {
       Tested base = catalog.recordingDamage(backup, () -> restored(catalog, backup, progress));
       // The backup itself is intact, so any later problem concerns the changes.
       EtcdContent.Proof found = point.replays() ? replayed(catalog, point, progress) : base.found();
-      if (id.isEmpty()) {
+      if (newest) {
         point.chain().requireWhole();
       }
       requireUndoubted(point, catalog);
@@ -77,8 +85,6 @@ record RestoreTester(
         catalog.recordDamage(backup, entry -> entry.drilledAs(failed));
       }
       throw e;
-    } finally {
-      release.run();
     }
   }
 

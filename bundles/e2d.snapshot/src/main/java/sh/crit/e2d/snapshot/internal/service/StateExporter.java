@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -56,14 +57,29 @@ record StateExporter(
 
   static final String OPERATION = "snapshot.export";
 
+  /** The ways to the wanted state, and what was known when they were chosen. */
+  private record Found(
+      Listing listing, Optional<Origin> running, List<Point> ways, boolean rewinds) {}
+
   /** A state, and what the time since then has made of it. */
   private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
 
   /** See {@link sh.crit.e2d.api.service.Snapshots#export}. */
   ExportView export(Catalog catalog, String id, String at, Path to, Consumer<String> lines)
       throws E2dException {
-    try {
-      return exportFound(catalog, id, at, to, lines);
+    Path target = to.toAbsolutePath().normalize();
+    Unpacker.requireNew(target, "file");
+    Unpacker.deleteLeftovers(target);
+    Listing listing = catalog.confirmedListing();
+    try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
+      Optional<Origin> running = users.running();
+      OptionalLong cluster = running.stream().mapToLong(Origin::clusterId).findFirst();
+      List<Point> ways =
+          new ExportChoice(points, catalog, listing, cluster, clock.instant()).find(id, at);
+      hold.keepOnly(
+          ways.stream().flatMap(way -> BackupsInUse.ids(way).stream()).collect(Collectors.toSet()));
+      Found found = new Found(listing, running, ways, !(id + at).isEmpty());
+      return exportFound(catalog, found, target, RestoreMeter.untimed(lines));
     } catch (E2dException e) {
       if (!e.getMessage().contains(Restore.KEY_REMEDY)) {
         throw e;
@@ -76,19 +92,12 @@ record StateExporter(
     }
   }
 
-  private ExportView exportFound(
-      Catalog catalog, String id, String at, Path to, Consumer<String> lines) throws E2dException {
-    Path target = to.toAbsolutePath().normalize();
-    Unpacker.requireNew(target, "file");
-    Unpacker.deleteLeftovers(target);
-    RestoreMeter progress = RestoreMeter.untimed(lines);
-    Listing listing = catalog.confirmedListing();
-    Optional<Origin> running = users.running();
-    OptionalLong cluster = running.stream().mapToLong(Origin::clusterId).findFirst();
-    ExportChoice choice = new ExportChoice(points, catalog, listing, cluster, clock.instant());
-    Iterator<Point> ways = choice.find(id, at).iterator();
+  private ExportView exportFound(Catalog catalog, Found found, Path target, RestoreMeter progress)
+      throws E2dException {
+    Listing listing = found.listing();
+    Iterator<Point> ways = found.ways().iterator();
     while (true) {
-      Terms terms = terms(catalog, listing, ways.next(), !(id + at).isEmpty());
+      Terms terms = terms(catalog, listing, ways.next(), found.rewinds());
       try {
         Optional<Instant> written =
             points.byTime(catalog, listing, clock.instant()).written(terms.point());
@@ -100,7 +109,7 @@ record StateExporter(
             terms.point().revision(),
             written.map(Instant::toString).orElse(""),
             terms.revision(),
-            notes(catalog, listing, terms.point(), running));
+            notes(catalog, listing, terms.point(), found.running()));
       } catch (E2dException e) {
         if (e.code() != ErrorCode.NOT_FOUND || !ways.hasNext()) {
           throw ReplayFailure.offering("e2d snapshot export --file " + target, e);

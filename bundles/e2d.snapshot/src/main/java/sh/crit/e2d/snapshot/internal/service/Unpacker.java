@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
@@ -24,6 +25,7 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -92,7 +94,14 @@ final class Unpacker {
     }
     try {
       deleteLeftovers(target);
-      return unpackTo(target, catalog, id, at, progress);
+      RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
+      Listing listing = catalog.confirmedListing();
+      try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
+        Point point = points.copies().keeping(() -> point(catalog, listing, id, at));
+        hold.keepOnly(BackupsInUse.ids(point));
+        forecast.found(point);
+        return unpackTo(target, catalog, listing, point, at, progress);
+      }
     } finally {
       busy.remove(target);
     }
@@ -126,12 +135,8 @@ final class Unpacker {
   }
 
   private BackupView unpackTo(
-      Path target, Catalog catalog, String id, Instant at, RestoreMeter progress)
+      Path target, Catalog catalog, Listing listing, Point point, Instant at, RestoreMeter progress)
       throws E2dException {
-    RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
-    Listing listing = catalog.confirmedListing();
-    Point point = points.copies().keeping(() -> point(catalog, listing, id, at));
-    forecast.found(point);
     Entry base = point.chain().base();
     Optional<String> warning = warning(catalog, listing, point);
     warning.ifPresent(text -> progress.accept("warning: backup " + base.id() + " " + text));
@@ -167,7 +172,7 @@ final class Unpacker {
     Listing listing = catalog.confirmedListing();
     Point point = point(catalog, listing, id, at);
     if (!id.isEmpty() || at != null) {
-      fetcher.inUse().plan(point);
+      plan(catalog, listing, point);
     }
     Entry base = point.chain().base();
     if (base.isForeign()) {
@@ -179,6 +184,15 @@ final class Unpacker {
         base.isForeign() ? base.id() : point.id(),
         point.revision(),
         Views.withProblem(view, warning(catalog, listing, point)));
+  }
+
+  private void plan(Catalog catalog, Listing listing, Point point) {
+    Set<String> ids = BackupsInUse.ids(point);
+    if (point.chain().base().isForeign()) {
+      // The backup before the restore adds it to the history.
+      listing.published().map(BackupObjectNames::foreignEntryId).ifPresent(ids::add);
+    }
+    fetcher.inUse().plan(catalog, ids);
   }
 
   private Point point(Catalog catalog, Listing listing, String id, Instant at) throws E2dException {

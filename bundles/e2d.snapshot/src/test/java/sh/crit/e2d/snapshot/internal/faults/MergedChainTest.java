@@ -507,6 +507,8 @@ class MergedChainTest {
             .firstRevision(),
         "after the last gap");
     world.keepChanges = Duration.ofHours(1);
+    assertEquals(List.of(), world.node().service().prune(true), "a restore of them is planned");
+    world.timing.pass(Duration.ofMinutes(30));
     assertEquals(2, world.node().service().prune(false).size());
   }
 }

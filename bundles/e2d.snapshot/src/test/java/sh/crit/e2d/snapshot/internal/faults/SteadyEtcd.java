@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.DoubleConsumer;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
@@ -78,7 +79,7 @@ final class SteadyEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   }
 
   @Override
-  public MemberStatus status(String endpoint, Duration deadline) {
+  public MemberStatus status(String endpoint, Duration deadline) throws E2dException {
     revision = revisionAt(timing.instant());
     return super.status(endpoint, deadline);
   }

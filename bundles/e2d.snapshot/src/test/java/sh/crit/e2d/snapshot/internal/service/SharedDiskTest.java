@@ -98,6 +98,41 @@ class SharedDiskTest {
   }
 
   @Test
+  void theTargetOfAnotherNodesPlanStaysToo() throws Exception {
+    bench.node().service().find(bench.backup(node, 8).id(), null);
+    backUp(9, 25);
+    assertTrue(revisions().contains(8L));
+
+    bench.timing.pass(Duration.ofMinutes(30));
+    backUp(26, 36);
+    assertFalse(revisions().contains(8L));
+  }
+
+  /** A command without a node has no member to ask, and sees only the machine's processes. */
+  @Test
+  void anExportWithoutANodeLeavesTheReserveToARunningEtcd(@TempDir Path bin) throws Exception {
+    backUp(8, 8);
+    disk.take(10);
+    String besideMember = keptByExport();
+    bench.etcd.down = true;
+    Path program = Files.createSymbolicLink(bin.resolve("etcd"), Path.of("/bin/sh"));
+    Process etcd = new ProcessBuilder(program.toString()).start();
+    try {
+      assertEquals(besideMember, keptByExport());
+    } finally {
+      etcd.destroyForcibly().waitFor();
+    }
+  }
+
+  /** No export fits on this disk, but the refusal tells how much it would have left free. */
+  private String keptByExport() {
+    Path to = disk.root().resolve("other");
+    Executable export = () -> bench.node().service().export("", "", to, line -> {});
+    String why = assertThrows(E2dException.class, export).getMessage();
+    return why.substring(why.indexOf(" but "), why.indexOf(" are kept for etcd"));
+  }
+
+  @Test
   void theHistoryStaysWhileItIsRead() throws Exception {
     node.start();
     backUp(8, 9);

@@ -111,8 +111,8 @@ class VerbsTest {
 
     assertEquals(20, node.service().safeguard(line -> {}).revision());
 
-    assertEquals(wanted.id(), node.service().find(wanted.id(), null).id());
     assertTrue(node.service().prune(true).stream().anyMatch(b -> b.id().equals(wanted.id())));
+    assertEquals(wanted.id(), node.service().find(wanted.id(), null).id());
   }
 
   @Test

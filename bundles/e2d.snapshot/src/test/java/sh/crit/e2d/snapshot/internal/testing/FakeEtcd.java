@@ -54,6 +54,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
   /** Why it is aborted. */
   public String breaksBecause = "connection reset";
 
+  public boolean down;
   public boolean quorum = true;
   public int pages = 8;
   public long dbSize;
@@ -142,7 +143,10 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
   }
 
   @Override
-  public MemberStatus status(String endpoint, Duration deadline) {
+  public MemberStatus status(String endpoint, Duration deadline) throws E2dException {
+    if (down) {
+      throw failure("status");
+    }
     return new MemberStatus(
         clusterId, memberId, leaderId, term, 40 + revision, revision, dbSize, false, version);
   }

@@ -2,16 +2,16 @@ package sh.crit.e2d.snapshot.internal.testing;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import sh.crit.e2d.snapshot.internal.service.Timing;
 
 /** Time that only passes when a test says so, on the test's own thread. */
 public final class ManualTiming implements Timing {
   public static final Instant BEGIN = Instant.parse("2026-11-23T10:00:00Z");
 
-  private final List<Task> tasks = new ArrayList<>();
+  private final List<Task> tasks = new CopyOnWriteArrayList<>();
   private volatile Instant now = BEGIN;
   private volatile Duration wrong = Duration.ZERO;
 
