@@ -284,8 +284,10 @@ public record Entry(
     return origin.clusterId() != 0 && origin.clusterId() == other.origin.clusterId();
   }
 
-  /** Whether one of them continues the other. */
-  /** The jump of a recovery ends a timeline, also if an earlier e2d went on with its number. */
+  /**
+   * Whether one of them continues the other. The jump of a recovery ends a timeline, also if an
+   * earlier e2d went on with its number.
+   */
   public boolean sameTimeline(Entry other) {
     return sameTimelineNumber(other)
         && !origin.hasJumpedSince(other.origin)

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
@@ -24,7 +25,17 @@ public final class UserChanges {
   private boolean noted;
 
   /** The version of the users that a timeline had, at that revision or after it. */
-  private record Sighting(long timeline, long version, long revision) {}
+  private record Sighting(long timeline, long term, long version, long revision) {
+    /** A jump ends a timeline even if its number goes on, as in {@link Entry#sameTimeline}. */
+    boolean hasJumpedSince(Sighting former) {
+      return RestoreTime.hasJumped(former.term, former.revision, term, revision);
+    }
+
+    static Sighting of(Origin seen) {
+      return new Sighting(
+          seen.timeline().number(), seen.term(), seen.authVersion(), seen.revision());
+    }
+  }
 
   /**
    * A change.
@@ -74,7 +85,9 @@ public final class UserChanges {
         .filter(e -> !certain.contains(e.id()))
         .forEach(e -> notes.remove(e.id()));
     for (String id : notes) {
-      UsersNote.read(catalog, id).ifPresent(note -> changes.add(note, id, certain.contains(id)));
+      long term = listing.entry(id).map(entry -> entry.origin().term()).orElse(0L);
+      UsersNote.read(catalog, id)
+          .ifPresent(note -> changes.add(note, id, term, certain.contains(id)));
     }
     return changes.result();
   }
@@ -102,6 +115,7 @@ public final class UserChanges {
     return listing.entries().stream()
         .filter(e -> !e.id().equals(base.id()) && !follows(e))
         .filter(e -> e.origin().timeline().number() <= timeline)
+        .filter(e -> !e.sameTimelineNumber(base) || !e.origin().hasJumpedSince(base.origin()))
         .sorted(
             Comparator.comparing(base::sameTimeline)
                 .thenComparingLong(e -> e.origin().revision())
@@ -113,22 +127,23 @@ public final class UserChanges {
   private void add(Origin seen) {
     boolean same = seen.clusterId() == base.origin().clusterId();
     if (same || !seen.timeline().beside()) {
-      add(same, new Sighting(seen.timeline().number(), seen.authVersion(), seen.revision()));
+      add(same, Sighting.of(seen));
     }
   }
 
   /**
    * Adds the note beside a backup.
    *
+   * @param term of that backup; 0 if unknown
    * @param certain whether it would tell of a change after this backup, if it could be read
    */
-  private void add(UsersNote note, String backup, boolean certain) {
+  private void add(UsersNote note, String backup, long term, boolean certain) {
     boolean here =
         backup.equals(base.id()) && (note.isOf(base.origin()) || base.origin().authVersion() == 0);
     noted |= here || (certain && note.equals(UsersNote.UNREADABLE));
     boolean same = note.clusterId() == base.origin().clusterId();
-    add(same, new Sighting(note.timeline(), note.formerVersion(), note.until()));
-    add(same, new Sighting(note.timeline(), note.authVersion(), note.until()));
+    add(same, new Sighting(note.timeline(), term, note.formerVersion(), note.until()));
+    add(same, new Sighting(note.timeline(), term, note.authVersion(), note.until()));
   }
 
   private void add(boolean sameCluster, Sighting seen) {
@@ -137,8 +152,12 @@ public final class UserChanges {
       return;
     }
     if (sameCluster && seen.timeline() == timeline.number()) {
+      Sighting backup = Sighting.of(base.origin());
       // Without the version of the backup, only the revision tells what came after it.
-      if (base.origin().authVersion() != 0 || seen.revision() > base.origin().revision()) {
+      boolean tells = backup.version() != 0 || seen.revision() > backup.revision();
+      if (seen.hasJumpedSince(backup)) {
+        later.add(seen);
+      } else if (tells && !backup.hasJumpedSince(seen)) {
         own.add(seen);
       }
     } else if (seen.timeline() > timeline.number() && !timeline.beside()) {
@@ -158,9 +177,14 @@ public final class UserChanges {
               .reduce(base.origin().revision(), Math::max);
       return Optional.of(new Found(until, latest > version ? latest : 0));
     }
-    long current = later.stream().mapToLong(Sighting::timeline).max().orElse(0);
+    Optional<Sighting> current =
+        later.stream()
+            .max(
+                Comparator.comparingLong(Sighting::timeline).thenComparingLong(Sighting::revision));
     return later.stream()
-        .filter(seen -> seen.timeline() == current && version != 0 && seen.version() != version)
+        .filter(seen -> seen.timeline() == current.orElseThrow().timeline())
+        .filter(seen -> !current.orElseThrow().hasJumpedSince(seen))
+        .filter(seen -> version != 0 && seen.version() != version)
         .max(Comparator.comparingLong(Sighting::version))
         .map(seen -> new Found(Long.MAX_VALUE, seen.version()));
   }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
 
   public long moreKeys;
   public long term = 3;
+  public long authVersion;
 
   public long memberId = 1;
   public long leaderId = 1;
@@ -76,6 +78,11 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
     } catch (Exception e) {
       throw new AssertionError(e);
     }
+  }
+
+  @Override
+  public long authVersion(Path database) {
+    return authVersion;
   }
 
   @Override
