@@ -72,7 +72,7 @@ func hold(client *clientv3.Client, file string) {
 	mutex := concurrency.NewMutex(must(concurrency.NewSession(client, concurrency.WithTTL(300))), "/held/mutex")
 	must(0, mutex.Lock(ctx))
 	lease := must(concurrency.NewSession(client, concurrency.WithTTL(300))).Lease()
-	must(client.Put(ctx, "/held/plain", "", clientv3.WithLease(lease)))
+	must(client.Put(ctx, "/held/plain", fmt.Sprint(int64(lease)), clientv3.WithLease(lease)))
 	for err := os.WriteFile(file, nil, 0o600); err == nil; _, err = os.Stat(file) {
 		time.Sleep(pause)
 	}

@@ -49,20 +49,10 @@ public interface EtcdChanges {
     return KnownLeases.ANY_KEYS;
   }
 
-  /**
-   * Passes on the keys of a lease in any order. They may not fit the heap together.
-   *
-   * @return a revision by which all of them existed
-   */
+  /** Like {@link #leaseKeys}, and passes on the keys in any order. They may not fit the heap. */
   default long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
       throws E2dException {
-    return 0;
-  }
-
-  /** Whether one of a few keys exists, and has not been deleted since a revision. */
-  default boolean anyExistsSince(
-      String endpoint, List<Bytes> keys, long revision, Duration deadline) throws E2dException {
-    return true;
+    return leaseKeys(endpoint, lease, deadline);
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What a restore knows of single leases. One that is not listed lives on if its time to live is
@@ -20,6 +21,7 @@ import java.util.Optional;
  */
 public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) {
   private static final int LEASE_BYTES = 3 * Long.BYTES + 1;
+  private static final long MIXER = 0x9e3779b97f4a7c15L;
   private static final Comparator<Lease> BY_ID = Comparator.comparingLong(Lease::id);
 
   public static final KnownLeases NONE = new KnownLeases(List.of(), false);
@@ -46,8 +48,15 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
    *     #share}s. If the database has others, a lock may have changed hands in the lost writes, and
    *     its former holder must not get it back. The lease then ends, or stays without keys if it
    *     had none
+   * @param unrenewedKeys that fingerprint instead, for a long lease that nobody was seen to renew.
+   *     Its keys may be locks or data, so they are never deleted for a difference. See {@link
+   *     #heir}
    */
-  public record Lease(long id, long ttlSeconds, Fate fate, long keys) {
+  public record Lease(long id, long ttlSeconds, Fate fate, long keys, long unrenewedKeys) {
+    public Lease(long id, long ttlSeconds, Fate fate, long keys) {
+      this(id, ttlSeconds, fate, keys, ANY_KEYS);
+    }
+
     public Lease(long id, long ttlSeconds, Fate fate) {
       this(id, ttlSeconds, fate, ANY_KEYS);
     }
@@ -55,6 +64,26 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     /** Whether it may keep the keys with this fingerprint. */
     public boolean fits(long found) {
       return keys == ANY_KEYS || keys == found;
+    }
+
+    /** Whether one of its fingerprints is known. */
+    public boolean hasFingerprint() {
+      return keys != ANY_KEYS || unrenewedKeys != ANY_KEYS;
+    }
+
+    /** Whether it is unrenewed and had other keys last, so that it ends after they have moved. */
+    public boolean isOutdated(long found) {
+      return unrenewedKeys != ANY_KEYS && unrenewedKeys != found;
+    }
+
+    /**
+     * Returns the ID of the lease that takes over the keys with this fingerprint from an {@link
+     * #isOutdated outdated} one. No client knows it, so data expires as it would have, and a
+     * released lock ends as after a crash of its holder. The old ID must end, because its client
+     * might otherwise renew it in the belief that this keeps a lock.
+     */
+    public long heir(long found) {
+      return (((id * MIXER + ttlSeconds) * MIXER + found) * MIXER >>> 1) | 1L << 62;
     }
 
     /**
@@ -99,14 +128,33 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     Fate fate = known.get().fate();
     boolean certain = strict && (keys != ANY_KEYS || known.get().keys() == 0);
     boolean stale = !known.get().fits(keys) && (certain || ttlSeconds <= ageSeconds);
-    return fate == Fate.EXPIRED || stale || (fate == Fate.REVOKED && !hasKeys)
+    boolean endsIfEmpty = fate == Fate.REVOKED || (strict && known.get().isOutdated(0));
+    return fate == Fate.EXPIRED || stale || (endsIfEmpty && !hasKeys)
         ? 0
         : known.get().ttlSeconds();
   }
 
-  /** Returns the leases that the restored database must have. */
+  /** Whether the fate of a lease depends on the fingerprint of its keys, however long it is. */
+  public boolean dependsOnKeys(long id) {
+    return strict && find(id).filter(Lease::hasFingerprint).isPresent();
+  }
+
+  /**
+   * Returns the {@link Lease#heir} of a lease that has a {@link #restoredTtl}, if its keys move.
+   */
+  public OptionalLong heir(long id, long ttlSeconds, long keys) {
+    return find(id).stream()
+        .filter(lease -> strict && keys != 0 && keys != ANY_KEYS)
+        .filter(lease -> lease.ttlSeconds() == ttlSeconds && lease.isOutdated(keys))
+        .mapToLong(lease -> lease.heir(keys))
+        .findAny();
+  }
+
+  /** Returns the leases that the restored database must have, unless they have an heir. */
   public List<Lease> alive() {
-    return leases.stream().filter(Lease::livesWithoutKeys).toList();
+    return leases.stream()
+        .filter(lease -> lease.livesWithoutKeys() && !(strict && lease.isOutdated(0)))
+        .toList();
   }
 
   private Optional<Lease> find(long id) {
@@ -114,11 +162,21 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     return at < 0 ? Optional.empty() : Optional.of(leases.get(at));
   }
 
-  /** The form in which founders send it to each other. */
+  /**
+   * The form in which founders send it to each other. Unrenewed keys precede their lease as an
+   * expired one with the ID 0, which means nothing to earlier versions.
+   */
   public byte[] toBytes() {
-    byte[] bytes = new byte[1 + leases.size() * LEASE_BYTES];
-    ByteBuffer out = ByteBuffer.wrap(bytes).put((byte) (complete ? 1 : 0));
+    List<Lease> entries = new ArrayList<>();
     for (Lease lease : leases) {
+      if (lease.unrenewedKeys() != ANY_KEYS) {
+        entries.add(new Lease(0, 0, Fate.EXPIRED, lease.unrenewedKeys()));
+      }
+      entries.add(lease);
+    }
+    byte[] bytes = new byte[1 + entries.size() * LEASE_BYTES];
+    ByteBuffer out = ByteBuffer.wrap(bytes).put((byte) (complete ? 1 : 0));
+    for (Lease lease : entries) {
       out.putLong(lease.id())
           .putLong(lease.ttlSeconds())
           .put(code(lease.fate()))
@@ -141,8 +199,14 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     ByteBuffer in = ByteBuffer.wrap(bytes);
     boolean complete = in.get() != 0;
     List<Lease> leases = new ArrayList<>();
+    long unrenewed = ANY_KEYS;
     while (in.hasRemaining()) {
-      leases.add(new Lease(in.getLong(), in.getLong(), Fate.values()[in.get()], in.getLong()));
+      Lease entry =
+          new Lease(in.getLong(), in.getLong(), Fate.values()[in.get()], in.getLong(), unrenewed);
+      unrenewed = entry.id() == 0 ? entry.keys() : ANY_KEYS;
+      if (entry.id() != 0) {
+        leases.add(entry);
+      }
     }
     return new KnownLeases(leases, complete);
   }

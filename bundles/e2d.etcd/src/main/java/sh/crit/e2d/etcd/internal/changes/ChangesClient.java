@@ -1,21 +1,25 @@
 package sh.crit.e2d.etcd.internal.changes;
 
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
-import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.LeaseOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.client.LeaseCalls;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /** Watches and replays changes over connections that another object owns. */
 public final class ChangesClient implements EtcdChanges {
@@ -68,28 +72,29 @@ public final class ChangesClient implements EtcdChanges {
   public long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
       throws E2dException {
     return new LeaseCalls(endpoint, channels, deadline)
-        .forEachKey(lease, key -> keys.accept(Bytes.of(key)));
+        .keys(lease, key -> keys.accept(Bytes.of(key)));
   }
 
-  @Override
-  public boolean anyExistsSince(String endpoint, List<Bytes> keys, long revision, Duration deadline)
+  /**
+   * Returns the fingerprints of the keys of leases, and keeps all leases alive meanwhile.
+   *
+   * @throws E2dException NOT_FOUND when one of them has expired
+   */
+  public Map<Long, Long> fingerprints(String endpoint, List<Long> leases, Duration deadline)
       throws E2dException {
-    GetOption option = GetOption.builder().withKeysOnly(true).build();
-    return new UnaryCalls("etcd.lease", endpoint, channels, deadline)
-        .call(
-            client -> {
-              CompletableFuture<Boolean> any = CompletableFuture.completedFuture(false);
-              for (Bytes key : keys) {
-                any =
-                    any.thenCombine(
-                        client.getKVClient().get(ByteSequence.from(key.toArray()), option),
-                        (found, answer) ->
-                            found
-                                || answer.getKvs().stream()
-                                    .anyMatch(each -> each.getCreateRevision() <= revision));
-              }
-              return any;
-            });
+    UnaryCalls calls = new UnaryCalls("etcd.lease", endpoint, channels, deadline);
+    Map<Long, Long> found = new HashMap<>();
+    try (LeaseKeeper keeper = calls.keeper()) {
+      calls.leases().list().forEach(keeper::add);
+      for (long lease : leases) {
+        found.put(lease, calls.leases().keys(lease));
+        if (found.get(lease) == 0 && !calls.leases().renew(lease)) {
+          throw new E2dException(
+              ErrorCode.NOT_FOUND, "etcd.lease", endpoint, "a lease has expired");
+        }
+      }
+    }
+    return found;
   }
 
   /**
@@ -106,6 +111,31 @@ public final class ChangesClient implements EtcdChanges {
       for (long lease : leases) {
         keeper.remove(lease);
         SlowRequest.revoke(calls, lease);
+      }
+    }
+  }
+
+  /**
+   * Like {@link #revoke}, but the keys of each lease move to another one first.
+   *
+   * @param heirs by the IDs of the leases that end
+   */
+  public void replace(String endpoint, SortedMap<Long, KnownLeases.Lease> heirs, Duration deadline)
+      throws E2dException {
+    UnaryCalls calls = new UnaryCalls("etcd.revoke", endpoint, channels, deadline);
+    try (LeaseKeeper keeper = calls.keeper()) {
+      List<Long> existing = calls.leases().list();
+      existing.forEach(keeper::add);
+      Set<Long> granted = new HashSet<>(existing);
+      for (Map.Entry<Long, KnownLeases.Lease> each : heirs.entrySet()) {
+        long heir = each.getValue().id();
+        if (granted.add(heir)) {
+          calls.leases().grant(heir, each.getValue().ttlSeconds());
+          keeper.add(heir);
+        }
+        calls.leases().moveKeys(each.getKey(), heir);
+        keeper.remove(each.getKey());
+        calls.leases().revoke(each.getKey());
       }
     }
   }

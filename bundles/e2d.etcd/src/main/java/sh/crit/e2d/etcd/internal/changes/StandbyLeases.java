@@ -199,12 +199,18 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   public void release(State read, LastSessions sessions) throws E2dException {
     UnaryCalls calls = calls();
     for (KnownLeases.Lease lease : sessions.after(read.position().revision())) {
-      if (!lease.fits(calls.leases().keys(lease.id()))
-          && StandbyKeys.roleRevision(calls.standbyKeys()) == read.roleRevision()) {
-        revoke(calls, lease.id());
-        if (lease.livesWithoutKeys()) {
-          grant(calls, lease.id(), lease.ttlSeconds());
-        }
+      long found = calls.leases().keys(lease.id());
+      if ((lease.fits(found) && !lease.isOutdated(found))
+          || StandbyKeys.roleRevision(calls.standbyKeys()) != read.roleRevision()) {
+        continue;
+      }
+      if (lease.isOutdated(found) && found != 0) {
+        grant(calls, lease.heir(found), lease.ttlSeconds());
+        calls.leases().moveKeys(lease.id(), lease.heir(found));
+      }
+      revoke(calls, lease.id());
+      if (lease.livesWithoutKeys() && !lease.isOutdated(found)) {
+        grant(calls, lease.id(), lease.ttlSeconds());
       }
     }
   }

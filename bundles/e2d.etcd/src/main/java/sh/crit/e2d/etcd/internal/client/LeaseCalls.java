@@ -1,7 +1,9 @@
 package sh.crit.e2d.etcd.internal.client;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
@@ -9,7 +11,7 @@ import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberListResponse;
-import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.options.LeaseOption;
 import io.grpc.CallOptions;
@@ -21,6 +23,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,46 +131,62 @@ public final class LeaseCalls {
 
   /** Returns the fingerprint of a lease's keys. */
   public long keys(long lease) throws E2dException {
+    return keys(lease, key -> {});
+  }
+
+  /** Passes on the keys of a lease, and returns their fingerprint. */
+  public long keys(long lease, Consumer<byte[]> keys) throws E2dException {
     MessageDigest sha256 = Sha256.begin();
     AtomicLong sum = new AtomicLong();
-    forEachKey(lease, key -> sum.addAndGet(KnownLeases.share(sha256, key)));
+    forEachKey(lease, keys.andThen(key -> sum.addAndGet(KnownLeases.share(sha256, key))));
     return sum.get();
   }
 
-  /** Passes on the keys of a lease, and returns a revision by which all of them existed. */
-  public long forEachKey(long lease, Consumer<byte[]> keys) throws E2dException {
+  private void forEachKey(long lease, Consumer<byte[]> keys) throws E2dException {
     LeaseTimeToLiveRequest request =
         LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
     try {
       var answer = byStub(LeaseGrpc.getLeaseTimeToLiveMethod(), request, MAX_KEY_BYTES);
       answer.getKeysList().forEach(key -> keys.accept(key.toByteArray()));
-      return answer.getHeader().getRevision();
     } catch (E2dException e) {
       if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
         throw e;
       }
-      return streamKeys(request, keys);
+      streamKeys(request, keys);
     }
   }
 
   /** This takes a connection of its own, which is not worth it for the usual few keys. */
-  private long streamKeys(LeaseTimeToLiveRequest request, Consumer<byte[]> keys)
+  private void streamKeys(LeaseTimeToLiveRequest request, Consumer<byte[]> keys)
       throws E2dException {
-    long revision = 0;
     try (StreamedCall call =
         StreamedCall.open(
             OPERATION, url, channels, LeaseGrpc.getLeaseTimeToLiveMethod(), request, each)) {
       for (int tag = call.nextTag(); tag != 0; tag = call.nextTag()) {
-        switch (WireFormat.getTagFieldNumber(tag)) {
-          case io.etcd.jetcd.api.LeaseTimeToLiveResponse.HEADER_FIELD_NUMBER ->
-              revision = call.read(in -> ResponseHeader.parseFrom(in.readBytes())).getRevision();
-          case io.etcd.jetcd.api.LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER ->
-              keys.accept(call.read(CodedInputStream::readByteArray));
-          default -> call.skip(tag);
+        if (WireFormat.getTagFieldNumber(tag)
+            == io.etcd.jetcd.api.LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER) {
+          keys.accept(call.read(CodedInputStream::readByteArray));
+        } else {
+          call.skip(tag);
         }
       }
     }
-    return revision;
+  }
+
+  /** Puts the keys of a lease on another one, in order and with a revision for each. */
+  public void moveKeys(long lease, long heir) throws E2dException {
+    List<byte[]> keys = new ArrayList<>();
+    forEachKey(lease, keys::add);
+    keys.sort(Arrays::compareUnsigned);
+    for (byte[] key : keys) {
+      byStub(
+          KVGrpc.getPutMethod(),
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFrom(key))
+              .setLease(heir)
+              .setIgnoreValue(true)
+              .build());
+    }
   }
 
   /** Returns the times of a lease, and its keys if they are wanted and fit a message of 4 MiB. */
@@ -194,7 +213,7 @@ public final class LeaseCalls {
    * Renews a lease; returns whether it still exists. jetcd's client would send the request twice,
    * and fail during an election.
    */
-  boolean renew(long lease) throws E2dException {
+  public boolean renew(long lease) throws E2dException {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return byStub(LeaseGrpc.getLeaseKeepAliveMethod(), request).getTTL() > 0;
   }

@@ -5,11 +5,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -85,6 +88,7 @@ final class LeaseExpiry {
           missing.remove(id);
           boolean stays =
               ttl > 0
+                  && !order.leases().dependsOnKeys(id)
                   && restoredTtl(order, id, ttl, KnownLeases.ANY_KEYS) == ttl
                   && restoredTtl(order, id, ttl, 0) == ttl;
           changes.compareAndSet(false, !stays);
@@ -159,17 +163,10 @@ final class LeaseExpiry {
             order.login()));
   }
 
-  /** The keys of this database cannot be read, so each of its leases counts as having some. */
   private void restoreByEtcd(Order order) throws E2dException {
-    List<Long> ids = new ArrayList<>();
-    Set<Long> remaining = new HashSet<>();
-    read(
-        order.database(),
-        (id, ttl) ->
-            (restoredTtl(order, id, ttl, KnownLeases.ANY_KEYS) == 0 ? ids : remaining).add(id));
-    ids.sort(null);
-    log(order, ids.size());
-    for (int attempt = 1; !restored(order, ids, remaining, pace(attempt)); attempt++) {
+    SortedMap<Long, Long> ttls = new TreeMap<>();
+    read(order.database(), ttls::put);
+    for (int attempt = 1; !restored(order, ttls, pace(attempt)); attempt++) {
       if (attempt == ATTEMPTS) {
         throw new E2dException(
             ErrorCode.FAILED,
@@ -190,25 +187,17 @@ final class LeaseExpiry {
   }
 
   /** Returns false when another lease has expired meanwhile, so that the result cannot be used. */
-  private boolean restored(Order order, List<Long> expired, Set<Long> remaining, Pace pace)
-      throws E2dException {
+  private boolean restored(Order order, SortedMap<Long, Long> ttls, Pace pace) throws E2dException {
     try (ScratchHandle scratch =
         scratches.run(order.database(), order.hashed(), workDir(order), pace)) {
-      List<KnownLeases.Lease> missing =
-          order.leases().alive().stream()
-              .filter(
-                  lease ->
-                      !remaining.contains(lease.id())
-                          && (order.leases().strict()
-                              || Collections.binarySearch(expired, lease.id()) < 0))
-              .toList();
-      if (!changed(scratch.endpoint(), expired, missing, pace)) {
+      Optional<Set<Long>> expected = changed(scratch.endpoint(), order, ttls, pace);
+      if (expected.isEmpty()) {
         return false;
       }
       Path database = scratch.finish();
       Set<Long> left = new HashSet<>();
       read(database, (id, ttl) -> left.add(id));
-      if (left.size() != remaining.size() + missing.size() || !left.containsAll(remaining)) {
+      if (!left.equals(expected.get())) {
         return false;
       }
       restoreFrom(database, order);
@@ -216,16 +205,49 @@ final class LeaseExpiry {
     }
   }
 
-  private static boolean changed(
-      String endpoint, List<Long> expired, List<KnownLeases.Lease> missing, Pace pace)
+  /**
+   * Changes the leases of a scratch etcd as the writer would, and returns those that must be left.
+   * A lease counts as having keys unless its fingerprint matters.
+   */
+  private static Set<Long> change(
+      String endpoint, ChannelPool channels, Order order, SortedMap<Long, Long> ttls)
       throws E2dException {
-    try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
-      new ChangesClient(channels).revoke(endpoint, expired, ScratchHandle.NO_DEADLINE);
-      LeaseCalls leases = new LeaseCalls(endpoint, channels, ScratchHandle.NO_DEADLINE);
-      for (KnownLeases.Lease lease : missing) {
-        leases.grant(lease.id(), lease.ttlSeconds());
+    KnownLeases known = order.leases();
+    LeaseCalls calls = new LeaseCalls(endpoint, channels, ScratchHandle.NO_DEADLINE);
+    ChangesClient changes = new ChangesClient(channels);
+    List<Long> asked = ttls.keySet().stream().filter(known::dependsOnKeys).toList();
+    Map<Long, Long> found = changes.fingerprints(endpoint, asked, ScratchHandle.NO_DEADLINE);
+    List<Long> expired = new ArrayList<>();
+    SortedMap<Long, KnownLeases.Lease> heirs = new TreeMap<>();
+    Set<Long> left = new HashSet<>();
+    for (long id : ttls.keySet()) {
+      long ttl = ttls.get(id);
+      long keys = found.getOrDefault(id, KnownLeases.ANY_KEYS);
+      if (restoredTtl(order, id, ttl, keys) == 0) {
+        expired.add(id);
+      } else {
+        OptionalLong heir = known.heir(id, ttl, keys);
+        heir.ifPresent(to -> heirs.put(id, new KnownLeases.Lease(to, ttl, KnownLeases.Fate.ALIVE)));
+        left.add(heir.orElse(id));
       }
-      return true;
+    }
+    log(order, expired.size());
+    changes.revoke(endpoint, expired, ScratchHandle.NO_DEADLINE);
+    changes.replace(endpoint, heirs, ScratchHandle.NO_DEADLINE);
+    for (KnownLeases.Lease lease : known.alive()) {
+      boolean mayReturn =
+          known.strict() ? !heirs.containsKey(lease.id()) : !ttls.containsKey(lease.id());
+      if (mayReturn && left.add(lease.id())) {
+        calls.grant(lease.id(), lease.ttlSeconds());
+      }
+    }
+    return left;
+  }
+
+  private static Optional<Set<Long>> changed(
+      String endpoint, Order order, SortedMap<Long, Long> ttls, Pace pace) throws E2dException {
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
+      return Optional.of(change(endpoint, channels, order, ttls));
     } catch (E2dException e) {
       if (Thread.currentThread().isInterrupted()) {
         throw new E2dException(ErrorCode.CANCELLED, OPERATION, endpoint, e.getMessage(), e);
@@ -234,7 +256,7 @@ final class LeaseExpiry {
         throw e;
       }
       LOGGER.debug("a lease expired before it was revoked, or that took too long", e);
-      return false;
+      return Optional.empty();
     }
   }
 

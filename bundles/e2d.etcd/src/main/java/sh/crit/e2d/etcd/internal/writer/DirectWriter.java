@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongPredicate;
@@ -158,8 +159,8 @@ public final class DirectWriter implements DatabaseWriter {
 
   /**
    * Revokes the leases that have run out, in ascending order of their IDs. As in etcd, each one
-   * that has keys takes a revision, which deletes them in order. See {@link
-   * KnownLeases#restoredTtl}.
+   * that has keys takes a revision, which deletes them in order. Then the keys that have an heir
+   * move to it, each in a revision. See {@link KnownLeases#restoredTtl}.
    *
    * @return how many there were
    */
@@ -169,7 +170,7 @@ public final class DirectWriter implements DatabaseWriter {
         path,
         () -> {
           leases.age(keys, age.toSeconds(), known);
-          deleteKeysOfEndedLeases();
+          emptyEndedLeases();
           revoked[0] = leases.removeEnded();
           if (known.strict()) {
             leases.grantMissing(known);
@@ -178,22 +179,32 @@ public final class DirectWriter implements DatabaseWriter {
     return revoked[0];
   }
 
-  private void deleteKeysOfEndedLeases() throws IOException, CorruptDataException {
+  private void emptyEndedLeases() throws IOException, CorruptDataException {
     ExpiredKeys expired = new ExpiredKeys(files);
+    ExpiredKeys moving = new ExpiredKeys(files);
     EntrySink collector =
         (bytes, at, key, value) -> {
           KeyRecords.Head head = KeyRecords.parse(bytes, at, key, value).orElseThrow();
-          if (leases.hasEnded(head.lease())) {
-            expired.add(head.lease(), head.key());
+          if (leases.heir(head.lease()) != 0) {
+            moving.add(
+                head.lease(), head.key(), Arrays.copyOfRange(bytes, at + key, at + key + value));
+          } else if (leases.hasEnded(head.lease())) {
+            expired.add(head.lease(), head.key(), new byte[0]);
           }
         };
     pass(keys.latest(), collector, new ShareDone(share -> {}));
     expired.drainTo(
-        (number, key) -> {
+        (number, key, record) -> {
           revision += number == 0 ? 1 : 0;
           Delete change = new Delete(Bytes.of(key));
           keys.apply(revision, change);
           added.add(revision, number, change);
+        });
+    moving.drainTo(
+        (number, key, record) -> {
+          Put change = KeyRecords.moved(record, leases::heir);
+          keys.apply(++revision, change);
+          added.add(revision, 0, change);
         });
   }
 

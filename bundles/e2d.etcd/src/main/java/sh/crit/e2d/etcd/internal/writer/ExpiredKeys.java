@@ -8,12 +8,13 @@ import java.util.Arrays;
 import sh.crit.e2d.common.files.ScratchFile;
 
 /**
- * Sorts keys by their leases and then by name, on the disk. An entry is a lease, the length of a
- * key, and the key, filled up with zeros to whole numbers.
+ * Sorts keys by their leases and then by name, on the disk. An entry is a lease, the lengths of a
+ * key and of its record, and these two, each filled up with zeros to whole numbers.
  */
 final class ExpiredKeys {
   private static final int LENGTH = 1;
-  private static final int KEY = 2;
+  private static final int RECORD_LENGTH = 2;
+  private static final int KEY = 3;
 
   private final WorkFiles files;
   private final ScratchFile file;
@@ -23,7 +24,7 @@ final class ExpiredKeys {
   /** Receives the keys in order. */
   interface Taker {
     /** Handles a key, which has this number among those of its lease, from 0. */
-    void take(long number, byte[] key) throws IOException;
+    void take(long number, byte[] key, byte[] record) throws IOException;
   }
 
   ExpiredKeys(WorkFiles files) throws IOException {
@@ -32,10 +33,12 @@ final class ExpiredKeys {
     out = new DataOutputStream(new BufferedOutputStream(file, WorkFiles.BUFFER));
   }
 
-  void add(long lease, byte[] key) throws IOException {
+  void add(long lease, byte[] key, byte[] record) throws IOException {
     out.writeLong(lease);
     out.writeLong(key.length);
+    out.writeLong(record.length);
     out.write(Arrays.copyOf(key, words(key.length) * Long.BYTES));
+    out.write(Arrays.copyOf(record, words(record.length) * Long.BYTES));
     count++;
   }
 
@@ -46,7 +49,7 @@ final class ExpiredKeys {
         DiskQueue queue = new DiskQueue(files, count, (a, b) -> compare(entries, a, b))) {
       for (long i = 0, at = 0; i < count; i++) {
         queue.add(at);
-        at += KEY + (long) words(entries.get(at + LENGTH));
+        at += KEY + (long) words(entries.get(at + LENGTH)) + words(entries.get(at + RECORD_LENGTH));
       }
       long lease = 0;
       long number = 0;
@@ -54,7 +57,11 @@ final class ExpiredKeys {
         long at = queue.removeLeast();
         number = entries.get(at) == lease ? number + 1 : 0;
         lease = entries.get(at);
-        taker.take(number, key(entries, at));
+        byte[] key = bytes(entries, at + KEY, entries.get(at + LENGTH));
+        taker.take(
+            number,
+            key,
+            bytes(entries, at + KEY + words(key.length), entries.get(at + RECORD_LENGTH)));
       }
     }
   }
@@ -69,13 +76,12 @@ final class ExpiredKeys {
     return order == 0 ? Long.compare(length, otherLength) : order;
   }
 
-  private static byte[] key(DiskArray entries, long at) {
-    int length = (int) entries.get(at + LENGTH);
-    ByteBuffer key = ByteBuffer.allocate(words(length) * Long.BYTES);
-    for (int i = 0; key.hasRemaining(); i++) {
-      key.putLong(entries.get(at + KEY + i));
+  private static byte[] bytes(DiskArray entries, long at, long length) {
+    ByteBuffer bytes = ByteBuffer.allocate(words(length) * Long.BYTES);
+    for (int i = 0; bytes.hasRemaining(); i++) {
+      bytes.putLong(entries.get(at + i));
     }
-    return Arrays.copyOf(key.array(), length);
+    return Arrays.copyOf(bytes.array(), (int) length);
   }
 
   private static int words(long bytes) {

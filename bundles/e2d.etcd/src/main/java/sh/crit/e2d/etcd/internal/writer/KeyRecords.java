@@ -5,7 +5,10 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import sh.crit.e2d.etcd.internal.data.DatabaseReader;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 
 /**
  * The format of the bucket {@code key}. The key of a record is its place: the revision, and the
@@ -55,6 +58,26 @@ final class KeyRecords {
     } catch (IOException malformed) {
       return Optional.empty();
     }
+  }
+
+  /** Returns the put that gives the key of a parsed message the heir of its lease. */
+  static Put moved(byte[] message, LongUnaryOperator heirs) throws IOException {
+    Head head = fields(CodedInputStream.newInstance(message)).orElseThrow();
+    byte[] value = {};
+    CodedInputStream in = CodedInputStream.newInstance(message);
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      if (WireFormat.getTagFieldNumber(tag) == VALUE) {
+        value = in.readByteArray();
+      } else {
+        in.skipField(tag);
+      }
+    }
+    return new Put(
+        Bytes.of(head.key()),
+        Bytes.of(value),
+        heirs.applyAsLong(head.lease()),
+        head.created(),
+        head.version() + 1);
   }
 
   private static Optional<Head> fields(CodedInputStream in) throws IOException {

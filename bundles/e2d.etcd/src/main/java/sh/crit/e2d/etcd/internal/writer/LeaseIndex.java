@@ -4,6 +4,9 @@ import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import sh.crit.e2d.etcd.internal.data.CorruptDataException;
 import sh.crit.e2d.etcd.internal.data.bbolt.BoltBucket;
@@ -45,6 +48,9 @@ final class LeaseIndex {
   private final WorkFiles files;
   private final DiskTable table;
   private long granted;
+
+  /** The leases that take over keys, by the IDs of those that end for it. */
+  private final Map<Long, Long> heirs = new HashMap<>();
 
   LeaseIndex(WorkFiles files) throws IOException {
     this.files = files;
@@ -97,24 +103,39 @@ final class LeaseIndex {
   /** Decides which leases end, and grants those that are known to be alive. */
   void age(KeyIndex keys, long seconds, KnownLeases known) throws IOException {
     findUsed(keys);
+    Map<Long, Long> inherited = new HashMap<>();
     table.forEach(
         row -> {
           long ttl = table.get(row, SECONDS);
           long restored = known.restoredTtl(table.name(row), ttl, table.get(row, KEYS), seconds);
+          OptionalLong heir = known.heir(table.name(row), ttl, table.get(row, KEYS));
+          if (restored != 0 && heir.isPresent()) {
+            heirs.put(table.name(row), heir.getAsLong());
+            inherited.put(heir.getAsLong(), ttl);
+            restored = 0;
+          }
           if (restored == 0 || restored != ttl) {
             table.set(row, SECONDS, restored == 0 ? ENDED : restored);
             table.set(row, STATE, GRANTED);
           }
         });
+    for (Map.Entry<Long, Long> heir : inherited.entrySet()) {
+      add(heir.getKey(), heir.getValue(), GRANTED);
+    }
     grantMissing(known);
   }
 
   void grantMissing(KnownLeases known) throws IOException {
     for (KnownLeases.Lease lease : known.alive()) {
-      if (!allows(lease.id())) {
+      if (!allows(lease.id()) && heir(lease.id()) == 0) {
         add(lease.id(), lease.ttlSeconds(), GRANTED);
       }
     }
+  }
+
+  /** Returns the lease that takes over the keys of an ended one; 0 if they are deleted. */
+  long heir(long id) {
+    return heirs.getOrDefault(id, 0L);
   }
 
   boolean hasEnded(long id) {

@@ -89,15 +89,11 @@ class ChangesTest {
       replay.apply(revision(3, List.of(put("late", "", 8, 3, 1))));
     }
     List<Bytes> keys = new ArrayList<>();
-    assertEquals(3, client.leasedKeys(url, 8, keys::add, DEADLINE));
+    client.leasedKeys(url, 8, keys::add, DEADLINE);
     assertEquals(List.of(Bytes.of("late")), keys);
-    assertEquals(3, client.leasedKeys(url, 7, keys::add, DEADLINE));
+    assertEquals(fingerprint, client.leasedKeys(url, 7, keys::add, DEADLINE));
     assertEquals(1001, keys.size());
     assertEquals(fingerprint, client.leaseKeys(url, 7, DEADLINE));
-
-    List<Bytes> asked = List.of(Bytes.of("never"), Bytes.of("late"), Bytes.of("nor this"));
-    assertTrue(client.anyExistsSince(url, asked, 3, DEADLINE));
-    assertFalse(client.anyExistsSince(url, asked, 2, DEADLINE));
   }
 
   @Test

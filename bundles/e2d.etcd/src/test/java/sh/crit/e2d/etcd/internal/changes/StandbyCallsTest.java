@@ -184,6 +184,26 @@ class StandbyCallsTest {
   }
 
   @Test
+  void aTakeoverMovesOtherKeysOfAnUnrenewedLease() throws Exception {
+    standby
+        .mirror(url)
+        .apply(state(), List.of(revision(1, put("doubtful", 1, 7))), Map.of(7L, 600L));
+    String before = etcdctl("get", "doubtful");
+    KnownLeases.Lease last =
+        new KnownLeases.Lease(7, 600, KnownLeases.Fate.ALIVE, KnownLeases.ANY_KEYS, 0);
+
+    standby.releaseLocks(url, state(), new LastSessions(Long.MAX_VALUE, List.of(last)));
+
+    String heir =
+        Long.toHexString(
+            last.heir(KnownLeases.share(Sha256.begin(), Bytes.of("doubtful").toArray())));
+    assertEquals(before, etcdctl("get", "doubtful"));
+    assertEquals(List.of("found 1 leases", heir), etcdctl("lease", "list").lines().toList());
+    assertTrue(
+        etcdctl("lease", "timetolive", heir, "--keys").matches("(?s).*TTL.600s.*doubtful.*"));
+  }
+
+  @Test
   void aFenceStopsAllWritesUntilTheLastIsLifted() throws Exception {
     etcdctl("put", "key", "kept");
     assertInstanceOf(EtcdLock.Answer.Taken.class, takeLock());

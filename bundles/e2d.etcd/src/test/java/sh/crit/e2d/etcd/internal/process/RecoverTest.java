@@ -17,14 +17,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.etcd.internal.client.ChannelPool;
+import sh.crit.e2d.etcd.internal.client.LeaseCalls;
 import sh.crit.e2d.etcd.internal.data.DataTree;
 import sh.crit.e2d.etcd.internal.data.wal.LogReader;
 import sh.crit.e2d.etcd.internal.data.wal.Segment;
 import sh.crit.e2d.etcd.internal.data.wal.TornRecord;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.internal.writer.PendingRecovery;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.etcd.KnownLeases.Fate;
+import sh.crit.e2d.spi.etcd.KnownLeases.Lease;
 import sh.crit.e2d.spi.etcd.LastSessions;
 import sh.crit.e2d.spi.snapshot.RestoreTime;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -89,6 +99,46 @@ class RecoverTest {
     node.supervisor().start(node.launch(Mode.RECOVER));
 
     assertHasJumped();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void freesAReleasedLockAndMovesOtherKeysOfAnUnrenewedLease(boolean full) throws Exception {
+    RealEtcd before = new RealEtcd("data", dir, "http");
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
+      String url = before.start("existing", before.founder()).awaitServing().clientUrl;
+      LeaseCalls calls = new LeaseCalls(url, channels, Duration.ofSeconds(30));
+      calls.grant(7, 600);
+      calls.grant(8, 600);
+      for (String put : List.of("left 7", "doubtful 7", "left 0", "released 8")) {
+        String[] words = put.split(" ", -1);
+        TestNode.etcdctlAt(url, "put", words[0], "kept", "--lease=" + words[1]);
+      }
+      if (full) {
+        before.kill();
+        before.with("--quota-backend-bytes=1").start("existing", before.founder()).awaitServing();
+        assertThrows(AssertionError.class, () -> TestNode.etcdctlAt(url, "put", "more", "refused"));
+        assertTrue(TestNode.etcdctlAt(url, "alarm", "list").contains("NOSPACE"));
+      }
+    } finally {
+      before.kill();
+    }
+    Lease unrenewed = new Lease(7, 600, Fate.ALIVE, KnownLeases.ANY_KEYS, 0);
+    List<Lease> last = List.of(unrenewed, new Lease(8, 600, Fate.ALIVE, 0));
+    new PendingRecovery(new LastSessions(99, last), Optional.empty()).save(node.files);
+
+    node.supervisor().start(node.launch(Mode.RECOVER));
+    node.awaitServing();
+
+    long found = KnownLeases.share(Sha256.begin(), Bytes.of("doubtful").toArray());
+    String heir = Long.toHexString(unrenewed.heir(found));
+    assertEquals(
+        List.of("doubtful", "kept", "key", "value", "left", "kept"),
+        node.etcdctl("get", "a", "z").lines().toList());
+    assertEquals(
+        List.of("0000000000000008", heir, "found 2 leases"),
+        node.etcdctl("lease", "list").lines().sorted().toList());
+    assertTrue(node.etcdctl("lease", "timetolive", heir, "--keys").contains("keys([doubtful])"));
   }
 
   @Test

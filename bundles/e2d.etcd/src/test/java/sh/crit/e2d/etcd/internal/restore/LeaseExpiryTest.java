@@ -13,16 +13,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.internal.changes.ChangesClient;
 import sh.crit.e2d.etcd.internal.client.ChannelPool;
 import sh.crit.e2d.etcd.internal.testing.EtcdTools;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
 import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
 import sh.crit.e2d.spi.etcd.KnownLeases;
@@ -182,6 +185,58 @@ class LeaseExpiryTest {
           EtcdTools.etcdctl(member.clientUrl, "lease", "list"));
       String status = EtcdTools.etcdctl(member.clientUrl, "endpoint", "status", "-w", "json");
       assertTrue(status.matches("(?s).*\"raftIndex\":90\\d\\d.*"), status);
+    }
+  }
+
+  @Test
+  void otherKeysOfAnUnrenewedLeaseMoveToOneThatNobodyKnows() throws Exception {
+    long same = KnownLeases.share(Sha256.begin(), Bytes.of("/short/first/15").toArray());
+    known =
+        new KnownLeases(
+                List.of(
+                    new Lease(0x10, 3600, Fate.ALIVE, KnownLeases.ANY_KEYS, 0),
+                    new Lease(0x15, 200, Fate.ALIVE, KnownLeases.ANY_KEYS, same),
+                    new Lease(0x16, 10, Fate.ALIVE, 11),
+                    new Lease(0x99, 500, Fate.ALIVE, KnownLeases.ANY_KEYS, 11)),
+                true)
+            .strictly();
+    long found =
+        Stream.of("/kept/by-hour", "/kept/moved")
+            .mapToLong(key -> KnownLeases.share(Sha256.begin(), Bytes.of(key).toArray()))
+            .sum();
+    String heir = Long.toHexString(known.heir(0x10, 3600, found).orElseThrow());
+
+    Set<String> contents = new HashSet<>();
+    for (RealEtcd member : restored(AGE, "a", "b", "c")) {
+      String url = member.clientUrl;
+      assertEquals(
+          List.of("0000000000000015", heir, "found 2 leases"),
+          EtcdTools.etcdctl(url, "lease", "list").lines().sorted().toList());
+      String lease = EtcdTools.etcdctl(url, "lease", "timetolive", heir, "--keys");
+      assertTrue(
+          lease.contains("TTL(3600s)")
+              && lease.contains("/kept/by-hour")
+              && lease.contains("/kept/moved"),
+          lease);
+      assertEquals(
+          "value\n".repeat(5),
+          EtcdTools.etcdctl(url, "get", "/", "--prefix", "--print-value-only"));
+      String all = EtcdTools.etcdctl(url, "get", "/", "--prefix", "-w", "json");
+      contents.add(EtcdTools.content(url) + all.substring(all.indexOf("kvs")));
+    }
+    assertEquals(1, contents.size(), contents.toString());
+  }
+
+  @Test
+  void besideAnEarlierVersionAnUnrenewedLeaseKeepsItsKeys() throws Exception {
+    known =
+        new KnownLeases(List.of(new Lease(0x10, 3600, Fate.ALIVE, KnownLeases.ANY_KEYS, 0)), true);
+
+    for (RealEtcd member : restored(AGE, "a", "b")) {
+      assertEquals(WITHOUT_SHORT_LEASES, keys(member));
+      assertEquals(
+          "found 1 leases\n0000000000000010\n",
+          EtcdTools.etcdctl(member.clientUrl, "lease", "list"));
     }
   }
 

@@ -62,15 +62,22 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
     return new LastSessions(
         record.last().revision(),
         record.leases().stream()
-            .filter(lease -> lease.lastKeys(false) != KnownLeases.ANY_KEYS)
-            .map(
-                lease ->
-                    new KnownLeases.Lease(
-                        lease.id(),
-                        lease.ttlSeconds(),
-                        lease.hasEnded() ? Fate.REVOKED : Fate.ALIVE,
-                        lease.lastKeys(false)))
+            .map(lease -> known(lease, lease.hasEnded() ? Fate.REVOKED : Fate.ALIVE, lease))
+            .filter(KnownLeases.Lease::hasFingerprint)
             .toList());
+  }
+
+  private static KnownLeases.Lease known(Lease lease, Fate fate, Lease keys) {
+    return new KnownLeases.Lease(
+        lease.id(), lease.ttlSeconds(), fate, keys.keys(), keys.unrenewedKeys());
+  }
+
+  /** Returns the later keys if they are known. A session stays one in a restored cluster. */
+  private static Lease latestKeys(Lease earlier, Lease later) {
+    if (later.unrenewedKeys() == KnownLeases.ANY_KEYS) {
+      return later.keys() == KnownLeases.ANY_KEYS ? earlier : later;
+    }
+    return earlier.keys() == KnownLeases.ANY_KEYS ? later : later.withKeys(later.unrenewedKeys());
   }
 
   /**
@@ -82,22 +89,20 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
     Moment last = record.last();
     long slack = revision < last.revision() ? 0 : LeaseTracker.excessMillis(record.period());
     long latest = latestRenewal(record);
-    Map<Long, Long> keys = new HashMap<>();
+    Map<Long, Lease> keys = new HashMap<>();
     Stream.concat(Stream.of(record), successor.stream())
         .filter(later -> revision < later.last().revision())
         .flatMap(later -> later.leases().stream())
-        .filter(lease -> lease.lastKeys(rewinds) != KnownLeases.ANY_KEYS)
-        .forEach(lease -> keys.put(lease.id(), lease.lastKeys(rewinds)));
+        .forEach(lease -> keys.merge(lease.id(), lease, LeaseFates::latestKeys));
     List<KnownLeases.Lease> known =
         record.leases().stream()
             .filter(lease -> tellsOfTheState(record, lease))
             .map(
                 lease ->
-                    new KnownLeases.Lease(
-                        lease.id(),
-                        lease.ttlSeconds(),
+                    known(
+                        lease,
                         fate(lease, latest),
-                        keys.getOrDefault(lease.id(), KnownLeases.ANY_KEYS)))
+                        keys.getOrDefault(lease.id(), lease.withKeys(KnownLeases.ANY_KEYS))))
             .toList();
     return new Basis(
         revision,

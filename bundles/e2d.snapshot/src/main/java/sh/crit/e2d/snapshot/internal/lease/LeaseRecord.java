@@ -26,16 +26,11 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
   static final int MAX_MOMENTS = 60;
 
   /**
-   * In place of a fingerprint: all keys of the lease were deleted, but no client is known to renew
-   * it. They may have been data, which somebody who goes back on purpose wants to have again.
+   * Marks an entry that holds only the unrenewed keys of the next one. Earlier versions would take
+   * a lease with a fingerprint for a session. This entry is to them a lease that ended before any
+   * state, and the next one replaces it.
    */
-  static final long EMPTIED = KnownLeases.ANY_KEYS + 2;
-
-  /**
-   * In place of a fingerprint: a key has left the lease without being deleted. An earlier state has
-   * that key on this lease, so the lease never counts as {@link #EMPTIED}.
-   */
-  static final long PASSED_ON = KnownLeases.ANY_KEYS + 4;
+  private static final long PREFIX = -1;
 
   private static final byte[] MAGIC = "E2LEASE\n".getBytes(StandardCharsets.US_ASCII);
   private static final int VERSION = 1;
@@ -49,22 +44,26 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
    * @param since a revision at which it was first seen
    * @param until a revision at which it had ended; 0 while it is alive
    * @param keys see {@link sh.crit.e2d.spi.etcd.KnownLeases.Lease}
+   * @param unrenewedKeys likewise; at most one of the two is known
    */
-  record Lease(long id, long ttlSeconds, long deadline, long since, long until, long keys) {
+  record Lease(
+      long id,
+      long ttlSeconds,
+      long deadline,
+      long since,
+      long until,
+      long keys,
+      long unrenewedKeys) {
+    Lease(long id, long ttlSeconds, long deadline, long since, long until, long keys) {
+      this(id, ttlSeconds, deadline, since, until, keys, KnownLeases.ANY_KEYS);
+    }
+
     Lease withKeys(long now) {
       return new Lease(id, ttlSeconds, deadline, since, until, now);
     }
 
-    boolean hasFingerprint() {
-      return keys != KnownLeases.ANY_KEYS && keys != EMPTIED && keys != PASSED_ON;
-    }
-
-    /** Returns the fingerprint that a state from before the lost writes must have. */
-    long lastKeys(boolean rewinds) {
-      if (hasFingerprint()) {
-        return keys;
-      }
-      return keys == EMPTIED && !rewinds ? 0 : KnownLeases.ANY_KEYS;
+    Lease withUnrenewedKeys(long now) {
+      return new Lease(id, ttlSeconds, deadline, since, until, keys, now);
     }
 
     long ttlMillis() {
@@ -95,8 +94,15 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
       out.writeLong(moment.revision());
       out.writeLong(moment.millis());
     }
-    out.writeInt(leases.size());
+    List<Lease> entries = new ArrayList<>();
     for (Lease lease : leases) {
+      if (lease.unrenewedKeys() != KnownLeases.ANY_KEYS) {
+        entries.add(new Lease(lease.id(), 0, 0, 0, PREFIX, lease.unrenewedKeys()));
+      }
+      entries.add(lease);
+    }
+    out.writeInt(entries.size());
+    for (Lease lease : entries) {
       out.writeLong(lease.id());
       out.writeLong(lease.ttlSeconds());
       out.writeLong(lease.deadline());
@@ -118,15 +124,21 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
       moments.add(new Moment(in.readLong(), in.readLong()));
     }
     List<Lease> leases = new ArrayList<>();
-    for (int left = count(in, MAX_LEASES); left > 0; left--) {
-      leases.add(
+    long unrenewed = KnownLeases.ANY_KEYS;
+    for (int left = count(in, 2 * MAX_LEASES); left > 0; left--) {
+      Lease entry =
           new Lease(
               in.readLong(),
               in.readLong(),
               in.readLong(),
               in.readLong(),
               in.readLong(),
-              in.readLong()));
+              in.readLong(),
+              unrenewed);
+      unrenewed = entry.until() == PREFIX ? entry.keys() : KnownLeases.ANY_KEYS;
+      if (entry.until() != PREFIX) {
+        leases.add(entry);
+      }
     }
     if (moments.isEmpty() || in.read() >= 0) {
       throw new IOException("it has the wrong length");

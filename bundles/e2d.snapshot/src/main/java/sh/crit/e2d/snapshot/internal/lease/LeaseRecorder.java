@@ -1,6 +1,6 @@
 package sh.crit.e2d.snapshot.internal.lease;
 
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
@@ -22,7 +25,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  * Stores what becomes of the leases. The leader's node does this, in regular turns, and uploads
  * only news. Safe for several threads.
  */
-public final class LeaseRecorder implements AutoCloseable {
+public final class LeaseRecorder {
   /**
    * While keys are written, a record is uploaded at least this often, to show that it is current.
    */
@@ -54,8 +57,10 @@ public final class LeaseRecorder implements AutoCloseable {
 
   private long keysRevision;
 
-  private final UnrenewedLeases unrenewed;
   private long unrenewedRevision;
+
+  /** A backup may hold a lock that no look sees, so the record must get later than the backup. */
+  private boolean followsBackup;
 
   private record Term(long clusterId, long number, LeaseTracker tracker) {}
 
@@ -64,14 +69,12 @@ public final class LeaseRecorder implements AutoCloseable {
       LeaseStore records,
       EtcdChanges etcd,
       OwnMember member,
-      InstantSource clock,
-      Path spool) {
+      InstantSource clock) {
     this.store = store;
     this.records = records;
     this.etcd = etcd;
     this.member = member;
     this.clock = clock;
-    this.unrenewed = new UnrenewedLeases(etcd, member, spool);
   }
 
   /** Makes the next turn upload a record even without news, so that it is later than a backup. */
@@ -95,12 +98,6 @@ public final class LeaseRecorder implements AutoCloseable {
     return GLANCE;
   }
 
-  /** Frees its temporary file. It does not wait for a turn that is under way. */
-  @Override
-  public void close() {
-    unrenewed.close();
-  }
-
   private Duration look() throws E2dException {
     boolean forced = wanted;
     Optional<List<LiveLease>> living =
@@ -115,18 +112,42 @@ public final class LeaseRecorder implements AutoCloseable {
     LeaseRecord seen =
         tracker(status).look(living.get(), new Moment(status.revision(), clock.millis()));
     if (status.revision() != unrenewedRevision) {
-      LeaseTracker tracker = tracker(status);
-      seen = tracker.withKeys(seen, unrenewed.look(tracker.unrenewed()), seen.last());
+      seen = withUnrenewedKeys(seen);
       unrenewedRevision = status.revision();
     }
     LeaseRecord record = withKeys(seen, status);
     if (forced || isNews(record)) {
       upload(record);
       wanted &= !forced;
+      followsBackup = forced;
     }
     boolean glances = !keysOf.isEmpty() && keysOf.size() <= MAX_GLANCED;
     glancesLeft = glances ? record.period().dividedBy(GLANCE) - 1 : 0;
     return glances ? GLANCE : record.period();
+  }
+
+  /** Adds the keys of the long leases that nobody renews yet. A lock of etcd shows a session. */
+  private LeaseRecord withUnrenewedKeys(LeaseRecord record) throws E2dException {
+    LeaseTracker tracker = term.orElseThrow().tracker();
+    Map<Long, Long> keys = new HashMap<>();
+    Map<Long, Long> sessions = new HashMap<>();
+    for (long lease : tracker.unrenewed()) {
+      AtomicBoolean locks = new AtomicBoolean();
+      Consumer<Bytes> each = key -> locks.compareAndSet(false, isLock(key.toArray(), lease));
+      long print = etcd.leasedKeys(member.endpoint(), lease, each, DEADLINE);
+      (locks.get() ? sessions : keys).put(lease, print);
+    }
+    return tracker.withKeys(
+        tracker.withUnrenewedKeys(record, keys, record.last()), sessions, record.last());
+  }
+
+  /**
+   * etcd's own locks and elections name their keys after the lease. A short ID was chosen by a
+   * client, and numbered data may end with it by chance.
+   */
+  private static boolean isLock(byte[] key, long lease) {
+    return lease >>> Integer.SIZE != 0
+        && new String(key, StandardCharsets.ISO_8859_1).endsWith("/" + Long.toHexString(lease));
   }
 
   /** Adds the keys of the leases that may hold locks. Without writes they stay as they were. */
@@ -137,8 +158,7 @@ public final class LeaseRecorder implements AutoCloseable {
     Map<Long, Long> keys = new HashMap<>();
     for (long lease : locks) {
       if (!current.contains(lease)) {
-        keys.put(
-            lease, tracker.toRecord(lease, etcd.leaseKeys(member.endpoint(), lease, DEADLINE)));
+        keys.put(lease, etcd.leaseKeys(member.endpoint(), lease, DEADLINE));
       }
     }
     long revision = keys.isEmpty() ? before.revision() : member.status().revision();
@@ -163,6 +183,7 @@ public final class LeaseRecorder implements AutoCloseable {
   private LeaseTracker tracker(MemberStatus status) throws E2dException {
     if (!isOfTerm(status)) {
       keysOf = List.of();
+      unrenewedRevision = 0;
       try (Catalog catalog = store.open()) {
         stored = records.read(catalog.store(), status.clusterId());
       }
@@ -180,7 +201,8 @@ public final class LeaseRecorder implements AutoCloseable {
     boolean unconfirmed =
         !record.leases().isEmpty()
             && record.last().revision() != before.revision()
-            && Math.abs(record.last().millis() - before.millis()) >= CONFIRMED.toMillis();
+            && (followsBackup
+                || Math.abs(record.last().millis() - before.millis()) >= CONFIRMED.toMillis());
     return unconfirmed || !record.leases().equals(stored.get().leases());
   }
 }

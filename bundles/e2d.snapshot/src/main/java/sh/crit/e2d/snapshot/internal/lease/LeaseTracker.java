@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
@@ -48,12 +49,8 @@ final class LeaseTracker {
 
     /** Whether a client keeps it alive, or has taken a lock with it. */
     boolean isSession() {
-      return pace > 0 || (lease.hasFingerprint() && lease.ttlSeconds() > LOCK_SECONDS);
-    }
-
-    /** A restore takes all keys from such a lease, so a new one must not go unnoticed. */
-    boolean isEmptied() {
-      return !isSession() && lease.keys() == LeaseRecord.EMPTIED;
+      return pace > 0
+          || (lease.keys() != KnownLeases.ANY_KEYS && lease.ttlSeconds() > LOCK_SECONDS);
     }
   }
 
@@ -110,25 +107,18 @@ final class LeaseTracker {
   List<Long> locks(long now) {
     return tracked.values().stream()
         .filter(each -> !each.lease().hasEnded())
-        .filter(each -> each.isSession() || each.isEmptied() || isFreshAndShort(each.lease(), now))
+        .filter(each -> each.isSession() || isFreshAndShort(each.lease(), now))
         .map(each -> each.lease().id())
         .toList();
   }
 
-  /** Returns what to record for one of the {@link #locks} whose keys have this fingerprint. */
-  long toRecord(long lease, long keys) {
-    if (!tracked.get(lease).isEmptied()) {
-      return keys;
-    }
-    return keys == 0 ? LeaseRecord.EMPTIED : KnownLeases.ANY_KEYS;
-  }
-
   /** Returns the long leases that no client is known to renew yet. */
-  List<Lease> unrenewed() {
+  List<Long> unrenewed() {
     return tracked.values().stream()
         .filter(each -> !each.isSession())
         .map(Tracked::lease)
         .filter(lease -> !lease.hasEnded() && lease.ttlSeconds() > LOCK_SECONDS)
+        .map(Lease::id)
         .toList();
   }
 
@@ -142,15 +132,25 @@ final class LeaseTracker {
    * @param now read after the keys
    */
   LeaseRecord withKeys(LeaseRecord record, Map<Long, Long> keys, Moment now) {
+    return with(record, keys, Lease::withKeys, now);
+  }
+
+  /** Like {@link #withKeys}, for leases that stay {@link #unrenewed}. */
+  LeaseRecord withUnrenewedKeys(LeaseRecord record, Map<Long, Long> keys, Moment now) {
+    return with(record, keys, Lease::withUnrenewedKeys, now);
+  }
+
+  private LeaseRecord with(
+      LeaseRecord record, Map<Long, Long> keys, BiFunction<Lease, Long, Lease> set, Moment now) {
     keys.forEach(
         (id, print) ->
             tracked.computeIfPresent(
                 id,
-                (same, was) -> new Tracked(was.lease().withKeys(print), was.pace(), was.seen())));
+                (same, was) -> new Tracked(set.apply(was.lease(), print), was.pace(), was.seen())));
     note(now);
     List<Lease> leases =
         record.leases().stream()
-            .map(lease -> lease.withKeys(keys.getOrDefault(lease.id(), lease.keys())))
+            .map(each -> keys.containsKey(each.id()) ? set.apply(each, keys.get(each.id())) : each)
             .toList();
     return new LeaseRecord(clusterId, moments, record.period(), leases);
   }
@@ -215,6 +215,12 @@ final class LeaseTracker {
 
   private static Lease withDeadline(Lease lease, long deadline) {
     return new Lease(
-        lease.id(), lease.ttlSeconds(), deadline, lease.since(), lease.until(), lease.keys());
+        lease.id(),
+        lease.ttlSeconds(),
+        deadline,
+        lease.since(),
+        lease.until(),
+        lease.keys(),
+        lease.unrenewedKeys());
   }
 }

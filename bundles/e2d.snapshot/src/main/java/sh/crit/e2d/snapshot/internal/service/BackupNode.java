@@ -237,7 +237,7 @@ public final class BackupNode {
   private LeaseRounds leaseRounds(KnownStore known, ChunkStore chunks, Parts parts) {
     LeaseStore records = new LeaseStore(chunks);
     return new LeaseRounds(
-        new LeaseRecorder(known::open, records, parts.changes(), member, timing, chunks.spool()),
+        new LeaseRecorder(known::open, records, parts.changes(), member, timing),
         leads,
         status,
         timing);

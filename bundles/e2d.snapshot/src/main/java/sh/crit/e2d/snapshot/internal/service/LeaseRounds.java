@@ -87,6 +87,5 @@ final class LeaseRounds implements AutoCloseable {
   @Override
   public void close() {
     loop.close();
-    recorder.close();
   }
 }

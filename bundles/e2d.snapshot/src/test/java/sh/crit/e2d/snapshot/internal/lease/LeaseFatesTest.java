@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -222,42 +229,79 @@ class LeaseFatesTest {
   }
 
   @Test
-  void deletedKeysOfALeaseThatNobodyRenewsReturnOnlyOnPurpose() {
-    grant(7, 300);
+  void otherKeysOfALeaseThatNobodyRenewsMoveToAnHeir() {
+    seeUnrenewed(Map.of(7L, 0L, 8L, 11L, 9L, 13L));
+
+    for (boolean rewinds : List.of(false, true)) {
+      Basis basis = restore(5, 0, 5, rewinds);
+      KnownLeases known = KnownLeases.of(basis.leases().toBytes());
+      assertEquals(basis.leases(), known);
+      for (long id = 7; id <= 9; id++) {
+        assertEquals(300, ttl(basis, id, 300, true, 5));
+        assertEquals(id != 8, known.strictly().heir(id, 300, 11).isPresent());
+        assertEquals(OptionalLong.empty(), known.heir(id, 300, 11), "as earlier versions do");
+      }
+      assertEquals(0, ttl(basis, 9, 300, false, 5), "its client must notice the loss");
+      assertEquals(
+          List.of(7L), known.strictly().alive().stream().map(KnownLeases.Lease::id).toList());
+      assertEquals(3, known.alive().size(), "as earlier versions do");
+    }
+    assertEquals(
+        OptionalLong.empty(),
+        restore(6, 0, 5, false).leases().strictly().heir(7, 300, 11),
+        "nothing is lost");
+  }
+
+  private void seeUnrenewed(Map<Long, Long> keys) {
+    keys.keySet().forEach(id -> grant(id, 300));
     pass(10);
-    records.add(
-        tracker.withKeys(last(), Map.of(7L, LeaseRecord.EMPTIED), new Moment(6, now * 1000)));
-    assertFalse(isBackAt5(7, 300));
-    assertEquals(300, ttl(restore(5, 0, 5, true), 7, 300, true, 5));
+    records.add(tracker.withUnrenewedKeys(last(), keys, new Moment(++revision, now * 1000)));
   }
 
   @Test
-  void aLeaseThatWasEmptiedKeepsTheKeysThatItGetsLater() {
-    grant(7, 300);
+  void theNextLeaderTakesAnUnrenewedLeaseForNoSession() throws IOException {
+    seeUnrenewed(Map.of(7L, 13L));
+    LeaseRecord read =
+        LeaseRecord.readFrom(new DataInputStream(new ByteArrayInputStream(stored())));
+    assertEquals(last(), read);
+
+    tracker = new LeaseTracker(1, Optional.of(read));
     pass(10);
-    records.add(
-        tracker.withKeys(last(), Map.of(7L, LeaseRecord.EMPTIED), new Moment(4, now * 1000)));
-    assertEquals(LeaseRecord.EMPTIED, tracker.toRecord(7, 0));
 
-    Map<Long, Long> read = new HashMap<>();
-    tracker.locks(now * 1000).forEach(id -> read.put(id, tracker.toRecord(id, 13)));
-    records.add(tracker.withKeys(last(), read, new Moment(6, now * 1000)));
-
-    assertTrue(isBackAt5(7, 300));
-  }
-
-  @Test
-  void aLeaseThatHasPassedAKeyOnKeepsItsKeysAndIsNoSession() {
-    grant(7, 300);
-    pass(10);
-    records.add(
-        tracker.withKeys(last(), Map.of(7L, LeaseRecord.PASSED_ON), new Moment(6, now * 1000)));
-    assertTrue(isBackAt5(7, 300));
-
-    tracker = new LeaseTracker(1, Optional.of(last()));
-    pass(10);
     assertEquals(List.of(), tracker.locks(now * 1000));
-    assertEquals(LeaseRecord.PASSED_ON, tracker.unrenewed().get(0).keys());
+    assertTrue(restore(5, 0, 5, false).leases().strictly().heir(7, 300, 11).isPresent());
+  }
+
+  private byte[] stored() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    last().writeTo(new DataOutputStream(bytes));
+    return bytes.toByteArray();
+  }
+
+  /** They would delete the keys of a living lease with another fingerprint. */
+  @Test
+  void earlierVersionsSeeNoFingerprintOfAnUnrenewedLease() throws IOException {
+    seeUnrenewed(Map.of(7L, 13L));
+    byte[] stored = stored();
+    long[] entries = new long[12];
+    ByteBuffer.wrap(stored, stored.length - 96, 96).asLongBuffer().get(entries);
+
+    assertEquals(List.of(7L, -1L, 13L), List.of(entries[0], entries[4], entries[5]));
+    assertEquals(
+        List.of(7L, 0L, KnownLeases.ANY_KEYS), List.of(entries[6], entries[10], entries[11]));
+    ByteBuffer sent = ByteBuffer.wrap(restore(5, 0, 5, false).leases().toBytes());
+    assertEquals(
+        List.of(0L, 7L, KnownLeases.ANY_KEYS),
+        List.of(sent.getLong(1), sent.getLong(26), sent.getLong(43)));
+  }
+
+  @Test
+  void aSessionIsStillOneBeforeItsFirstRenewalAfterARestore() {
+    seeUnrenewed(Map.of(7L, 0L));
+    successor = Optional.of(last());
+    records.add(tracker.withKeys(last(), Map.of(7L, 11L), new Moment(6, now * 1000)));
+
+    assertFalse(isBackAt5(7, 300));
   }
 
   private boolean isBackAt5(long id, long ttl) {

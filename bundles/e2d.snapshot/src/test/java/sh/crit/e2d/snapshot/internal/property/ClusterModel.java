@@ -70,12 +70,17 @@ final class ClusterModel {
    *
    * @param ordered whether the later states were given up on purpose
    */
-  void check(long revision, boolean ordered, Instant now, Keys keys, Map<Long, Long> restored) {
+  void check(long revision, boolean ordered, Instant now, Keys keys, Map<Long, Long> leased) {
     Map<String, Value> expected =
         new TreeMap<>(moments.floorEntry(revision).getValue().keys().values());
+    Map<String, Value> found = new TreeMap<>(keys.values());
+    Map<Long, Long> restored = new TreeMap<>(leased);
+    if (ordered || revision < revision()) {
+      undoMoves(expected, found, restored);
+    }
     List<Long> used = expected.values().stream().map(Value::lease).toList();
     expected.values().removeIf(value -> value.lease() != 0 && !restored.containsKey(value.lease()));
-    assertEquals(expected, keys.values(), "the keys");
+    assertEquals(expected, found, "the keys");
     for (long id : leases.stream().map(lease -> lease.id).distinct().toList()) {
       List<Lease> grants = leases.stream().filter(lease -> lease.id == id).toList();
       Lease last = grants.get(grants.size() - 1);
@@ -95,6 +100,23 @@ final class ClusterModel {
         restored.keySet().stream()
             .filter(id -> leases.stream().noneMatch(l -> l.id == id))
             .toList());
+  }
+
+  /** A lease may have ended after all its keys moved to a new one, which then stands for it. */
+  private void undoMoves(
+      Map<String, Value> expected, Map<String, Value> found, Map<Long, Long> restored) {
+    expected.forEach(
+        (key, was) -> {
+          long heir = found.getOrDefault(key, was).lease();
+          if (was.lease() != 0
+              && !restored.containsKey(was.lease())
+              && restored.containsKey(heir)
+              && leases.stream().noneMatch(lease -> lease.id == heir)) {
+            restored.put(was.lease(), restored.remove(heir));
+            found.replaceAll(
+                (k, now) -> now.lease() == heir ? new Value(now.text(), was.lease()) : now);
+          }
+        });
   }
 
   private void checkEarlier(

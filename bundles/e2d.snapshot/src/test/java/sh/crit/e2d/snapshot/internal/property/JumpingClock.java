@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /**
@@ -83,6 +85,12 @@ final class JumpingClock {
     @Override
     public long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException {
       return real.leaseKeys(endpoint, lease, deadline);
+    }
+
+    @Override
+    public long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
+        throws E2dException {
+      return real.leasedKeys(endpoint, lease, keys, deadline);
     }
 
     @Override
