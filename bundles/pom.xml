@@ -79,6 +79,7 @@
 # No bundle of its own: whoever uses a package of it carries a private copy.
 -conditionalpackage.client: sh.crit.e2d.client.*
 -conditionalpackage.probes: sh.crit.e2d.probes
+-conditionalpackage.commands: sh.crit.e2d.commands
 # To inflate classes would cost each start time.
 -compression: STORE
 # Who uses it carries it.

@@ -16,6 +16,7 @@
   <modules>
     <module>e2d.itests.analysis</module>
     <module>e2d.itests.architecture</module>
+    <module>e2d.itests.commands</module>
     <module>e2d.itests.simulation</module>
     <module>e2d.itests.appliance</module>
     <module>e2d.itests.build</module>

@@ -10,9 +10,11 @@
   </parent>
   <artifactId>e2d.commands</artifactId>
   <name>e2d.commands</name>
-  <description>The table of commands and the control protocol; embedded in e2d.launcher and e2d.shell</description>
+  <description>Parser, help and completion of commands, and the control protocol; embedded in the bundles that use it</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.common</artifactId></dependency>
   </dependencies>
 </project>

@@ -17,12 +17,6 @@ import java.util.List;
  *     a shell
  */
 public record Request(Mode mode, TerminalInfo terminal, boolean json, List<String> words) {
-  /**
-   * Begins a word that holds the content of a file in Base64, because the node cannot read the
-   * file.
-   */
-  public static final String CONTENT = "data:;base64,";
-
   private static final byte[] MAGIC = "\0\4E2D1".getBytes(StandardCharsets.US_ASCII);
   private static final int MAX_WORDS = 256;
   private static final int LARGEST_SCREEN = 10_000;

@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
@@ -27,8 +26,8 @@ import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Relocation;
-import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.node.ApplianceLock;
+import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.recovery.RecoveryFiles;
 import sh.crit.e2d.spi.recovery.RecoveryFiles.Contents;
 
@@ -74,12 +73,12 @@ final class BundleRestore {
    * @param config the file to create
    * @throws E2dException with one line; nothing was changed then
    */
-  BundleReport run(Invocation call, Path config) throws E2dException {
-    if (call.value(Flag.CONFIG).filter(Invocation.STANDARD_INPUT::equals).isPresent()) {
+  BundleReport run(Call call, Path config) throws E2dException {
+    if (call.flag("--config").filter(ProgramContext.STANDARD_INPUT::equals).isPresent()) {
       throw refused(
           ErrorCode.BAD_USAGE, "restore --bundle writes the configuration; give -c a FILE");
     }
-    Path bundle = around.resolve(call.value(Flag.BUNDLE).orElseThrow());
+    Path bundle = around.resolve(call.flag("--bundle").orElseThrow());
     if (Files.exists(bundle) && !Files.isRegularFile(bundle)) {
       throw refused(ErrorCode.BAD_USAGE, bundle + " is not a file; name the bundle itself");
     }
@@ -110,9 +109,9 @@ final class BundleRestore {
     }
   }
 
-  private String passphrase(Invocation call) throws E2dException {
-    if (call.has(Flag.PASSPHRASE_FILE)) {
-      return bundles.passphrase(around.resolve(call.value(Flag.PASSPHRASE_FILE).orElseThrow()));
+  private String passphrase(Call call) throws E2dException {
+    if (call.has("--passphrase-file")) {
+      return bundles.passphrase(around.resolve(call.flag("--passphrase-file").orElseThrow()));
     }
     // A shell that fills it from a file leaves a byte order mark and a carriage return.
     return around
@@ -153,7 +152,7 @@ final class BundleRestore {
         config + " exists, and is not overwritten; move it away, or name a new file with -c");
   }
 
-  private Plan plan(Invocation call, Path config, Optional<Path> installed, Contents contents)
+  private Plan plan(Call call, Path config, Optional<Path> installed, Contents contents)
       throws E2dException {
     Relocation former;
     try {
@@ -168,17 +167,14 @@ final class BundleRestore {
               + ")");
     }
     Path dataDir =
-        call.value(Flag.DATA_DIR)
-            .map(around::resolve)
-            .or(() -> installed)
-            .orElseGet(former::dataDir);
+        call.flag("--data-dir").map(around::resolve).or(() -> installed).orElseGet(former::dataDir);
     Optional<Path> store =
         Optional.of(new NodeFiles(dataDir).home().resolve("recovered"))
-            .filter(any -> !call.has(Flag.KEEP_STORE));
+            .filter(any -> !call.has("--keep-store"));
     Relocation.Place place =
         new Relocation.Place(
-            call.value(Flag.HOST),
-            call.value(Flag.PEERS),
+            call.flag("--host"),
+            call.flag("--peers"),
             dataDir,
             config.equals(ProgramContext.SYSTEM_WIDE) ? SYSTEM_KEYS : config.resolveSibling("pki"),
             store

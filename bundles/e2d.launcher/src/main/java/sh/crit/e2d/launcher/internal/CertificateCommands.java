@@ -15,23 +15,23 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.commands.Command;
-import sh.crit.e2d.commands.Flag;
-import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.launcher.internal.certs.CertsInit;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
-import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.spi.crypto.CertificateFiles.Report;
 import sh.crit.e2d.spi.crypto.CertificateIssuer;
 import sh.crit.e2d.spi.crypto.CertificateIssuer.Signed;
 import sh.crit.e2d.spi.crypto.CertificateIssuer.Terms;
@@ -40,7 +40,42 @@ import sh.crit.e2d.spi.crypto.CertificateIssuer.Terms;
  * Issues and renews certificates in this process, which has the rights of its user and needs no
  * node. A running node is then told of the certificate, but never of its key.
  */
-final class CertificateCommands {
+@CommandSpec(
+    name = "certs init",
+    summary = "creates an authority and certificates signed by it; keeps existing files",
+    section = Section.SETTINGS,
+    flags = {
+      "--dir DIR: directory of the files; created if missing (current directory)",
+      "--hosts HOST,...: host names and addresses of the cluster, besides localhost (those of this machine)",
+      "--keys ecdsa|rsa: the type of new keys (ecdsa)",
+      "--days N: validity of the certificates (365)",
+      "--ca-days N: validity of a new authority (3650)"
+    })
+@CommandSpec(
+    name = "certs issue",
+    summary = "makes a certificate for a client; NAME is its common name, and its user in etcd",
+    section = Section.SETTINGS,
+    arguments = "NAME",
+    flags = {
+      "--dir DIR: directory of the files; created if missing (current directory)",
+      "--print: prints certificate and key instead of writing files",
+      "--days N: validity of the certificates (365)",
+      "--keys ecdsa|rsa: the type of new keys (ecdsa)",
+      "--ca DIR: directory with ca.crt and ca.key (as configured, or else that of the files)"
+    })
+@CommandSpec(
+    name = "certs renew",
+    summary =
+        "renews certificates in place, with the same keys; - reads one and prints the new one",
+    section = Section.SETTINGS,
+    arguments = "FILE...",
+    flags = {
+      "--days N: validity from now on (as long as before)",
+      "--ca DIR: directory with ca.crt and ca.key (as configured, or else that of the files)",
+      "--adopt: also renews certificates of another authority, and so lets their holders in"
+    })
+@CommandSpec(name = "certs remember")
+final class CertificateCommands implements ProgramCommand {
   private static final int MAX_BYTES = 1 << 20;
 
   /** Longer chains do not occur, and a file may end with all authorities of a system. */
@@ -51,26 +86,43 @@ final class CertificateCommands {
   private final ProgramContext context;
   private final RemoteCommands remote;
 
-  CertificateCommands(
-      ProcessEnvironment around,
-      ConfigurationChecker checker,
-      ProgramContext context,
-      RemoteCommands remote) {
-    this.around = around;
-    this.checker = checker;
+  CertificateCommands(ProgramContext context) {
+    this.around = context.around();
+    this.checker = context.checker();
     this.context = context;
-    this.remote = remote;
+    this.remote = new RemoteCommands(context);
   }
 
-  int issue(Invocation call) throws E2dException {
-    if (call.has(Flag.PRINT) && call.has(Flag.DIR)) {
+  @Override
+  public int run(Call call) throws E2dException, InterruptedException {
+    return switch (call.name()) {
+      case "certs init" -> init(call);
+      case "certs issue" -> issue(call);
+      case "certs renew" -> renew(call);
+      case "certs remember" -> remember(call);
+      default -> throw new IllegalArgumentException(call.name());
+    };
+  }
+
+  private int init(Call call) throws E2dException {
+    Report made = new CertsInit(around.layout(), around::resolve).run(call);
+    made.warnings().forEach(context::warn);
+    around.out().println(CertsInit.format(made, call.json()));
+    if (!call.json() && made.written().stream().anyMatch(file -> file.endsWith("client.crt"))) {
+      context.say("copy client.crt to the nodes with ca.crt, so that they warn before it ends");
+    }
+    return ProgramContext.SUCCESS;
+  }
+
+  private int issue(Call call) throws E2dException {
+    if (call.has("--print") && call.has("--dir")) {
       throw usage("e2d certs issue takes --print or --dir, not both");
     }
     ConfigurationChoice choice = context.choice(call);
-    Path directory = around.resolve(call.value(Flag.DIR).orElse(""));
+    Path directory = around.resolve(call.flag("--dir").orElse(""));
     Terms terms = terms(call, choice, directory);
     KeyType keys =
-        call.value(Flag.KEYS).filter("rsa"::equals).isPresent() ? KeyType.RSA : KeyType.ECDSA;
+        call.flag("--keys").filter("rsa"::equals).isPresent() ? KeyType.RSA : KeyType.ECDSA;
     try (CryptoLibrary library = library()) {
       Signed made =
           library
@@ -79,13 +131,13 @@ final class CertificateCommands {
                   terms,
                   call.arguments().get(0),
                   keys,
-                  call.has(Flag.PRINT) ? Optional.empty() : Optional.of(directory));
+                  call.has("--print") ? Optional.empty() : Optional.of(directory));
       JsonObject result = announce(made, terms, choice);
       return context.print(call.json() ? result + "\n" : text("made", made));
     }
   }
 
-  int renew(Invocation call) throws E2dException {
+  private int renew(Call call) throws E2dException {
     boolean piped = isPiped(call);
     ConfigurationChoice choice = context.choice(call);
     List<Path> files = call.arguments().stream().map(around::resolve).distinct().toList();
@@ -103,30 +155,25 @@ final class CertificateCommands {
     return context.print(call.json() ? results + "\n" : text.toString());
   }
 
-  int remember(Invocation call) throws E2dException {
+  private int remember(Call call) throws E2dException {
     try {
       PemFile file =
           isPiped(call)
               ? PemFile.of(Path.of("standard input"), input())
               : PemFile.read(around.resolve(call.arguments().get(0)));
-      return remote.ask(new Invocation(call.command(), call.flags(), List.of(word(file.chain()))));
+      return remote.ask(new Call(call.name(), List.of(word(file.chain())), call.flags()));
     } catch (IOException | GeneralSecurityException e) {
       throw unreadable(e);
     }
   }
 
   /** An authority beside the files counts only if none is configured. */
-  private Terms terms(Invocation call, ConfigurationChoice choice, Path beside)
-      throws E2dException {
-    Optional<Duration> life =
-        call.value(Flag.DAYS)
-            .or(() -> call.value(Flag.RENEWED_DAYS))
-            .map(Long::valueOf)
-            .map(Duration::ofDays);
-    boolean adopt = call.has(Flag.ADOPT);
-    Path directory = call.value(Flag.CA).map(around::resolve).orElse(beside);
+  private Terms terms(Call call, ConfigurationChoice choice, Path beside) throws E2dException {
+    Optional<Duration> life = call.flag("--days").map(Long::valueOf).map(Duration::ofDays);
+    boolean adopt = call.has("--adopt");
+    Path directory = call.flag("--ca").map(around::resolve).orElse(beside);
     Terms local = new Terms(directory.resolve("ca.crt"), directory.resolve("ca.key"), life, adopt);
-    if (call.has(Flag.CA)) {
+    if (call.has("--ca")) {
       return local;
     }
     // The configuration comes first: kubeadm keeps the authority of Kubernetes beside its
@@ -174,11 +221,8 @@ final class CertificateCommands {
     ByteArrayOutputStream notes = new ByteArrayOutputStream();
     String reason;
     try {
-      Invocation call =
-          new Invocation(
-              Command.CERTS_REMEMBER, Map.of(), List.of(word(List.of(signed.certificate()))));
-      if (new ControlClient(checker.files(choice))
-              .call(call.words(around::resolve), true, answer, notes)
+      List<String> words = List.of("certs", "remember", word(List.of(signed.certificate())));
+      if (new ControlClient(checker.files(choice)).call(words, true, answer, notes)
           == ProgramContext.SUCCESS) {
         notes.toString(UTF_8).lines().forEach(context::warn);
         if (!signed.key().isEmpty()
@@ -222,14 +266,14 @@ final class CertificateCommands {
 
   private static String word(List<X509Certificate> chain) throws CertificateEncodingException {
     String text = PemFile.text(chain.stream().limit(MAX_CHAIN).toList());
-    return Request.CONTENT + Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+    return Call.CONTENT + Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 
-  private static boolean isPiped(Invocation call) throws E2dException {
-    boolean piped = call.arguments().contains(Invocation.STANDARD_INPUT);
+  private static boolean isPiped(Call call) throws E2dException {
+    boolean piped = call.arguments().contains(ProgramContext.STANDARD_INPUT);
     if (piped
         && (call.arguments().size() > 1
-            || call.value(Flag.CONFIG).filter(Invocation.STANDARD_INPUT::equals).isPresent())) {
+            || call.flag("--config").filter(ProgramContext.STANDARD_INPUT::equals).isPresent())) {
       throw usage(
           "- reads one certificate from standard input, and goes neither with other files nor with -c -");
     }

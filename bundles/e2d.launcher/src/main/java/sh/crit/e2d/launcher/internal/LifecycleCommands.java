@@ -4,8 +4,6 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.commands.Flag;
-import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.node.ArchiveTraining;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
@@ -20,9 +18,31 @@ import sh.crit.e2d.launcher.internal.node.StartChecks;
 import sh.crit.e2d.launcher.internal.node.StartWait;
 import sh.crit.e2d.launcher.internal.node.Starter;
 import sh.crit.e2d.launcher.internal.node.Stopper;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
 
 /** The commands that start and end the process of a node. */
-final class LifecycleCommands {
+@CommandSpec(
+    name = "run",
+    summary = "runs the node in the foreground; -c - reads the configuration from standard input",
+    section = Section.NODE,
+    flags = "--background")
+@CommandSpec(
+    name = "start",
+    summary =
+        "starts the node in the background; returns when it serves or shows what it waits for",
+    section = Section.NODE)
+@CommandSpec(
+    name = "stop",
+    summary = "stops etcd gracefully, then the appliance",
+    section = Section.NODE)
+@CommandSpec(
+    name = "detach",
+    summary = "stops only the appliance; etcd keeps serving until the next start",
+    section = Section.NODE)
+@CommandSpec(name = "train")
+final class LifecycleCommands implements ProgramCommand {
   /** A temporary failure (EX_TEMPFAIL), after which service managers start e2d again at once. */
   private static final int DETACHED = 75;
 
@@ -30,14 +50,25 @@ final class LifecycleCommands {
   private final ConfigurationChecker checker;
   private final ProgramContext context;
 
-  LifecycleCommands(
-      ProcessEnvironment around, ConfigurationChecker checker, ProgramContext context) {
-    this.around = around;
-    this.checker = checker;
+  LifecycleCommands(ProgramContext context) {
+    this.around = context.around();
+    this.checker = context.checker();
     this.context = context;
   }
 
-  int runNode(Invocation call) throws E2dException, InterruptedException {
+  @Override
+  public int run(Call call) throws E2dException, InterruptedException {
+    return switch (call.name()) {
+      case "run" -> runNode(call);
+      case "start" -> start(call);
+      case "stop" -> stop(call);
+      case "detach" -> detach(call);
+      case "train" -> train();
+      default -> throw new IllegalArgumentException(call.name());
+    };
+  }
+
+  private int runNode(Call call) throws E2dException, InterruptedException {
     ConfigurationChoice choice = context.choice(call);
     context.becomeNode();
     Checked node = checker.check(choice);
@@ -61,7 +92,7 @@ final class LifecycleCommands {
       waited = true;
       node = checker.check(choice);
     }
-    boolean background = call.has(Flag.BACKGROUND);
+    boolean background = call.has("--background");
     if (!background || waited) {
       requireStartable(node);
     } else {
@@ -82,7 +113,7 @@ final class LifecycleCommands {
         .await(() -> StartWait.ownName(checker.check(choice)), context::say);
   }
 
-  int start(Invocation call) throws E2dException, InterruptedException {
+  private int start(Call call) throws E2dException, InterruptedException {
     ConfigurationChoice choice = context.choice(call);
     if (choice.text().isPresent()) {
       throw usage("start cannot read standard input; use e2d run -c -, or start -c FILE");
@@ -117,21 +148,22 @@ final class LifecycleCommands {
     node.preflight().forEach(context::warn);
   }
 
-  int stop(Invocation call) throws E2dException, InterruptedException {
+  private int stop(Call call) throws E2dException, InterruptedException {
     NodeFiles files = checker.files(context.choice(call));
     Stopper.Stopped stopped = new Stopper(files).stop();
     around.out().println(StopReport.of(stopped, files, call.json()));
     return ProgramContext.SUCCESS;
   }
 
-  int detach(Invocation call) throws E2dException, InterruptedException {
+  private int detach(Call call) throws E2dException, InterruptedException {
     NodeFiles files = checker.files(context.choice(call));
     Stopper.Stopped ended = new Detacher(files).detach();
     around.out().println(StopReport.ofDetached(ended, files, call.json()));
     return ProgramContext.SUCCESS;
   }
 
-  int train() throws E2dException, InterruptedException {
+  /** Records which classes a start needs, when the appliance is installed. */
+  private int train() throws E2dException, InterruptedException {
     LaunchLogging.appliance(around.layout(), null);
     new ArchiveTraining(around.layout(), Versions.own()).run(checker);
     return ProgramContext.SUCCESS;

@@ -10,27 +10,70 @@ import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.commands.Flag;
-import sh.crit.e2d.launcher.internal.cli.Invocation;
+import sh.crit.e2d.commands.CommandCatalog;
+import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.DataDisks;
 import sh.crit.e2d.launcher.internal.node.LastConfiguration;
+import sh.crit.e2d.spi.command.Call;
 
-/** What the commands of the program share: its streams, and the choice of a configuration. */
+/**
+ * What the commands of the program share: its streams, the other commands, and the choice of a
+ * configuration.
+ */
 final class ProgramContext {
   static final Path SYSTEM_WIDE = Path.of("/etc/e2d.yaml");
   static final int SUCCESS = 0;
   static final int DEGRADED = 1;
+
+  /** In place of the name of a file. */
+  static final String STANDARD_INPUT = "-";
+
   private static final String PREFIX = "e2d: ";
 
   private final ProcessEnvironment around;
   private final Supplier<PrintStream> errorsOfNode;
+  private final ConfigurationChecker checker;
   private PrintStream err;
+  private CommandCatalog catalog;
 
-  ProgramContext(ProcessEnvironment around, Supplier<PrintStream> errorsOfNode) {
+  ProgramContext(
+      ProcessEnvironment around, ConfigurationChecker checker, Supplier<PrintStream> errorsOfNode) {
     this.around = around;
     this.errorsOfNode = errorsOfNode;
+    this.checker = checker;
     this.err = around.err();
+  }
+
+  ProcessEnvironment around() {
+    return around;
+  }
+
+  ConfigurationChecker checker() {
+    return checker;
+  }
+
+  CommandCatalog catalog() throws E2dException {
+    if (catalog == null) {
+      catalog = around.layout().commands();
+    }
+    return catalog;
+  }
+
+  /** What carries a command out in this program; empty if only the node does. */
+  Optional<ProgramCommand> command(String name) throws E2dException {
+    Optional<Declaration> declared = catalog().ofProgram(name);
+    if (declared.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Class<? extends ProgramCommand> type =
+          Class.forName(declared.get().className()).asSubclass(ProgramCommand.class);
+      return Optional.of(type.getDeclaredConstructor(ProgramContext.class).newInstance(this));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create the command " + name, e);
+    }
   }
 
   /** From now on, messages go to the standard error of a node, which never blocks. */
@@ -51,10 +94,10 @@ final class ProgramContext {
     return SUCCESS;
   }
 
-  ConfigurationChoice choice(Invocation call) throws E2dException {
-    Optional<String> given = call.value(Flag.CONFIG);
+  ConfigurationChoice choice(Call call) throws E2dException {
+    Optional<String> given = call.flag("--config");
     if (given.isPresent()) {
-      return given.get().equals(Invocation.STANDARD_INPUT)
+      return given.get().equals(STANDARD_INPUT)
           ? ConfigurationChoice.ofText(standardInput())
           : ConfigurationChoice.ofFile(around.resolve(given.get()));
     }

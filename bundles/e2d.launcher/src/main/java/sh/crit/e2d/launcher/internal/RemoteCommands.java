@@ -3,56 +3,75 @@ package sh.crit.e2d.launcher.internal;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.commands.Command;
-import sh.crit.e2d.commands.Command.Group;
+import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.commands.CommandCatalog;
+import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.commands.ReportFile;
-import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.client.ShellClient;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.StartWait;
 import sh.crit.e2d.launcher.internal.node.Starter;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
 
 /** Passes commands to the running node through its control socket. */
-final class RemoteCommands {
+@CommandSpec(
+    name = "shell",
+    summary = "opens the shell of the running node, or runs one line in it",
+    section = Section.NODE,
+    arguments = "[LINE...]",
+    flags = "-t, --timeout SECONDS: timeout for the node's answer (10, then 60)")
+@CommandSpec(name = "report")
+@CommandSpec(name = "upgrade")
+final class RemoteCommands implements ProgramCommand {
   private final ProcessEnvironment around;
   private final ConfigurationChecker checker;
   private final ProgramContext context;
 
-  RemoteCommands(ProcessEnvironment around, ConfigurationChecker checker, ProgramContext context) {
-    this.around = around;
-    this.checker = checker;
+  RemoteCommands(ProgramContext context) {
+    this.around = context.around();
+    this.checker = context.checker();
     this.context = context;
   }
 
-  int shell(Invocation call) throws E2dException {
+  @Override
+  public int run(Call call) throws E2dException {
+    return switch (call.name()) {
+      case "shell" -> shell(call);
+      case "report" -> report(call);
+      case "upgrade" -> upgrade(call);
+      default -> throw new IllegalArgumentException(call.name());
+    };
+  }
+
+  private int shell(Call call) throws E2dException {
     NodeFiles files = checker.files(context.choice(call));
     boolean typed = call.arguments().isEmpty();
     if (typed && around.keyboard() && around.screen()) {
-      return new ShellClient(files, timeout(call)).run();
+      return new ShellClient(files, timeout(call, context.catalog())).run();
     }
     String lines = typed ? context.standardInput() : String.join(" ", call.arguments());
     return client(call, files).line(lines, call.json(), around.out(), around.err());
   }
 
-  int ask(Invocation call) throws E2dException {
-    if (call.command().group() == Group.PROGRAM) {
-      throw new IllegalStateException(call.command() + " has no case in Program");
-    }
+  int ask(Call call) throws E2dException {
     return ask(call, checker.files(context.choice(call)));
   }
 
-  int ask(Invocation call, NodeFiles files) throws E2dException {
+  int ask(Call call, NodeFiles files) throws E2dException {
     try {
-      return client(call, files)
-          .call(call.words(around::resolve), call.json(), around.out(), around.err());
+      return client(call, files).call(words(call), call.json(), around.out(), around.err());
     } catch (E2dException e) {
       Optional<Starter.Outcome> waiting =
           e.code() == ErrorCode.NOT_RUNNING
@@ -61,7 +80,7 @@ final class RemoteCommands {
       if (waiting.isEmpty()) {
         throw e;
       }
-      if (call.command() != Command.STATUS) {
+      if (!call.name().equals("status")) {
         String why =
             "the appliance takes no commands yet: it waits for "
                 + context.disks(files).awaited().orElse("its own name to resolve");
@@ -74,13 +93,13 @@ final class RemoteCommands {
   }
 
   /** This process writes the file, because the node has other rights and another directory. */
-  int report(Invocation call) throws E2dException {
+  private int report(Call call) throws E2dException {
     ControlClient client = client(call, checker.files(context.choice(call)));
     ReportFile file =
         ReportFile.at(
             around.resolve(call.arguments().isEmpty() ? "." : call.arguments().get(0)),
             Instant.now());
-    List<String> words = List.of(call.command().fullName(), file.path().toString());
+    List<String> words = List.of(call.name(), file.path().toString());
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     int exitCode = client.call(words, call.json(), answer, around.err(), archive);
@@ -92,23 +111,72 @@ final class RemoteCommands {
     return exitCode;
   }
 
-  private ControlClient client(Invocation call, NodeFiles files) {
-    return new ControlClient(files, timeout(call), around.screen());
+  private ControlClient client(Call call, NodeFiles files) throws E2dException {
+    return new ControlClient(files, timeout(call, context.catalog()), around.screen());
   }
 
-  /** The timeouts of a command. */
-  static ClientTimeouts timeout(Invocation call) {
-    return call.value(Flag.TIMEOUT)
-        .map(seconds -> ClientTimeouts.of(Duration.ofSeconds(Long.parseLong(seconds))))
-        .orElseGet(() -> usualTimeout(call));
+  /** Its argument is a path unless it is a version. */
+  private int upgrade(Call call) throws E2dException {
+    List<String> etcd =
+        call.arguments().stream()
+            .map(word -> Order.Upgrade.isVersion(word) ? word : around.resolve(word).toString())
+            .toList();
+    return ask(new Call(call.name(), etcd, call.flags()));
   }
 
-  private static ClientTimeouts usualTimeout(Invocation call) {
-    Command command = call.command();
-    if (command.lasting() || call.mayBackUp()) {
+  /** The command in the form for the running node, which has another working directory. */
+  List<String> words(Call call) throws E2dException {
+    Declaration command = context.catalog().ofNode(call.name()).orElseThrow();
+    List<String> name = List.of(call.name().split(" ", -1));
+    List<String> arguments = new ArrayList<>();
+    call.arguments()
+        .forEach(word -> arguments.add(placed(command.argument(arguments.size()), word)));
+    List<String> flags = new ArrayList<>();
+    for (Flag flag : command.flags()) {
+      call.flag(flag.longName())
+          .ifPresent(
+              value -> {
+                flags.add(flag.longName());
+                if (!flag.value().isEmpty()) {
+                  flags.add(placed(flag.value(), value));
+                }
+              });
+    }
+    // The node repeats the file in the line that confirms a plan, which could reach another node.
+    call.flag("--config")
+        .filter(file -> takes(command, "--confirm") && !file.equals(ProgramContext.STANDARD_INPUT))
+        .ifPresent(file -> flags.addAll(List.of("--config", file)));
+    if (arguments.stream().anyMatch(word -> word.startsWith("-"))) {
+      flags.add("--");
+      return Stream.of(name, flags, arguments).flatMap(List::stream).toList();
+    }
+    return Stream.of(name, arguments, flags).flatMap(List::stream).toList();
+  }
+
+  private String placed(String name, String value) {
+    return Flag.isPath(name) && !value.startsWith(Call.CONTENT)
+        ? around.resolve(value).toString()
+        : value;
+  }
+
+  private static boolean takes(Declaration command, String flag) {
+    return command.flags().stream().anyMatch(each -> each.longName().equals(flag));
+  }
+
+  /** The timeouts of a command. An order that makes a backup first may take long. */
+  static ClientTimeouts timeout(Call call, CommandCatalog catalog) {
+    Declaration command = catalog.find(call.name()).orElseThrow();
+    if (call.has("--timeout")) {
+      return ClientTimeouts.of(Duration.ofSeconds(Long.parseLong(call.value("--timeout"))));
+    } else if (call.has("--confirm")
+        && takes(command, "--without-backup")
+        && !call.has("--without-backup")) {
       return ClientTimeouts.WORK;
     }
-    boolean slow = command.group() == Group.ORDER || command.group() == Group.BACKUP;
-    return slow ? ClientTimeouts.ORDER : ClientTimeouts.USUAL;
+    return switch (command.timeout()) {
+      case MINUTE -> ClientTimeouts.USUAL;
+      case THREE_MINUTES -> ClientTimeouts.ORDER;
+      case UNLIMITED -> ClientTimeouts.WORK;
+    };
   }
 }

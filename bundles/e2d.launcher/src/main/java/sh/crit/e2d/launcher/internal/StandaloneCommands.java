@@ -3,37 +3,52 @@ package sh.crit.e2d.launcher.internal;
 import java.nio.file.Path;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.KeyFiles;
-import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.commands.Command;
-import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.config.StoreAccess;
-import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.node.StandaloneRun;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandSpec;
 
 /** The commands that only read a file or a store, and so need no node. */
-record StandaloneCommands(ProcessEnvironment around, ProgramContext context) {
+@CommandSpec(
+    name = "snapshot export",
+    flags = {
+      "--url URL: the store to read (snapshot.file)",
+      "--key FILE: the key of encrypted backups (tls.caKey)"
+    })
+@CommandSpec(name = "usage")
+@CommandSpec(name = "history")
+@CommandSpec(name = "diff")
+record StandaloneCommands(ProgramContext context) implements ProgramCommand {
 
-  int run(Invocation call) throws E2dException {
+  @Override
+  public int run(Call call) throws E2dException {
+    RemoteCommands remote = new RemoteCommands(context);
+    if (!call.has("--file") && !call.has("--to-file")) {
+      return remote.ask(call);
+    }
+    ProcessEnvironment around = context.around();
+    String component = context.catalog().ofNode(call.name()).orElseThrow().className();
     try (StandaloneRun run = new StandaloneRun(around.layout(), around.environment())) {
       Path dataDir = run.files().dataDir();
-      if (call.command() == Command.SNAPSHOT_EXPORT) {
+      if (call.name().equals("snapshot export")) {
         StoreAccess store =
             new StoreAccess(
                 LibraryChecker.source(context.choice(call)),
-                call.value(Flag.STORE),
-                call.value(Flag.KEY).map(around::resolve));
-        run.start(store.properties(dataDir, around.environment()), Snapshots.class, Versions.own());
+                call.flag("--url"),
+                call.flag("--key").map(around::resolve));
+        run.start(store.properties(dataDir, around.environment()), component, Versions.own());
       } else {
         Map<String, Object> shell = Map.of("dataDir", dataDir.toString());
-        run.start(Map.of("sh.crit.e2d.shell", shell), KeyFiles.class, Versions.own());
+        run.start(Map.of("sh.crit.e2d.shell", shell), component, Versions.own());
       }
       ClientTimeouts time =
-          call.has(Flag.TIMEOUT) ? RemoteCommands.timeout(call) : ClientTimeouts.WORK;
+          call.has("--timeout")
+              ? RemoteCommands.timeout(call, context.catalog())
+              : ClientTimeouts.WORK;
       return new ControlClient(run.files(), time, around.screen())
-          .call(call.words(around::resolve), call.json(), around.out(), around.err());
+          .call(remote.words(call), call.json(), around.out(), around.err());
     }
   }
 }

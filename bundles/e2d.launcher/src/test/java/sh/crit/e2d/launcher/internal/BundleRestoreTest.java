@@ -29,13 +29,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.commands.CommandCatalog;
+import sh.crit.e2d.commands.CommandParser;
+import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.launcher.internal.cli.CommandLine;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.spi.recovery.RecoveryFiles;
+import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 /** What {@code restore --bundle} does to a machine; the bundle's format has tests of its own. */
 class BundleRestoreTest {
+  private static final CommandCatalog CATALOG =
+      CommandCatalog.ofCommandLine(Declaration.in(CommandHeaders.all()));
   private static final String DOCUMENT =
       """
       apiVersion: e2d.crit.sh/v1beta1
@@ -84,7 +89,7 @@ class BundleRestoreTest {
             false,
             false);
     return new BundleRestore(around, new OneBundle(), path -> free)
-        .run(CommandLine.parse(words), config);
+        .run(CommandParser.parse(CATALOG, words), config);
   }
 
   private Map<Path, String> machine() throws IOException {
@@ -231,14 +236,6 @@ class BundleRestoreTest {
     assertRefused("the disk is full");
     free = 10;
     assertRefused("no room");
-  }
-
-  @Test
-  void flagsOfBothKindsOfRestoreDoNotMix() throws Exception {
-    assertRefused("does not take --to", "--to", "x");
-    assertRefused("takes no ID", "20260102T030405Z-1-0a1b2c3d");
-    assertThrows(
-        E2dException.class, () -> CommandLine.parse(List.of("restore", "ID", "--keep-store")));
   }
 
   private final class OneBundle implements RecoveryFiles {

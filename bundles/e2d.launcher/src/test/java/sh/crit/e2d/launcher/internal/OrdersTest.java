@@ -16,16 +16,21 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.launcher.internal.cli.CommandLine;
+import sh.crit.e2d.commands.CommandCatalog;
+import sh.crit.e2d.commands.CommandParser;
+import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.FakeControlSocket;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 /** An operator's orders, from the command line to the control socket and back. */
 @Timeout(60)
 class OrdersTest {
+  private static final CommandCatalog CATALOG =
+      CommandCatalog.ofCommandLine(Declaration.in(CommandHeaders.all()));
   @TempDir Path directory;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -33,7 +38,7 @@ class OrdersTest {
   private int run(String... words) {
     ProcessEnvironment around =
         new ProcessEnvironment(
-            new ApplianceLayout(directory.resolve("home")),
+            new ApplianceLayout(CommandHeaders.install(directory.resolve("home"))),
             directory,
             Map.of(),
             InputStream.nullInputStream(),
@@ -82,6 +87,21 @@ class OrdersTest {
     assertEquals(3, said.lines().filter(line -> line.contains("usage: e2d ")).count(), said);
     assertTrue(said.startsWith("e2d: e2d remove needs NAME; usage: "), said);
     assertEquals(3, run("pause"));
+  }
+
+  @Test
+  void flagsOfBothKindsOfRestoreDoNotMix() {
+    assertEquals(2, run("restore", "--bundle", "b", "--to", "d"));
+    assertEquals(2, run("restore", "--bundle", "b", "7"));
+    assertEquals(2, run("restore", "7", "--keep-store"));
+
+    assertEquals(
+        """
+        e2d: restore: --bundle does not take --to; see e2d help restore
+        e2d: restore: --bundle takes no ID, but got 7; see e2d help restore
+        e2d: restore: takes --keep-store only with --bundle FILE; see e2d help restore
+        """,
+        err.toString(StandardCharsets.UTF_8));
   }
 
   @Test
@@ -146,7 +166,7 @@ class OrdersTest {
   }
 
   private static ClientTimeouts timeout(String... words) throws E2dException {
-    return RemoteCommands.timeout(CommandLine.parse(List.of(words)));
+    return RemoteCommands.timeout(CommandParser.parse(CATALOG, List.of(words)), CATALOG);
   }
 
   /** Treats every configuration as that of the same node. */

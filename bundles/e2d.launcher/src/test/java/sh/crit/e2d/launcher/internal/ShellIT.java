@@ -37,7 +37,10 @@ class ShellIT {
     Files.createDirectories(files.home());
     TestAppliance appliance =
         new TestAppliance(directory.resolve("home")).feature("runtime").feature("shell");
-    host = new FrameworkHost(files.cache(), Map.of("e2d.version", "test"));
+    host =
+        new FrameworkHost(
+            files.cache(),
+            Map.of("e2d.version", "test", "e2d.home", appliance.layout().home().toString()));
     Assembly assembly =
         appliance.with(Map.of("sh.crit.e2d.shell", Map.of("dataDir", files.dataDir().toString())));
     host.start(assembly);

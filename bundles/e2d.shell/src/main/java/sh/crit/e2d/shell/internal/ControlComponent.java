@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.ControlServer;
 import sh.crit.e2d.shell.internal.control.Limits;
-import sh.crit.e2d.shell.internal.gogo.ServicesRef;
 import sh.crit.e2d.shell.internal.terminal.Gogo;
 import sh.crit.e2d.shell.internal.terminal.OsgiBuiltins;
 
@@ -44,7 +44,7 @@ public final class ControlComponent {
   public ControlComponent(
       BundleContext context,
       ShellConfig config,
-      @Reference ServicesRef services,
+      @Reference CommandSource commands,
       @Reference CommandProcessor processor,
       @Reference ThreadIO threadIo)
       throws E2dException {
@@ -53,7 +53,7 @@ public final class ControlComponent {
       builtins = new OsgiBuiltins(context, processor);
       Gogo gogo = new Gogo((CommandProcessorImpl) processor, threadIo, builtins);
       server =
-          ControlServer.open(files, new RequestHandlers(files, services, gogo), Limits.DEFAULT);
+          ControlServer.open(files, new RequestHandlers(files, commands, gogo), Limits.DEFAULT);
     } catch (E2dException e) {
       LOG.error(
           "The control socket cannot be opened, so this appliance accepts no commands: {}",

@@ -3,7 +3,7 @@ package sh.crit.e2d.shell.internal;
 import java.io.IOException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Request;
-import sh.crit.e2d.shell.internal.command.Services;
+import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.CommandConversation;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
@@ -18,22 +18,21 @@ import sh.crit.e2d.shell.internal.terminal.ShellConversation;
  */
 final class RequestHandlers implements Conversation.Opener {
   private final NodeFiles files;
-  private final Services services;
+  private final CommandSource commands;
   private final Gogo gogo;
 
-  RequestHandlers(NodeFiles files, Services services, Gogo gogo) {
+  RequestHandlers(NodeFiles files, CommandSource commands, Gogo gogo) {
     this.files = files;
-    this.services = services;
+    this.commands = commands;
     this.gogo = gogo;
   }
 
   @Override
   public Conversation open(Request request, FrameWriter frames) throws IOException {
     return switch (request.mode()) {
-      case COMMAND -> new CommandConversation(services, request, frames);
+      case COMMAND -> new CommandConversation(commands, request, frames);
       case LINES -> new LineConversation(gogo, request, frames);
-      case SHELL ->
-          new ShellConversation(gogo, files, services::appliance, request.terminal(), frames);
+      case SHELL -> new ShellConversation(gogo, files, commands, request.terminal(), frames);
     };
   }
 }

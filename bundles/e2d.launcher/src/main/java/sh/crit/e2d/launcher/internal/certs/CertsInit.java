@@ -12,9 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.commands.Flag;
-import sh.crit.e2d.launcher.internal.cli.Invocation;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.crypto.CertificateFiles;
 import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
 import sh.crit.e2d.spi.crypto.CertificateFiles.Report;
@@ -43,37 +42,37 @@ public final class CertsInit {
    *
    * @throws E2dException with the problem; no file was written then
    */
-  public Report run(Invocation call) throws E2dException {
+  public Report run(Call call) throws E2dException {
     try (CryptoLibrary library = CryptoLibrary.open(layout.home().resolve("bundles"))) {
       return library.certificates().init(request(call));
     }
   }
 
-  private CertificateFiles.Request request(Invocation call) throws E2dException {
-    Duration life = days(call, Flag.DAYS, DAYS);
-    Duration caLife = days(call, Flag.CA_DAYS, CA_DAYS);
+  private CertificateFiles.Request request(Call call) throws E2dException {
+    Duration life = days(call, "--days", DAYS);
+    Duration caLife = days(call, "--ca-days", CA_DAYS);
     if (caLife.compareTo(life) < 0) {
       throw new E2dException(
           ErrorCode.BAD_USAGE,
           "cli.certs",
-          Flag.CA_DAYS.longName(),
+          "--ca-days",
           "the authority would be valid for "
               + caLife.toDays()
               + " days and its certificates for "
               + life.toDays()
               + "; --ca-days must be at least --days");
     }
-    boolean rsa = call.value(Flag.KEYS).filter("rsa"::equals).isPresent();
+    boolean rsa = call.flag("--keys").filter("rsa"::equals).isPresent();
     return new CertificateFiles.Request(
-        place.apply(call.value(Flag.DIR).orElse("")),
+        place.apply(call.flag("--dir").orElse("")),
         rsa ? KeyType.RSA : KeyType.ECDSA,
-        call.value(Flag.HOSTS).map(CertsInit::hosts).orElseGet(OwnHosts::find),
+        call.flag("--hosts").map(CertsInit::hosts).orElseGet(OwnHosts::find),
         caLife,
         life);
   }
 
-  private static Duration days(Invocation call, Flag flag, String otherwise) {
-    return Duration.ofDays(Long.parseLong(call.value(flag).orElse(otherwise)));
+  private static Duration days(Call call, String flag, String otherwise) {
+    return Duration.ofDays(Long.parseLong(call.flag(flag).orElse(otherwise)));
   }
 
   private static Set<String> hosts(String given) {

@@ -8,8 +8,6 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.commands.Command;
-import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.Request.Mode;
@@ -96,7 +94,7 @@ public final class ControlClient {
    * @throws E2dException as {@link #call}
    */
   public void shutdown() throws E2dException {
-    List<String> words = List.of(Command.SHUTDOWN.fullName(), Flag.YES.longName());
+    List<String> words = List.of("shutdown", "--yes");
     OutputStream nowhere = OutputStream.nullOutputStream();
     exchange(
         request(Mode.COMMAND, false, words), timeout.untilAnswered(), nowhere, nowhere, nowhere);

@@ -1,6 +1,13 @@
 package sh.crit.e2d.launcher.internal.framework;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.commands.CommandCatalog;
+import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.common.files.FileErrors;
 
 /**
  * The directories and files of the unpacked appliance.
@@ -31,6 +38,22 @@ public record ApplianceLayout(Path home, Path plugins) {
   /** The index of the plugins that come with the appliance; may be absent. */
   public Path availablePlugins() {
     return home.resolve("lib").resolve("available-plugins");
+  }
+
+  /** The commands of the command line: those of e2d, and those that plugins declare. */
+  public CommandCatalog commands() throws E2dException {
+    try {
+      List<Declaration> all = CommandCatalog.shipped(home);
+      all.addAll(BundleOffers.commands(this));
+      return CommandCatalog.ofCommandLine(all);
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "launcher.commands",
+          home.toString(),
+          FileErrors.fileAndReason(e) + "; install e2d again",
+          e);
+    }
   }
 
   /** A user's own logging configuration; may be absent. */

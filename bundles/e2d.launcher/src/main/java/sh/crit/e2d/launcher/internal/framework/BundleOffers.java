@@ -17,6 +17,7 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.commands.Declaration;
 
 /**
  * The configuration values that the bundles of an appliance provide. They are read from the
@@ -28,8 +29,6 @@ public enum BundleOffers {
   DISCOVERY_TYPES("E2D-Discovery-Types"),
   /** The schemes of {@code snapshot.file}. */
   STORAGE_SCHEMES("E2D-Storage-Schemes");
-
-  private static final Logger LOG = LoggerFactory.getLogger(BundleOffers.class);
 
   /** Larger than any manifest of a bundle. */
   private static final long MANIFEST_BYTES = 1L << 20;
@@ -60,14 +59,10 @@ public enum BundleOffers {
       names.addAll(namesIn(bundle));
     }
     Set<String> own = names.stream().map(BundleOffers::offered).collect(Collectors.toSet());
-    try {
-      for (Path plugin : jars(layout.plugins())) {
-        // A plugin must not change the requirements of the appliance's own types before it is
-        // accepted.
-        namesOf(plugin).stream().filter(name -> !own.contains(offered(name))).forEach(names::add);
-      }
-    } catch (IOException e) {
-      LOG.debug("cannot read {}, so it provides nothing", layout.plugins(), e);
+    for (Path plugin : pluginJars(layout)) {
+      // A plugin must not change the requirements of the appliance's own types before it is
+      // accepted.
+      namesOf(plugin).stream().filter(name -> !own.contains(offered(name))).forEach(names::add);
     }
     Set<String> taken = names.stream().map(BundleOffers::offered).collect(Collectors.toSet());
     for (AvailablePlugin plugin : AvailablePlugin.of(layout)) {
@@ -82,7 +77,7 @@ public enum BundleOffers {
     try {
       return namesIn(plugin);
     } catch (IOException e) {
-      LOG.debug("cannot read {}, so it provides nothing", plugin, e);
+      log().debug("cannot read {}, so it provides nothing", plugin, e);
       return Set.of();
     }
   }
@@ -131,21 +126,51 @@ public enum BundleOffers {
     return all;
   }
 
+  /** The commands that the plugins declare. One that cannot be read declares none. */
+  static List<Declaration> commands(ApplianceLayout layout) {
+    List<Declaration> all = new ArrayList<>();
+    for (Path plugin : pluginJars(layout)) {
+      try {
+        all.addAll(Declaration.in(header(plugin, Declaration.HEADER)));
+      } catch (IOException e) {
+        log().debug("cannot read {}, so it has no commands", plugin, e);
+      }
+    }
+    return all.stream().filter(each -> !each.ofProgram()).toList();
+  }
+
+  private static List<Path> pluginJars(ApplianceLayout layout) {
+    try {
+      return jars(layout.plugins());
+    } catch (IOException e) {
+      log().debug("cannot read {}, so it provides nothing", layout.plugins(), e);
+      return List.of();
+    }
+  }
+
+  /** Not a field, because every command reads the plugins, and most never set up the log. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(BundleOffers.class);
+  }
+
   private Set<String> namesIn(Path jar) throws IOException {
+    String value = header(jar, header);
+    Set<String> names = new TreeSet<>();
+    for (String name : value == null ? new String[0] : value.split(",", -1)) {
+      names.add(name.trim());
+    }
+    return names;
+  }
+
+  /** Null if the manifest lacks it. */
+  private static String header(Path jar, String header) throws IOException {
     try (JarFile file = new JarFile(jar.toFile(), false)) {
       JarEntry entry = file.getJarEntry(JarFile.MANIFEST_NAME);
       if (entry != null && entry.getSize() > MANIFEST_BYTES) {
         throw new IOException("its manifest has " + entry.getSize() + " bytes");
       }
       Manifest manifest = file.getManifest();
-      String value = manifest == null ? null : manifest.getMainAttributes().getValue(header);
-      Set<String> names = new TreeSet<>();
-      if (value != null) {
-        for (String name : value.split(",", -1)) {
-          names.add(name.trim());
-        }
-      }
-      return names;
+      return manifest == null ? null : manifest.getMainAttributes().getValue(header);
     }
   }
 }

@@ -236,6 +236,18 @@ public final class FrameworkHost {
     }
   }
 
+  /** Whether a component with this name has registered its service. */
+  public boolean offers(String component) {
+    try {
+      return framework
+              .getBundleContext()
+              .getAllServiceReferences(null, "(component.name=" + component + ")")
+          != null;
+    } catch (InvalidSyntaxException e) {
+      throw new IllegalArgumentException(component, e);
+    }
+  }
+
   /** Offers a service of the launcher to the bundles. The framework must have been started. */
   public <T> void register(Class<T> type, T service) {
     framework.getBundleContext().registerService(type, service, null);

@@ -16,9 +16,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
-import sh.crit.e2d.launcher.internal.cli.CommandLine;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
@@ -107,7 +107,7 @@ public final class ArchiveTraining {
   private void startAgain(ConfigurationChoice choice, NodeFiles files, NamedPeers peers)
       throws IOException, E2dException, InterruptedException {
     Optional<RestartRecord> record = RestartRecord.parse(Files.readString(files.etcdRestart()));
-    CommandLine.parse(List.of("run", "-c", choice.label()));
+    CommandParser.parse(layout.commands(), List.of("run", "-c", choice.label()));
     new DataDisks(files, layout, System.getenv()).awaited();
     new EtcdFirst(layout.home(), choice, System.getenv()).start(files, peers::areOnly);
     if (record.isPresent()) {

@@ -68,10 +68,10 @@ public final class StandaloneRun implements AutoCloseable {
    * Starts the bundles, and returns when they take commands.
    *
    * @param configurations for Config Admin, by PID
-   * @param service the one that the command needs
+   * @param component the name of the one that carries out the command
    */
   public void start(
-      Map<String, Map<String, Object>> configurations, Class<?> service, String version)
+      Map<String, Map<String, Object>> configurations, String component, String version)
       throws E2dException {
     Assembly all = new FeatureReader(layout, true, true, "static").read();
     Assembly assembly =
@@ -91,12 +91,12 @@ public final class StandaloneRun implements AutoCloseable {
     framework.start(assembly);
     framework.startLater(assembly);
     long begin = System.nanoTime();
-    while (framework.service(service.getName()) == null || Files.notExists(files.controlSocket())) {
+    while (!framework.offers(component) || Files.notExists(files.controlSocket())) {
       if (System.nanoTime() - begin > START.toNanos()) {
         throw new E2dException(
             ErrorCode.FAILED,
             "launcher.standalone",
-            service.getName(),
+            component,
             "the bundles in " + layout.home() + " do not start; install e2d again");
       }
       LockSupport.parkNanos(POLL.toNanos());

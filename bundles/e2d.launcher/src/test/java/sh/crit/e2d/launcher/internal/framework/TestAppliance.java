@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 /** An unpacked appliance with this repository's feature files and the jars of the test. */
 public final class TestAppliance {
@@ -25,7 +26,7 @@ public final class TestAppliance {
   private final ApplianceLayout layout;
 
   public TestAppliance(Path home) throws IOException {
-    layout = new ApplianceLayout(home);
+    layout = new ApplianceLayout(CommandHeaders.install(home));
     Files.createDirectories(layout.features());
     Files.createDirectories(layout.plugins());
     Files.createDirectories(layout.bundle("x", "1").getParent());

@@ -2,7 +2,7 @@ package sh.crit.e2d.shell.internal.command;
 
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.shell.internal.format.TextLayout;
+import sh.crit.e2d.spi.command.TextLayout;
 
 /**
  * A failed command: one line for the operator, and the exit code. Gogo prints the result of {@link
@@ -13,27 +13,12 @@ public final class CommandFailure extends Exception {
 
   private final int exitCode;
 
-  private CommandFailure(int exitCode, String message, Throwable cause) {
-    super(message, cause);
-    this.exitCode = exitCode;
-  }
-
-  /** The command was called with invalid arguments. */
-  public static CommandFailure usage(String message) {
-    return new CommandFailure(ErrorCode.BAD_USAGE.exitCode(), message, null);
-  }
-
-  /** The appliance cannot answer at the moment. */
-  public static CommandFailure unavailable(String message) {
-    return new CommandFailure(ErrorCode.FAILED.exitCode(), message, null);
-  }
-
-  static CommandFailure of(E2dException failure) {
+  public CommandFailure(E2dException failure) {
+    super(failure.getMessage(), failure);
     // The configuration of a running appliance was valid, so a missing bucket is a failure and
     // not wrong usage, just like an unusable directory at the start.
-    ErrorCode code =
-        failure.code() == ErrorCode.STORAGE_UNUSABLE ? ErrorCode.FAILED : failure.code();
-    return new CommandFailure(code.exitCode(), failure.getMessage(), failure);
+    ErrorCode code = failure.code();
+    this.exitCode = (code == ErrorCode.STORAGE_UNUSABLE ? ErrorCode.FAILED : code).exitCode();
   }
 
   public int exitCode() {

@@ -4,30 +4,33 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.commands.Command;
-import sh.crit.e2d.commands.Flag;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Frame;
+import sh.crit.e2d.commands.Help;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.shell.internal.command.Call;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
-import sh.crit.e2d.shell.internal.command.CommandResult;
-import sh.crit.e2d.shell.internal.command.ReportHandler;
-import sh.crit.e2d.shell.internal.command.Services;
-import sh.crit.e2d.shell.internal.format.TextLayout;
+import sh.crit.e2d.shell.internal.command.CommandRunner;
+import sh.crit.e2d.shell.internal.command.CommandSource;
+import sh.crit.e2d.shell.internal.command.Json;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.TextLayout;
 
 /** Runs one command of the appliance, by its name. */
 public final class CommandConversation implements Conversation {
   private static final Logger LOG = LoggerFactory.getLogger(CommandConversation.class);
 
-  private final Services services;
+  private final CommandSource commands;
   private final Request request;
   private final FrameWriter frames;
 
-  public CommandConversation(Services services, Request request, FrameWriter frames) {
-    this.services = services;
+  public CommandConversation(CommandSource commands, Request request, FrameWriter frames) {
+    this.commands = commands;
     this.request = request;
     this.frames = frames;
   }
@@ -36,10 +39,11 @@ public final class CommandConversation implements Conversation {
   public int run() throws IOException {
     try {
       return answer();
-    } catch (CommandFailure e) {
-      write(Frame.ERROR, HumanText.withoutFractions(e.toString()));
-      return e.exitCode();
-    } catch (RuntimeException e) {
+    } catch (E2dException e) {
+      CommandFailure failure = new CommandFailure(e);
+      write(Frame.ERROR, HumanText.withoutFractions(failure.toString()));
+      return failure.exitCode();
+    } catch (RuntimeException | LinkageError e) {
       // Logs no arguments, because a password may have been typed by mistake.
       List<String> words = request.words();
       LOG.warn("Command {} failed", words.isEmpty() ? "" : words.get(0), e);
@@ -48,25 +52,22 @@ public final class CommandConversation implements Conversation {
     }
   }
 
-  private int answer() throws CommandFailure, IOException {
-    Call call = Call.of(request.words());
-    if (request.json()) {
-      call = call.withJson();
-    }
-    if (call.help()) {
-      write(Frame.OUTPUT, call.help("e2d "));
+  private int answer() throws E2dException, IOException {
+    Call call = CommandParser.parse(commands.catalog(), request.words());
+    if (call.name().isEmpty() || call.has("--help")) {
+      write(Frame.OUTPUT, Help.about(commands.catalog(), call.name()).stripTrailing());
       return 0;
     }
     CommandResult<?> answer =
-        call.command() == Command.REPORT
-            ? ReportHandler.send(services, call, frames.stream(Frame.FILE))
-            : call.ask(services, this::progress);
-    boolean json = call.json();
+        new CommandRunner(commands)
+            .run(call, this::progress, Optional.of(frames.stream(Frame.FILE)));
     TextLayout screen =
         TextLayout.of(request.terminal().type(), request.terminal().columns())
-            .withConfig(call.value(Flag.CONFIG))
+            .withConfig(call.value("--config"))
             .at(Instant.now());
-    write(Frame.OUTPUT, json ? answer.json() : answer.text(screen, services));
+    write(
+        Frame.OUTPUT,
+        request.json() || call.json() ? Json.of(answer.value()) : answer.text(screen));
     return answer.exitCode();
   }
 

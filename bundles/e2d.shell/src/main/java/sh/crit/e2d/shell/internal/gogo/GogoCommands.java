@@ -3,37 +3,39 @@ package sh.crit.e2d.shell.internal.gogo;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Dictionary;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import org.apache.felix.service.command.Process;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleListener;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import sh.crit.e2d.commands.Command;
-import sh.crit.e2d.commands.Flag;
-import sh.crit.e2d.shell.internal.command.Call;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.commands.CommandCatalog;
+import sh.crit.e2d.commands.CommandParser;
+import sh.crit.e2d.commands.Help;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
-import sh.crit.e2d.shell.internal.command.CommandResult;
-import sh.crit.e2d.shell.internal.command.CommandResultList;
-import sh.crit.e2d.shell.internal.command.JsonText;
-import sh.crit.e2d.shell.internal.command.Services;
-import sh.crit.e2d.shell.internal.format.TextLayout;
+import sh.crit.e2d.shell.internal.command.CommandRunner;
+import sh.crit.e2d.shell.internal.command.CommandSource;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.TextLayout;
 
 /**
  * Provides the commands to Gogo. They are functions and not methods, because Gogo converts the
  * arguments of a method's call ({@code null}, {@code 1e5}), while a name or an ID must stay as
  * typed. They return views, which scripts can process and {@link ViewConverter} formats as text.
  */
-@Component(service = GogoCommands.class, immediate = true)
+@Component(service = {})
 public final class GogoCommands {
   /** The scope of the commands. */
   public static final String SCOPE = "e2d";
@@ -41,36 +43,47 @@ public final class GogoCommands {
   /** The variable that only a session with a terminal has. */
   private static final String LINE_READER = ".reader";
 
-  private final List<ServiceRegistration<Function>> registrations;
+  private final BundleContext context;
+  private final CommandSource source;
+  private final BundleListener bundles = event -> register();
+  private final Map<String, ServiceRegistration<Function>> registrations = new HashMap<>();
+  private boolean closed;
 
-  /** Registers the commands. */
+  /** Registers the commands, and follows the bundles that come and go. */
   @Activate
-  public GogoCommands(BundleContext context, @Reference ServicesRef services) {
-    registrations =
-        functions(services).entrySet().stream()
-            .map(each -> register(context, each.getKey(), each.getValue()))
-            .toList();
+  public GogoCommands(BundleContext context, @Reference CommandSource source) {
+    this.context = context;
+    this.source = source;
+    context.addBundleListener(bundles);
+    register();
+  }
+
+  private synchronized void register() {
+    Map<String, Function> wanted = closed ? Map.of() : functions(source);
+    for (String name : List.copyOf(registrations.keySet())) {
+      if (!wanted.containsKey(name)) {
+        registrations.remove(name).unregister();
+      }
+    }
+    wanted.forEach(
+        (name, function) -> registrations.computeIfAbsent(name, any -> register(name, function)));
   }
 
   /** The commands by their names. */
-  public static Map<String, Function> functions(Services services) {
-    Map<String, Function> functions = new LinkedHashMap<>();
-    for (Command command : Command.whole(Command.ofNode())) {
-      String name = command.fullName();
-      functions.put(
-          name,
-          (session, arguments) ->
-              run(services, session, name, arguments.stream().map(String::valueOf).toList()));
+  public static Map<String, Function> functions(CommandSource source) {
+    Map<String, Function> functions = new HashMap<>();
+    for (String name : source.catalog().ofNodeByFirstWord()) {
+      functions.put(name, (session, arguments) -> run(source, session, name, arguments));
     }
     // Gogo has a command of this name too, which lists what was typed and takes no key.
-    Function ofKeys = functions.get(Command.HISTORY.fullName());
-    functions.put(
-        Command.HISTORY.fullName(),
-        (session, arguments) ->
-            meansTypedLines(arguments) && session.get(LINE_READER) != null
-                ? ((Function) session.get("gogo:history")).execute(session, arguments)
-                : ofKeys.execute(session, arguments));
-    functions.put("help", (session, arguments) -> help());
+    functions.computeIfPresent(
+        "history",
+        (name, ofKeys) ->
+            (session, arguments) ->
+                meansTypedLines(arguments) && session.get(LINE_READER) != null
+                    ? ((Function) session.get("gogo:history")).execute(session, arguments)
+                    : ofKeys.execute(session, arguments));
+    functions.put("help", (session, arguments) -> help(source.catalog()));
     return functions;
   }
 
@@ -87,26 +100,23 @@ public final class GogoCommands {
    * @return its view, or text if the usage or JSON is wanted
    */
   private static Object run(
-      Services services, CommandSession session, String name, List<String> arguments)
+      CommandSource source, CommandSession session, String name, List<Object> arguments)
       throws CommandFailure {
     List<String> words = new ArrayList<>(List.of(name));
-    words.addAll(arguments);
-    Call call = Call.of(words);
-    if (call.help()) {
-      return call.help(SCOPE + ":");
+    arguments.forEach(word -> words.add(String.valueOf(word)));
+    try {
+      Call call = CommandParser.parse(source.catalog(), words);
+      if (call.has("--help")) {
+        return Help.about(source.catalog(), call.name()).stripTrailing();
+      }
+      PrintStream beside = beside(session);
+      CommandResult<?> result =
+          new CommandRunner(source)
+              .run(call, line -> beside.println(TextLayout.clean(line)), Optional.empty());
+      return SessionResults.of(session).keep(result, call.json());
+    } catch (E2dException e) {
+      throw new CommandFailure(e);
     }
-    if (call.command() == Command.SHUTDOWN && !call.has(Flag.YES)) {
-      throw CommandFailure.usage(
-          "shutdown stops etcd and the appliance; to confirm, use shutdown --yes");
-    }
-    PrintStream beside = beside(session);
-    CommandResult<?> answer = call.ask(services, line -> beside.println(TextLayout.clean(line)));
-    if (call.json()) {
-      return new JsonText(answer, answer.json());
-    }
-    return answer.value() instanceof List<?> items
-        ? new CommandResultList(answer, items)
-        : answer.value();
   }
 
   /**
@@ -117,23 +127,19 @@ public final class GogoCommands {
     return process == null ? session.getConsole() : process.err();
   }
 
-  private static String help() {
-    return Command.ofNode().stream()
-        .map(command -> String.format("e2d:%-15s %s", command.fullName(), command.summary()))
-        .collect(
-            Collectors.joining(
-                "\n",
-                "",
-                "\nOptions of a command: COMMAND --help. All available commands: gogo:help"));
+  private static String help(CommandCatalog catalog) {
+    return Help.overview(catalog)
+        + "\nOptions of a command: COMMAND --help. All available commands: gogo:help";
   }
 
   @Deactivate
-  void close() {
-    registrations.forEach(ServiceRegistration::unregister);
+  synchronized void close() {
+    context.removeBundleListener(bundles);
+    closed = true;
+    register();
   }
 
-  private static ServiceRegistration<Function> register(
-      BundleContext context, String name, Function function) {
+  private ServiceRegistration<Function> register(String name, Function function) {
     Dictionary<String, Object> properties =
         FrameworkUtil.asDictionary(
             Map.of(CommandProcessor.COMMAND_SCOPE, SCOPE, CommandProcessor.COMMAND_FUNCTION, name));

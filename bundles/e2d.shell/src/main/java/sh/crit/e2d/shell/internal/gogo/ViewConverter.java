@@ -5,8 +5,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Process;
 import org.osgi.service.component.annotations.Component;
-import sh.crit.e2d.shell.internal.command.Handlers;
-import sh.crit.e2d.shell.internal.format.TextLayout;
+import sh.crit.e2d.spi.command.TextLayout;
 
 /** Formats the views of the appliance in a Gogo session, for the width of its terminal. */
 @Component(service = Converter.class)
@@ -24,16 +23,19 @@ public final class ViewConverter implements Converter {
    */
   @Override
   public CharSequence format(Object target, int level, Converter escape) {
-    if (level != INSPECT) {
+    if (level != INSPECT || !(escape instanceof CommandSession session)) {
       return null;
     }
-    return Handlers.answer(target).map(answer -> answer.text(screen(escape))).orElse(null);
+    SessionResults results = SessionResults.of(session);
+    return results.isJson(target)
+        ? null
+        : results.find(target).map(result -> result.text(screen(session))).orElse(null);
   }
 
-  private static TextLayout screen(Converter escape) {
+  private static TextLayout screen(CommandSession session) {
     Process process = Process.Utils.current();
     boolean piped = process != null && !process.isTty(1);
-    if (piped || !(escape instanceof CommandSession session)) {
+    if (piped) {
       return TextLayout.PLAIN.calledBy(TYPED).at(Instant.now());
     }
     String type = session.get("TERM") instanceof String given ? given : "";

@@ -8,74 +8,86 @@ import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import org.jline.builtins.Completers.CompletionData;
+import org.jline.reader.Candidate;
 import org.jline.reader.ParsedLine;
-import sh.crit.e2d.commands.Command;
-import sh.crit.e2d.commands.Flag;
-import sh.crit.e2d.shell.internal.command.Call;
+import sh.crit.e2d.commands.CommandCatalog;
+import sh.crit.e2d.commands.Completer;
+import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.shell.internal.command.CommandRunner;
+import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 
-/** The completions that the Tab key offers for the commands of the appliance. */
+/** Lets the Tab key offer what {@link Completer} finds for the commands of the appliance. */
 final class Completions {
-  private static final String FORMS = "__e2d_output_forms";
-  private static final String PARTS = "__e2d_parts_of_";
-  private static final String TYPED = "__e2d_typed_";
+  private static final String OFFERS = "__e2d_offers";
+  private static final String TYPED = "__e2d_typed";
 
-  private final Map<String, List<CompletionData>> completions = new HashMap<>();
-  private final CommandSession session;
-
-  private Completions(CommandSession session) {
-    this.session = session;
-  }
+  private Completions() {}
 
   /**
    * Adds the completions to a session. Gogo's shell replaces the variable that holds them when it
    * starts, but a function of that name takes precedence over the variable.
    */
-  static void install(CommandSession session) {
-    Completions all = new Completions(session);
-    Command.ofNode().forEach(all::add);
-    session.put("#" + Shell.VAR_COMPLETIONS, (Function) (s, arguments) -> all.completions);
-    session.put(FORMS, (Function) (s, arguments) -> forms(Shell.getParsedLine(s)));
+  static void install(CommandSession session, CommandSource commands) {
+    session.put("#" + Shell.VAR_COMPLETIONS, (Function) (s, any) -> all(commands.catalog()));
+    session.put(OFFERS, (Function) (s, any) -> offers(commands, Shell.getParsedLine(s)));
+    session.put(
+        TYPED,
+        (Function)
+            (s, name) ->
+                completer(commands)
+                    .command(before(Shell.getParsedLine(s)))
+                    .equals(name.get(0).toString()));
   }
 
-  private void add(Command command) {
-    String first = command.fullName().split(" ", 2)[0];
-    List<CompletionData> data =
-        completions.computeIfAbsent(GogoCommands.SCOPE + ":" + first, c -> new ArrayList<>());
-    List<String> parts =
-        command.parts().stream().filter(Command.ofNode()::contains).map(Command::lastWord).toList();
-    String condition = null;
-    if (!parts.isEmpty() || !command.fullName().equals(first)) {
-      condition = TYPED + command.fullName().replace(' ', '_');
-      session.put(condition, (Function) (s, a) -> isTyped(command, Shell.getParsedLine(s)));
+  /** JLine asks for offers only where no flag is begun, so it gets the flags beforehand. */
+  private static Map<String, List<CompletionData>> all(CommandCatalog catalog) {
+    Map<String, List<CompletionData>> all = new HashMap<>();
+    for (Declaration command : catalog.listed()) {
+      String word = command.firstWord();
+      List<CompletionData> data =
+          all.computeIfAbsent(GogoCommands.SCOPE + ":" + word, any -> new ArrayList<>());
+      if (data.isEmpty()) {
+        data.add(new CompletionData(null, catalog.summary(word), null, null));
+        data.add(new CompletionData(null, null, OFFERS, null));
+      }
+      String condition = TYPED + " '" + command.name() + "'";
+      catalog.flags(command).stream()
+          .filter(flag -> !flag.help().isEmpty())
+          .forEach(
+              flag ->
+                  data.add(
+                      new CompletionData(List.of(flag.longName()), flag.help(), null, condition)));
     }
-    String candidates = null;
-    if (!parts.isEmpty()) {
-      candidates = PARTS + first;
-      session.put(
-          candidates,
-          (Function) (s, a) -> Shell.getParsedLine(s).wordIndex() == 1 ? parts : List.of());
-    }
-    data.add(new CompletionData(null, command.summary(), candidates, null));
-    for (Flag flag : Call.typedFlags(command)) {
-      String values = flag == Flag.OUTPUT ? FORMS : null;
-      data.add(new CompletionData(flag.names(), flag.help(), values, condition));
-    }
+    return all;
   }
 
-  /** Whether the line before the cursor names exactly this subcommand. */
-  private static boolean isTyped(Command command, ParsedLine line) {
-    List<String> typed = line.words().subList(1, line.wordIndex());
-    String second = typed.isEmpty() ? "" : typed.get(0);
-    return command.fullName().contains(" ")
-        ? second.equals(command.lastWord())
-        : command.parts().stream().noneMatch(part -> part.lastWord().equals(second));
+  private static Completer completer(CommandSource commands) {
+    return new Completer(commands.catalog(), new CommandRunner(commands)::complete);
   }
 
-  /** JLine also asks for the values of an option when another word is before the cursor. */
-  private static List<String> forms(ParsedLine line) {
-    int before = line.wordIndex() - 1;
-    boolean afterOutput = before >= 0 && Flag.OUTPUT.names().contains(line.words().get(before));
-    return afterOutput ? List.of("json", "text") : List.of();
+  /** The words before that at the cursor, without the scope. */
+  private static List<String> before(ParsedLine line) {
+    List<String> before = new ArrayList<>(line.words().subList(0, line.wordIndex()));
+    before.set(0, before.get(0).substring(before.get(0).indexOf(':') + 1));
+    return before;
+  }
+
+  private static List<Candidate> offers(CommandSource commands, ParsedLine line) {
+    return completer(commands)
+        .complete(before(line), line.word().substring(0, line.wordCursor()))
+        .words()
+        .stream()
+        .map(
+            offer ->
+                new Candidate(
+                    offer.word(),
+                    offer.word(),
+                    null,
+                    offer.help().isEmpty() ? null : offer.help(),
+                    null,
+                    null,
+                    true))
+        .toList();
   }
 }

@@ -17,11 +17,12 @@ import org.apache.felix.service.command.Function;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
-import sh.crit.e2d.shell.internal.command.CommandResult;
-import sh.crit.e2d.shell.internal.command.Handlers;
+import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
-import sh.crit.e2d.shell.internal.format.TextLayout;
+import sh.crit.e2d.shell.internal.gogo.SessionResults;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.TextLayout;
 
 /**
  * Runs lines for Gogo in their own session, one after the other like a shell: the exit code is that
@@ -101,9 +102,9 @@ public final class LineConversation implements Conversation {
       throws InterruptedException {
     try {
       Object result = session.execute(line);
-      Optional<CommandResult<?>> answer = Handlers.answer(result);
+      Optional<CommandResult<?>> answer = SessionResults.of(session).find(result);
       if (request.json() && answer.isPresent()) {
-        out.println(answer.get().json());
+        out.println(Json.of(answer.get().value()));
       } else if (result != null) {
         out.println(session.format(result, Converter.INSPECT));
       }

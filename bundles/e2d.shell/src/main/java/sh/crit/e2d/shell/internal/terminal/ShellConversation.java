@@ -8,11 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Supplier;
 import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
@@ -21,8 +19,8 @@ import org.jline.reader.LineReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.commands.TerminalInfo;
+import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
 
@@ -46,7 +44,7 @@ public final class ShellConversation implements Conversation {
 
   private final Gogo gogo;
   private final NodeFiles files;
-  private final Supplier<Optional<Appliance>> appliance;
+  private final CommandSource commands;
   private final OutputPump output;
   private final RemoteTerminal terminal;
   private volatile CommandSession session;
@@ -57,15 +55,11 @@ public final class ShellConversation implements Conversation {
    * @param files contain the shell's history
    */
   public ShellConversation(
-      Gogo gogo,
-      NodeFiles files,
-      Supplier<Optional<Appliance>> appliance,
-      TerminalInfo info,
-      FrameWriter frames)
+      Gogo gogo, NodeFiles files, CommandSource commands, TerminalInfo info, FrameWriter frames)
       throws IOException {
     this.gogo = gogo;
     this.files = files;
-    this.appliance = appliance;
+    this.commands = commands;
     this.output = OutputPump.start(frames);
     this.terminal = new RemoteTerminal(info, output);
   }
@@ -77,7 +71,7 @@ public final class ShellConversation implements Conversation {
     try (terminal;
         CommandSession opened = gogo.session(terminal.input(), printer, printer)) {
       session = opened;
-      prepare(opened, new PromptText(appliance, asking));
+      prepare(opened, new PromptText(commands::appliance, asking));
       terminal.writer().println(GREETING);
       shell(opened);
     } finally {
@@ -110,7 +104,7 @@ public final class ShellConversation implements Conversation {
     opened.put(Shell.VAR_TERMINAL, terminal);
     opened.put("#" + Shell.VAR_PROMPT, (Function) (s, arguments) -> prompt.next());
     keepHistory(opened);
-    Completions.install(opened);
+    Completions.install(opened, commands);
   }
 
   /** Keeps the history in a file that only its owner can read, or in memory if that fails. */

@@ -1,0 +1,149 @@
+package sh.crit.e2d.commands;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The commands of the command line, or those of the shell.
+ *
+ * <p>The program may declare a command of the node too, without a summary. It then gets the call
+ * first, and the command line also takes the flags that it declares there.
+ */
+public final class CommandCatalog {
+  private final boolean shell;
+  private final Map<String, Declaration> ofNode = new TreeMap<>();
+  private final Map<String, Declaration> ofProgram = new TreeMap<>();
+  private final Map<String, Declaration> all = new TreeMap<>();
+  private final List<Declaration> refused = new ArrayList<>();
+
+  private CommandCatalog(List<Declaration> declared, boolean shell) {
+    this.shell = shell;
+    Set<String> ownWords = new HashSet<>();
+    for (Declaration each : declared) {
+      if (each.isOwn()) {
+        ownWords.add(each.firstWord());
+      }
+      if (each.isOwn() && (shell || !each.shellOnly())) {
+        (each.ofProgram() ? ofProgram : ofNode).putIfAbsent(each.name(), each);
+      }
+    }
+    for (Declaration each : declared) {
+      if (!each.isOwn() && (shell || !each.shellOnly())) {
+        boolean free = each.isWellNamed() && !ownWords.contains(each.firstWord());
+        if (!free || ofNode.putIfAbsent(each.name(), each) != null) {
+          refused.add(each);
+        }
+      }
+    }
+    all.putAll(ofProgram);
+    all.putAll(ofNode);
+    for (Declaration each : List.copyOf(all.values())) {
+      all.putIfAbsent(each.firstWord(), Declaration.parent(each.firstWord()));
+    }
+  }
+
+  /** Of two declarations with one name, e2d's own counts, and otherwise the first. */
+  public static CommandCatalog ofCommandLine(List<Declaration> declared) {
+    return new CommandCatalog(declared, false);
+  }
+
+  /** Like {@link #ofCommandLine}, but the commands of the program are only known by their names. */
+  public static CommandCatalog ofShell(List<Declaration> declared) {
+    return new CommandCatalog(declared, true);
+  }
+
+  /** Reads what the build has collected from the manifests of an appliance's own jars. */
+  public static List<Declaration> shipped(Path home) throws IOException {
+    List<Declaration> found = new ArrayList<>();
+    for (String header : Files.readAllLines(home.resolve("lib").resolve("commands"))) {
+      found.addAll(Declaration.in(header));
+    }
+    return found;
+  }
+
+  /** What is typed before the name of a command. */
+  public String caller() {
+    return shell ? "e2d:" : "e2d ";
+  }
+
+  public Optional<Declaration> find(String name) {
+    return Optional.ofNullable(all.get(name));
+  }
+
+  /** The part of a command that the running node carries out. */
+  public Optional<Declaration> ofNode(String name) {
+    return Optional.ofNullable(ofNode.get(name));
+  }
+
+  /** The part of a command that the called program carries out. */
+  public Optional<Declaration> ofProgram(String name) {
+    return Optional.ofNullable(ofProgram.get(name));
+  }
+
+  /** The commands of plugins that are left out, because their names are taken or not valid. */
+  public List<Declaration> refused() {
+    return List.copyOf(refused);
+  }
+
+  /** The commands that help and completion offer, sorted by their names. */
+  public List<Declaration> listed() {
+    return (shell ? ofNode : all).values().stream().filter(c -> !c.summary().isEmpty()).toList();
+  }
+
+  /** The words that {@link #listed} commands begin with. */
+  public List<String> firstWords() {
+    return listed().stream().map(Declaration::firstWord).distinct().toList();
+  }
+
+  /** The words that the commands of the node begin with, also those that are not listed. */
+  public List<String> ofNodeByFirstWord() {
+    return ofNode.values().stream().map(Declaration::firstWord).distinct().toList();
+  }
+
+  /** The summary of a command, or the names of its subcommands. */
+  public String summary(String name) {
+    Declaration command = all.get(name);
+    List<String> parts = parts(command).stream().map(Declaration::lastWord).toList();
+    return command.summary().isEmpty() ? String.join(", ", parts) : command.summary();
+  }
+
+  /** The {@link #listed} subcommands; usually none. */
+  List<Declaration> parts(Declaration command) {
+    return listed().stream().filter(c -> c.name().startsWith(command.name() + " ")).toList();
+  }
+
+  /** All flags that a command takes here, in the order of the help. */
+  public List<Flag> flags(Declaration command) {
+    List<Flag> flags = command.flags();
+    Declaration program = ofProgram.get(command.name());
+    boolean node = ofNode.containsKey(command.name());
+    if (node && !shell && program != null) {
+      flags.addAll(program.flags());
+    }
+    flags.addAll(List.of(shell ? Flag.PASSED_CONFIG : Flag.CONFIG, Flag.OUTPUT, Flag.HELP));
+    if (node && !shell) {
+      flags.add(Flag.TIMEOUT);
+    }
+    return flags;
+  }
+
+  /** Finds a flag of any command that begins with these letters. */
+  Optional<Flag> anyFlag(String word, String start) {
+    for (Declaration command : all.values()) {
+      for (Flag flag : command.name().startsWith(start) ? flags(command) : List.<Flag>of()) {
+        if (flag.isNamed(word)) {
+          return Optional.of(flag);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,89 @@
+package sh.crit.e2d.commands;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.command.Call;
+
+/**
+ * Finds what Tab offers, for the shell of a node and for those of the operating system.
+ *
+ * @param arguments gives the arguments that a command offers by itself
+ */
+public record Completer(CommandCatalog catalog, Function<Call, List<String>> arguments) {
+
+  /** A word that may come next, with its line of help. */
+  public record Offer(String word, String help) {}
+
+  /**
+   * What may come next.
+   *
+   * @param path whether the name of a file or a directory may
+   */
+  public record Offers(List<Offer> words, boolean path) {}
+
+  /**
+   * Returns the words that begin with the one at the cursor.
+   *
+   * @param before the words before that one, from the command's name on
+   */
+  public Offers complete(List<String> before, String begun) {
+    Offers all;
+    try {
+      all = after(before, begun.startsWith("-"));
+    } catch (E2dException e) {
+      return new Offers(List.of(), false);
+    }
+    return new Offers(
+        all.words().stream().filter(offer -> offer.word().startsWith(begun)).toList(), all.path());
+  }
+
+  /** The name of the command that these words begin; empty if they begin none. */
+  public String command(List<String> words) {
+    try {
+      return CommandParser.partial(catalog, words).name();
+    } catch (E2dException e) {
+      return "";
+    }
+  }
+
+  private Offers after(List<String> before, boolean flags) throws E2dException {
+    if (!before.isEmpty() && before.get(before.size() - 1).startsWith("-")) {
+      String name = command(before.subList(0, before.size() - 1));
+      String value =
+          catalog.anyFlag(before.get(before.size() - 1), name).map(Flag::value).orElse("");
+      if (!value.isEmpty()) {
+        return new Offers(plain(Flag.choices(value)), Flag.isPath(value));
+      }
+    }
+    Call call = CommandParser.partial(catalog, before);
+    if (call.name().isEmpty() || (call.name().equals("help") && call.arguments().isEmpty())) {
+      return new Offers(commands(), false);
+    }
+    Declaration command = catalog.find(call.name()).orElseThrow();
+    List<Offer> offers = new ArrayList<>();
+    String argument = command.argument(call.arguments().size());
+    if (flags) {
+      catalog.flags(command).stream()
+          .filter(flag -> !flag.help().isEmpty())
+          .forEach(flag -> offers.add(new Offer(flag.longName(), flag.help())));
+    } else if (argument.isEmpty()) {
+      catalog.parts(command).forEach(p -> offers.add(new Offer(p.lastWord(), p.summary())));
+    } else {
+      offers.addAll(plain(Flag.choices(argument)));
+      offers.addAll(plain(arguments.apply(call)));
+    }
+    return new Offers(offers, !flags && Flag.isPath(argument));
+  }
+
+  private List<Offer> commands() {
+    return catalog.firstWords().stream()
+        .map(word -> new Offer(word, catalog.summary(word)))
+        .toList();
+  }
+
+  private static List<Offer> plain(List<String> words) {
+    return words.stream().map(word -> new Offer(word, "")).toList();
+  }
+}

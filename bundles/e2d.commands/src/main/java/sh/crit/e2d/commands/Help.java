@@ -1,0 +1,84 @@
+package sh.crit.e2d.commands;
+
+import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+
+/** The help of the command line and of the shell. Every text ends with a line end. */
+public final class Help {
+  private Help() {}
+
+  /** All commands under their headings. */
+  public static String overview(CommandCatalog catalog) {
+    StringBuilder text = new StringBuilder();
+    List<Declaration> all = catalog.listed();
+    for (Section section : Section.values()) {
+      String heading = "\n" + heading(section) + "\n";
+      for (Declaration command : all) {
+        if (command.section() == section) {
+          row(text.append(heading), command.name(), 15, command.summary());
+          heading = "";
+        }
+      }
+    }
+    return text.toString().stripLeading();
+  }
+
+  private static String heading(Section section) {
+    return switch (section) {
+      case NODE -> "Start and stop";
+      case STATE -> "Look at the node and its cluster";
+      case KEYS -> "Look at keys, and bring them back";
+      case BACKUPS -> "Back up and restore";
+      case MAINTENANCE -> "Maintain the cluster";
+      case REPAIR -> "Repair the cluster";
+      case SETTINGS -> "Settings and certificates";
+      case PLUGINS -> "From plugins";
+      case OTHER -> "Other";
+    };
+  }
+
+  /**
+   * The usage of one command, its flags and its subcommands.
+   *
+   * @throws E2dException BAD_USAGE if there is no such command
+   */
+  public static String about(CommandCatalog catalog, String name) throws E2dException {
+    Declaration command = catalog.find(name).orElse(null);
+    if (command == null) {
+      List<String> names = catalog.listed().stream().map(Declaration::name).toList();
+      throw CommandParser.usage("unknown command '" + name + "'" + NearMatch.hint(name, names));
+    }
+    StringBuilder text = new StringBuilder(usage(catalog, command)).append("\n\n");
+    text.append(command.summary()).append(command.summary().isEmpty() ? "" : "\n\n");
+    for (Flag flag : catalog.flags(command)) {
+      if (!flag.help().isEmpty()) {
+        String shortName = flag.shortName().isEmpty() ? "" : flag.shortName() + ", ";
+        row(text, shortName + written(flag), 26, flag.help());
+      }
+    }
+    List<Declaration> parts = catalog.parts(command);
+    text.append(parts.isEmpty() ? "" : "\n");
+    parts.forEach(part -> row(text, part.name(), 15, part.summary()));
+    return text.toString();
+  }
+
+  static String usage(CommandCatalog catalog, Declaration command) {
+    StringBuilder line = new StringBuilder("usage: " + catalog.caller() + command.name());
+    command.flags().stream()
+        .filter(flag -> command.required().contains(flag.longName()))
+        .forEach(flag -> line.append(' ').append(written(flag)));
+    line.append(command.className().isEmpty() ? " SUBCOMMAND [FLAGS]" : " [FLAGS]");
+    command.arguments().forEach(argument -> line.append(' ').append(argument));
+    return line.toString();
+  }
+
+  private static String written(Flag flag) {
+    return (flag.longName() + " " + flag.value()).strip();
+  }
+
+  private static void row(StringBuilder text, String left, int width, String right) {
+    text.append("  ").append(left).append(" ".repeat(Math.max(0, width - left.length())));
+    text.append(' ').append(right).append('\n');
+  }
+}

@@ -1,0 +1,120 @@
+package sh.crit.e2d.core.internal.command;
+
+import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.Nodes;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.TextBuilder;
+import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.spi.command.TextStyle;
+import sh.crit.e2d.spi.command.TextTable;
+
+/** Runs the checks of this node, of a named one or of all. The result comes first. */
+@Component
+@CommandSpec(
+    name = "health",
+    summary = "checks the node and its view of the cluster, or another node, or all",
+    section = Section.STATE,
+    arguments = "[NODE]",
+    flags = "--all: checks every member of the cluster")
+public final class HealthCommand implements Command {
+  private final Appliance appliance;
+  private final Optional<Nodes> nodes;
+
+  @Activate
+  public HealthCommand(@Reference Appliance appliance, @Reference Optional<Nodes> nodes) {
+    this.appliance = appliance;
+    this.nodes = nodes;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    if (!call.has("--all") && call.argument().isEmpty()) {
+      return new CommandResult<>(appliance.health(), HealthCommand::text, HealthView::healthy);
+    }
+    if (appliance.isCompanion()) {
+      throw call.refused(CompanionView.REFUSAL + "; it knows no other nodes");
+    }
+    Nodes others = nodes.orElseThrow(() -> call.refused(OrderCommand.NO_NODES));
+    return call.has("--all")
+        ? new CommandResult<>(
+            others.health(),
+            HealthCommand::text,
+            all -> all.stream().allMatch(NodeHealthView::healthy))
+        : new CommandResult<>(
+            others.health(call.argument()),
+            (one, screen) -> text(List.of(one), screen),
+            NodeHealthView::healthy);
+  }
+
+  public static String text(HealthView health, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    page.line(
+        tone(health.healthy(), health.sickness()), verdict(health.healthy(), health.sickness()));
+    TextTable table = new TextTable(List.of("CHECK", "RESULT", "DETAIL"));
+    for (HealthView.Check check : health.checks()) {
+      table.row(tone(check), check.name(), result(check), detail(check));
+    }
+    return health.checks().isEmpty() ? page.text() : page.table(table).text();
+  }
+
+  /** The same for several nodes. Each row has its node's name, so that it can be searched for. */
+  public static String text(List<NodeHealthView> nodes, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    TextTable table = new TextTable(List.of("NODE", "CHECK", "RESULT", "DETAIL"));
+    for (NodeHealthView node : nodes) {
+      page.line(tone(node.healthy(), node.sickness()), node.node() + " " + verdict(node));
+      for (HealthView.Check check : node.checks()) {
+        table.row(tone(check), node.node(), check.name(), result(check), detail(check));
+      }
+    }
+    boolean silence = nodes.stream().allMatch(node -> node.checks().isEmpty());
+    return silence ? page.text() : page.gap().table(table).text();
+  }
+
+  private static String verdict(NodeHealthView node) {
+    if (!node.problem().isEmpty()) {
+      return node.problem();
+    }
+    return "is " + verdict(node.healthy(), node.sickness());
+  }
+
+  private static String verdict(boolean passed, String sickness) {
+    if (sickness.isEmpty()) {
+      return passed ? "healthy" : "not healthy";
+    }
+    return (passed ? "sick: " : "not healthy: ") + sickness;
+  }
+
+  private static TextStyle tone(boolean passed, String sickness) {
+    if (!passed) {
+      return TextStyle.BAD;
+    }
+    return sickness.isEmpty() ? TextStyle.GOOD : TextStyle.WARN;
+  }
+
+  private static TextStyle tone(HealthView.Check check) {
+    return check.passed() ? TextStyle.PLAIN : TextStyle.BAD;
+  }
+
+  private static String detail(HealthView.Check check) {
+    return HumanText.withoutFractions(check.detail());
+  }
+
+  private static String result(HealthView.Check check) {
+    return check.passed() ? "passed" : "failed";
+  }
+}

@@ -1,0 +1,47 @@
+package sh.crit.e2d.core.internal.command;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.TextBuilder;
+import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.spi.command.TextStyle;
+
+/** Tells what the node would do next. */
+@Component
+@CommandSpec(
+    name = "plan",
+    summary = "shows what the node would do next, and why",
+    section = Section.STATE)
+public final class PlanCommand implements Command {
+  private final Appliance appliance;
+
+  @Activate
+  public PlanCommand(@Reference Appliance appliance) {
+    this.appliance = appliance;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) {
+    return new CommandResult<>(appliance.plan(), PlanCommand::text);
+  }
+
+  public static String text(PlanView plan, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    page.field(
+        "next step", TextStyle.STRONG, plan.step().isEmpty() ? "nothing to do" : plan.step());
+    page.field("reason", plan.reason());
+    page.field("situation", plan.situation() == 0 ? "" : Integer.toString(plan.situation()));
+    page.list("waiting for", TextStyle.WARN, plan.waitingFor());
+    page.list("refused", TextStyle.BAD, plan.refused());
+    page.list("facts", TextStyle.PLAIN, plan.facts());
+    return page.text();
+  }
+}

@@ -1,0 +1,46 @@
+package sh.crit.e2d.core.internal.command;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+
+/** Ends the node. {@code e2d stop} sends this command. */
+@Component
+@CommandSpec(
+    name = "shutdown",
+    summary = "stops etcd gracefully, then the appliance; needs --yes",
+    section = Section.NODE,
+    flags = "--yes: confirms the command",
+    required = "--yes",
+    shellOnly = true)
+public final class ShutdownCommand implements Command {
+  private final Appliance appliance;
+
+  @Activate
+  public ShutdownCommand(@Reference Appliance appliance) {
+    this.appliance = appliance;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    appliance.shutdown();
+    return new CommandResult<>(
+        new Stopped(!appliance.isCompanion()),
+        (answer, screen) ->
+            (answer.stopped() ? "etcd has stopped; " : "") + "the appliance shuts down");
+  }
+
+  /**
+   * The answer.
+   *
+   * @param stopped whether etcd has stopped; the appliance then stops by itself
+   */
+  public record Stopped(boolean stopped) {}
+}

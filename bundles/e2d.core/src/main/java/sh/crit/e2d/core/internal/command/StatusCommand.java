@@ -1,0 +1,58 @@
+package sh.crit.e2d.core.internal.command;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+
+/** Tells the state of the node. */
+@Component
+@CommandSpec(name = "status", summary = "shows the state of the node", section = Section.STATE)
+public final class StatusCommand implements Command {
+  private final Appliance appliance;
+  private final Optional<Snapshots> snapshots;
+
+  @Activate
+  public StatusCommand(@Reference Appliance appliance, @Reference Optional<Snapshots> snapshots) {
+    this.appliance = appliance;
+    this.snapshots = snapshots;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) {
+    return new CommandResult<>(
+        appliance.status(),
+        (view, screen) ->
+            StatusText.of(
+                view,
+                newest(BackupView::clusterId),
+                newest(BackupView::problem),
+                this::storedUntil,
+                screen),
+        view -> view.state() == NodeStatus.RUNNING && view.alarms().isEmpty());
+  }
+
+  private String newest(Function<BackupView, String> field) {
+    return snapshots.map(each -> each.state().newest()).map(field).orElse("");
+  }
+
+  /** The time of the last stored change. A store that hangs must hardly delay the answer. */
+  private String storedUntil() {
+    return snapshots
+        .flatMap(each -> each.outlook(Duration.ofSeconds(10), Duration.ofMillis(500)).restorable())
+        .map(BackupOutlook.Restorable::toTime)
+        .orElse("");
+  }
+}

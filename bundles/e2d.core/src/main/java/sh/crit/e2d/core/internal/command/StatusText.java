@@ -1,0 +1,180 @@
+package sh.crit.e2d.core.internal.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.StatusView.SnapshotView;
+import sh.crit.e2d.spi.command.TextBuilder;
+import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.spi.command.TextStyle;
+
+/** Formats the state of a node: who is sick, what it does, what it waits for, then the details. */
+public final class StatusText {
+  /** etcd supports its two newest minor versions. */
+  private static final Pattern UNSUPPORTED = Pattern.compile("3\\.([0-5])\\..*");
+
+  private StatusText() {}
+
+  public static String of(StatusView view, TextLayout screen) {
+    return of(view, "", "", () -> "", screen);
+  }
+
+  /**
+   * Also tells the time of the last stored change, unless that is empty.
+   *
+   * @param backupCluster the ID of the cluster that made the last backup; empty if unknown
+   * @param backupProblem what is wrong with that backup; empty if nothing is
+   */
+  public static String of(
+      StatusView view,
+      String backupCluster,
+      String backupProblem,
+      Supplier<String> storedUntil,
+      TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    view.ailments().stream().findFirst().ifPresent(first -> problem(page, view, first));
+    page.field("node", TextStyle.STRONG, view.node());
+    page.field("state", tone(view), state(view));
+    view.restores().forEach(each -> page.field("restore", TextStyle.STRONG, restore(each)));
+    page.list(
+        "other problems",
+        TextStyle.WARN,
+        view.ailments().stream()
+            .skip(1)
+            .map(each -> each.summary() + "; " + each.remedy())
+            .toList());
+    page.list("waiting for", TextStyle.WARN, view.waitingFor());
+    page.list("warnings", TextStyle.WARN, view.warnings());
+    page.field("cluster", cluster(view));
+    view.standby().ifPresent(part -> page.field("role", part.summary()));
+    view.companion().ifPresentOrElse(part -> companion(page, view, part), () -> own(page, view));
+    page.field("certificates", certificates(view, screen));
+    page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
+    if (!backupProblem.isEmpty()) {
+      page.field("safe in store", TextStyle.BAD, "nothing for certain: " + backupProblem);
+    } else if (backupCluster.isEmpty()
+        || view.clusterId().isEmpty()
+        || backupCluster.equals(view.clusterId())) {
+      view.lastSnapshot().ifPresent(b -> page.field("safe in store", safe(b, storedUntil, screen)));
+    } else {
+      page.field("safe in store", "not known yet, because that backup is of a former cluster");
+    }
+    if (!view.members().isEmpty()) {
+      page.gap().table(MembersCommand.table(view.members()));
+    }
+    return page.text();
+  }
+
+  private static void own(TextBuilder page, StatusView view) {
+    page.field("etcd", etcd(view));
+    page.field("peer URL", view.peerUrl());
+    page.field("client URL", view.clientUrl());
+    page.field("gossip", gossip(view));
+    page.field("present", present(view));
+  }
+
+  private static void companion(TextBuilder page, StatusView view, CompanionView part) {
+    page.field(
+        "etcd", view.clientUrl().isEmpty() ? "" : view.etcdVersion() + " at " + view.clientUrl());
+    page.field(
+        "recorder",
+        part.records() ? "this node" : part.standsBy() ? part.recorder() : "none known");
+  }
+
+  /** The most urgent ailment comes before its consequences, but after a lost quorum. */
+  private static void problem(TextBuilder page, StatusView view, Ailment first) {
+    boolean quorum = !view.members().isEmpty();
+    TextStyle tone = quorum && !first.cause().impairs() ? TextStyle.WARN : TextStyle.BAD;
+    page.field("problem", tone, (quorum ? "" : "this node sees no quorum; ") + first.summary());
+    page.field("remedy", first.remedy());
+  }
+
+  private static String present(StatusView view) {
+    return view.present().stream()
+        .map(name -> view.paused().contains(name) ? name + " (paused)" : name)
+        .collect(Collectors.joining(" "));
+  }
+
+  private static String state(StatusView view) {
+    return view.state().name().toLowerCase(Locale.ROOT)
+        + (view.reason().isEmpty() ? "" : ": " + view.reason());
+  }
+
+  private static TextStyle tone(StatusView view) {
+    return switch (view.state()) {
+      case RUNNING -> TextStyle.GOOD;
+      case DEGRADED, REFUSED -> TextStyle.BAD;
+      default -> TextStyle.WARN;
+    };
+  }
+
+  private static String cluster(StatusView view) {
+    List<String> parts = new ArrayList<>();
+    parts.add(view.clusterId().isEmpty() ? "none known yet" : view.clusterId());
+    int listed = view.members().size();
+    if (listed == 0 && view.companion().isPresent()) {
+      return parts.get(0);
+    }
+    parts.add(
+        listed == 0
+            ? view.requiredClusterSize()
+                + (view.requiredClusterSize() == 1 ? " member required" : " members required")
+            : listed + " of " + view.requiredClusterSize() + " members");
+    parts.add(view.leader().isEmpty() ? "leader unknown" : "leader " + view.leader());
+    return String.join(", ", parts);
+  }
+
+  private static String etcd(StatusView view) {
+    String version = view.etcdVersion().isEmpty() ? "version unknown" : view.etcdVersion();
+    String process = view.etcdPid() == 0 ? "not running" : "pid " + view.etcdPid();
+    return version + ", " + process + (view.etcdPid() == 0 ? "" : support(version));
+  }
+
+  private static String support(String version) {
+    Matcher old = UNSUPPORTED.matcher(version);
+    return old.matches()
+        ? "; no longer supported, see e2d upgrade 3." + (Integer.parseInt(old.group(1)) + 1)
+        : "";
+  }
+
+  private static String gossip(StatusView view) {
+    return view.gossip().isEmpty()
+        ? ""
+        : view.gossip() + (view.gossipSecured() ? " (encrypted)" : " (not encrypted)");
+  }
+
+  /** Problems of certificates are among the warnings. */
+  private static String certificates(StatusView view, TextLayout screen) {
+    return view.certificates().stream()
+        .map(
+            c ->
+                c.use()
+                    + (c.notAfter().isEmpty()
+                        ? " unreadable"
+                        : " until " + screen.time(c.notAfter())))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String backup(SnapshotView last, TextLayout screen) {
+    String proof = last.verified() ? "verified" : "not verified";
+    return "revision " + last.revision() + ", " + screen.time(last.time()) + ", " + proof;
+  }
+
+  private static String safe(SnapshotView last, Supplier<String> storedUntil, TextLayout screen) {
+    long revision = Math.max(last.revision(), last.changesRevision());
+    String time = screen.time(last.changesRevision() > 0 ? storedUntil.get() : last.time());
+    return "writes at least up to revision " + revision + (time.isEmpty() ? "" : ", as of " + time);
+  }
+
+  private static String restore(RestoreView restore) {
+    return restore.summary() + (restore.to().isEmpty() ? "" : ", to " + restore.to());
+  }
+}

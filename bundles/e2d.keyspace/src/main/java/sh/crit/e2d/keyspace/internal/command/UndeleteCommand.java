@@ -1,0 +1,59 @@
+package sh.crit.e2d.keyspace.internal.command;
+
+import java.nio.file.Path;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.api.service.Order.Kind;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.CommandSpec.Wait;
+import sh.crit.e2d.spi.command.Orders;
+
+/** Brings deleted keys back. It is the only order that a companion takes too. */
+@Component
+@CommandSpec(
+    name = "undelete",
+    summary = "brings deleted keys back while the cluster serves",
+    section = Section.KEYS,
+    arguments = "[KEY]",
+    flags = {
+      HistoryCommand.ALL,
+      HistoryCommand.PREFIX,
+      HistoryCommand.NAMESPACE,
+      HistoryCommand.RESOURCE,
+      "--overwrite: also takes changed keys back, and keeps what it replaces",
+      "--at TIME: the state to bring back: an age like 10m, a time like 14:05, or a revision",
+      HistoryCommand.FILE,
+      Orders.CONFIRM
+    },
+    timeout = Wait.UNLIMITED)
+public final class UndeleteCommand implements Command {
+  private final Appliance appliance;
+
+  @Activate
+  public UndeleteCommand(@Reference Appliance appliance) {
+    this.appliance = appliance;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    Order.Undelete keys =
+        new Order.Undelete(
+            call.argument(),
+            call.value("--prefix"),
+            call.value("--namespace"),
+            call.value("--resource"),
+            call.has("--all"),
+            call.value("--at"),
+            call.has("--overwrite"),
+            call.path(call.value("--file")).map(Path::toString).orElse(""));
+    return Orders.give(appliance, Kind.UNDELETE, keys.order().subject(), call);
+  }
+}

@@ -1,0 +1,64 @@
+package sh.crit.e2d.launcher.internal;
+
+import java.nio.file.Path;
+import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.commands.Flag;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandSpec;
+
+/** {@code e2d restore}: sets a machine up from a recovery bundle, or else asks the running node. */
+@CommandSpec(
+    name = "restore",
+    flags = {
+      "--bundle FILE: sets an empty machine up from this recovery bundle; -c is created",
+      "--passphrase-file FILE: the file with the passphrase of the bundle",
+      "--host HOST: with --bundle: the address of this machine (detected)",
+      "--peers HOST,...: with --bundle: the addresses of all new machines",
+      "--data-dir DIR: with --bundle: the data directory (as installed, or as before)",
+      "--keep-store: with --bundle: restores from the former store, and backs up to it"
+    })
+record BundleRestoreCommand(ProgramContext context) implements ProgramCommand {
+
+  @Override
+  public int run(Call call) throws E2dException {
+    requireOneKind(call);
+    if (!call.has("--bundle")) {
+      return new RemoteCommands(context).ask(call);
+    }
+    ProcessEnvironment around = context.around();
+    Path file = call.flag("--config").map(around::resolve).orElse(ProgramContext.SYSTEM_WIDE);
+    try (CryptoLibrary library = CryptoLibrary.open(around.layout().home().resolve("bundles"))) {
+      return context.print(
+          new BundleRestore(around, library.recovery(), FreeSpace::ofSystem)
+              .run(call, file)
+              .format(call.json()));
+    }
+  }
+
+  /** The flags for a recovery bundle and those for a running node exclude each other. */
+  private void requireOneKind(Call call) throws E2dException {
+    List<String> own =
+        context.catalog().ofProgram(call.name()).orElseThrow().flags().stream()
+            .map(Flag::longName)
+            .toList();
+    boolean bundle = call.has("--bundle");
+    for (String flag : call.flags().keySet()) {
+      if (!bundle && own.contains(flag)) {
+        throw call.wrong("takes " + flag + " only with --bundle FILE");
+      }
+      if (bundle && !own.contains(flag) && !flag.equals("--config") && !flag.equals("--output")) {
+        throw call.wrong("--bundle does not take " + flag);
+      }
+    }
+    if (bundle && !call.arguments().isEmpty()) {
+      throw call.wrong("--bundle takes no ID, but got " + call.argument());
+    }
+    if (!bundle && call.arguments().isEmpty() && !call.has("--at") && !call.has("--to")) {
+      throw call.wrong(
+          "needs the ID of a backup (see e2d snapshot list), --at TIME, --to DIR or --bundle FILE");
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package sh.crit.e2d.launcher.internal;
+
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.api.service.DoctorView;
+import sh.crit.e2d.api.service.DoctorView.Finding;
+import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.launcher.internal.doctor.Rendezvous;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.probes.DiskCheck;
+import sh.crit.e2d.probes.DoctorText;
+import sh.crit.e2d.probes.LimitChecks;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.TextLayout;
+
+/** {@code e2d doctor}: asks the running node, or else checks this machine by its configuration. */
+@CommandSpec(
+    name = "doctor",
+    flags = {
+      "--peers HOST,...: without a running node: the addresses of all new machines",
+      "--wait SECONDS: without a running node: how long to listen for the other machines (60; 0 if it has data)"
+    })
+final class MachineDoctor implements ProgramCommand {
+  private static final Duration WAIT = Duration.ofMinutes(1);
+
+  private final ConfigurationChecker checker;
+  private final ProgramContext context;
+  private final RemoteCommands remote;
+
+  MachineDoctor(ProgramContext context) {
+    this.checker = context.checker();
+    this.context = context;
+    this.remote = new RemoteCommands(context);
+  }
+
+  @Override
+  public int run(Call call) throws E2dException, InterruptedException {
+    ConfigurationChoice choice = context.choice(call);
+    try {
+      int code = remote.ask(call, checker.files(choice));
+      if (call.has("--peers") || call.has("--wait")) {
+        context.warn("--peers and --wait have no effect while the node runs");
+      }
+      return code;
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.NOT_RUNNING) {
+        throw e;
+      }
+    }
+    DoctorView view = examine(call, checker.check(choice));
+    context.print(
+        (call.json() ? json(view) : DoctorText.of(view, TextLayout.PLAIN))
+            + System.lineSeparator());
+    return view.passed() ? ProgramContext.SUCCESS : ProgramContext.DEGRADED;
+  }
+
+  private DoctorView examine(Call call, ConfigurationChecker.Checked checked)
+      throws E2dException, InterruptedException {
+    Configuration configuration = ofOwnCluster(checked);
+    List<HostPort> peers = peers(call, configuration);
+    String name = configuration.get(Keys.NAME);
+    String node = name.isEmpty() ? configuration.network().gossip().advertised().toString() : name;
+    List<Finding> findings = new ArrayList<>();
+    checked.warnings().forEach(warning -> findings.add(ofConfiguration(node, warning)));
+    findings.add(
+        context
+            .disks(checked.files())
+            .awaited()
+            .map(
+                disk ->
+                    new Finding(
+                        node,
+                        "disk",
+                        Result.FAILED,
+                        "a node would wait for " + disk,
+                        "mount the disk"))
+            .orElseGet(
+                () -> new DiskCheck(checked.files().home(), configuration.timers()).run(node)));
+    LimitChecks limits = new LimitChecks(node, ProcessHandle.current().pid(), "this command");
+    findings.add(limits.memory(configuration.quotaBytes()));
+    findings.add(limits.files());
+    Duration wait = waitOf(call, checked.files());
+    if (!wait.isZero() && configuration.requiredClusterSize() > 1) {
+      context.say(
+          "no node runs here; listening on its ports for up to "
+              + wait.toSeconds()
+              + " s; run e2d doctor on the other machines now");
+    } else {
+      context.say("no node runs here; checking this machine by its configuration");
+    }
+    findings.addAll(new Rendezvous(node, configuration).run(peers, wait));
+    return new DoctorView(false, findings);
+  }
+
+  /** The checks listen on etcd's ports, which somebody else's etcd needs for its next start. */
+  private static Configuration ofOwnCluster(ConfigurationChecker.Checked checked)
+      throws E2dException {
+    if (checked.configuration().isCompanion()) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "cli.doctor",
+          "",
+          CompanionView.REFUSAL + "; use e2d config validate");
+    }
+    return checked.configuration();
+  }
+
+  /** A member may be restarted by its service at any moment, and must then find its ports free. */
+  private static Duration waitOf(Call call, NodeFiles files) {
+    return call.flag("--wait")
+        .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
+        .orElse(Files.notExists(files.member()) ? WAIT : Duration.ZERO);
+  }
+
+  /** The remedy of such a warning follows its first semicolon. */
+  private static Finding ofConfiguration(String node, String warning) {
+    String[] parts = warning.split("; ", 2);
+    return new Finding(
+        node,
+        "configuration",
+        Result.WARNING,
+        parts[0],
+        parts.length > 1 ? parts[1] : "change that key");
+  }
+
+  private static List<HostPort> peers(Call call, Configuration configuration) throws E2dException {
+    int port = configuration.network().gossip().port();
+    try {
+      return call.flag("--peers")
+          .map(
+              list ->
+                  Stream.of(list.split(",", -1)).map(each -> HostPort.parse(each, port)).toList())
+          .orElse(configuration.get(Keys.INITIAL_PEERS));
+    } catch (IllegalArgumentException e) {
+      throw new E2dException(
+          ErrorCode.BAD_USAGE,
+          "cli.doctor",
+          "--peers",
+          "--peers must be HOST[:PORT],...: " + e.getMessage(),
+          e);
+    }
+  }
+
+  private static String json(DoctorView view) {
+    JsonSerializer<Result> lowerCase =
+        (result, type, others) -> new JsonPrimitive(result.name().toLowerCase(Locale.ROOT));
+    return new GsonBuilder()
+        .setPrettyPrinting()
+        .disableHtmlEscaping()
+        .registerTypeAdapter(Result.class, lowerCase)
+        .create()
+        .toJson(view);
+  }
+}

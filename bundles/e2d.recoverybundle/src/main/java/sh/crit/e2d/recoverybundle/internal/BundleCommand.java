@@ -1,0 +1,74 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.RecoveryBundles;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.CommandSpec.Wait;
+import sh.crit.e2d.spi.command.TextBuilder;
+import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.spi.command.TextStyle;
+
+/** Makes a recovery bundle. */
+@Component
+@CommandSpec(
+    name = "bundle",
+    summary =
+        "writes backup, configuration and keys into one encrypted file; without FILE to bundle.url",
+    section = Section.BACKUPS,
+    arguments = "[FILE]",
+    flags = "--passphrase-file FILE: the file with the passphrase of the bundle",
+    timeout = Wait.UNLIMITED,
+    unavailable = "no backups are configured: set snapshot.file",
+    ownCluster = true)
+public final class BundleCommand implements Command {
+  private static final Logger LOG = LoggerFactory.getLogger(BundleCommand.class);
+
+  private final RecoveryBundles bundles;
+  private final Appliance appliance;
+
+  @Activate
+  public BundleCommand(@Reference RecoveryBundles bundles, @Reference Appliance appliance) {
+    this.bundles = bundles;
+    this.appliance = appliance;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    RecoveryBundles.Made made =
+        bundles.make(
+            call.path(call.argument()),
+            call.path(call.value("--passphrase-file")),
+            call.progress());
+    try {
+      // Each node may keep its backups on its own disk.
+      appliance.newerBackups(made.backup()).forEach(call.progress());
+    } catch (E2dException e) {
+      LOG.debug("the other nodes were not asked for newer backups", e);
+    }
+    return new CommandResult<>(made, BundleCommand::text);
+  }
+
+  private static String text(RecoveryBundles.Made made, TextLayout screen) {
+    return new TextBuilder(screen)
+        .line(
+            TextStyle.GOOD,
+            "written and read back; keep it and its passphrase apart, and away from the cluster")
+        .field("bundle", TextStyle.STRONG, made.url())
+        .field("size", HumanText.size(made.size()))
+        .field("backup", made.backup())
+        .field("revision", made.revision() == 0 ? "" : Long.toString(made.revision()))
+        .field("passphrase in", made.passphraseFile())
+        .text();
+  }
+}

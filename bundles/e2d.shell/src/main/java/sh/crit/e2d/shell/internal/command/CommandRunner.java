@@ -1,0 +1,79 @@
+package sh.crit.e2d.shell.internal.command;
+
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+
+/** Runs a parsed command for the command line or the shell, or tells why that is not possible. */
+public record CommandRunner(CommandSource source) {
+
+  /**
+   * Runs the command.
+   *
+   * @param progress receives the progress of long work, one line at a time, on a thread that may
+   *     wait for the reader. It receives all lines before this returns, unless this thread is
+   *     interrupted
+   * @param download as in {@link Call}
+   */
+  public CommandResult<?> run(Call call, Consumer<String> progress, Optional<OutputStream> download)
+      throws E2dException {
+    Declaration command = source.catalog().ofNode(call.name()).orElseThrow(() -> outside(call));
+    if (command.ownCluster() && source.appliance().filter(Appliance::isCompanion).isPresent()) {
+      boolean order = Set.of(Section.MAINTENANCE, Section.REPAIR).contains(command.section());
+      String advice =
+          order
+              ? "use the tools of the program that runs it"
+              : "so it has no use for " + call.name();
+      throw call.refused(CompanionView.REFUSAL + "; " + advice);
+    }
+    try (ProgressPump pump = new ProgressPump(progress)) {
+      Call whole = new Call(call.name(), call.arguments(), call.flags(), pump, download);
+      return source
+          .<CommandResult<?>>with(command, component -> component.run(whole))
+          .orElseThrow(() -> call.refused(whyMissing(command)));
+    }
+  }
+
+  private static E2dException outside(Call call) {
+    return new E2dException(
+        ErrorCode.BAD_USAGE,
+        "command",
+        call.name(),
+        "run e2d "
+            + call.name()
+            + " outside of this shell, because it works with the files of your user");
+  }
+
+  private String whyMissing(Declaration command) {
+    if (source.appliance().isEmpty()) {
+      return "the appliance is not ready: its core has not started yet or is stopping; try again soon";
+    }
+    return command.unavailable().isEmpty()
+        ? command.name()
+            + " is not available: its bundle has not started yet or is stopping; try again soon"
+            + (command.isOwn() ? "" : ", or see e2d plugins")
+        : command.unavailable();
+  }
+
+  /** The arguments that a command offers to Tab; none if it is not there. */
+  public List<String> complete(Call call) {
+    try {
+      Optional<Declaration> command = source.catalog().ofNode(call.name());
+      return command.isEmpty()
+          ? List.of()
+          : source.with(command.get(), component -> component.complete(call)).orElse(List.of());
+    } catch (E2dException e) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package sh.crit.e2d.shell.internal.command;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.api.service.BackupView;
+
+/**
+ * Formats views as JSON. The fields are the record components in the order of their declaration,
+ * constants are in lower case, and absent values are null. This class builds the tree itself
+ * instead of using gson's reflection, because only record components have a defined order.
+ */
+public final class Json {
+  private static final Gson GSON =
+      new GsonBuilder().setPrettyPrinting().serializeNulls().disableHtmlEscaping().create();
+
+  private Json() {}
+
+  /** Indented JSON, without a line end after the last line. */
+  public static String of(Object view) {
+    return GSON.toJson(tree(view));
+  }
+
+  private static JsonElement tree(Object value) {
+    if (value == null) {
+      return JsonNull.INSTANCE;
+    } else if (value instanceof Optional<?> optional) {
+      return optional.map(Json::tree).orElse(JsonNull.INSTANCE);
+    } else if (value instanceof Collection<?> items) {
+      JsonArray array = new JsonArray();
+      items.forEach(item -> array.add(tree(item)));
+      return array;
+    } else if (value instanceof Enum<?> constant) {
+      return new JsonPrimitive(constant.name().toLowerCase(Locale.ROOT));
+    } else if (value instanceof Number number) {
+      return new JsonPrimitive(number);
+    } else if (value instanceof Boolean truth) {
+      return new JsonPrimitive(truth);
+    } else if (value instanceof Map<?, ?> map) {
+      JsonObject object = new JsonObject();
+      map.forEach((key, item) -> object.add(String.valueOf(key), tree(item)));
+      return object;
+    } else if (value instanceof BackupView backup) {
+      return backup(backup);
+    } else if (value instanceof Record fields) {
+      return object(fields);
+    }
+    return new JsonPrimitive(value.toString());
+  }
+
+  /** In JSON, {@code verified} is a boolean, and the times have their own fields. */
+  private static JsonObject backup(BackupView view) {
+    JsonObject object = object(view);
+    object.addProperty("verified", !view.verified().isEmpty());
+    object.remove("drilled");
+    object.remove("problem");
+    object.addProperty("verifiedTime", view.verified());
+    object.addProperty("drilledTime", view.drilled());
+    object.addProperty("problem", view.problem());
+    return object;
+  }
+
+  private static JsonObject object(Record view) {
+    JsonObject object = new JsonObject();
+    for (RecordComponent component : view.getClass().getRecordComponents()) {
+      try {
+        Method accessor = component.getAccessor();
+        // The record of a plugin need not be public.
+        accessor.setAccessible(true);
+        object.add(component.getName(), tree(accessor.invoke(view)));
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("cannot read " + component, e);
+      }
+    }
+    return object;
+  }
+}

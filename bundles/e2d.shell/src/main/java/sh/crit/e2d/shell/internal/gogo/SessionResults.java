@@ -1,0 +1,87 @@
+package sh.crit.e2d.shell.internal.gogo;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.felix.service.command.CommandSession;
+import sh.crit.e2d.shell.internal.command.Json;
+import sh.crit.e2d.spi.command.CommandResult;
+
+/**
+ * The results that the commands of a session have given. Gogo only gets their values, which scripts
+ * can process, so this finds out again how a value is formatted and judged. Safe for several
+ * threads.
+ */
+public final class SessionResults {
+  private static final String VARIABLE = ".e2d.results";
+
+  /** The last result for each type of record, or list of records. */
+  private final Map<Class<?>, CommandResult<?>> byType = new ConcurrentHashMap<>();
+
+  private volatile Given last;
+
+  /** A result, and what Gogo got for it. */
+  private record Given(Object value, CommandResult<?> result) {}
+
+  public static synchronized SessionResults of(CommandSession session) {
+    if (session.get(VARIABLE) instanceof SessionResults results) {
+      return results;
+    }
+    SessionResults results = new SessionResults();
+    session.put(VARIABLE, results);
+    return results;
+  }
+
+  /** Keeps a result, and returns the value for Gogo. */
+  Object keep(CommandResult<?> result, boolean json) {
+    // A copy, because all empty lists may be the same object.
+    Object plain = result.value() instanceof List<?> list ? new ArrayList<>(list) : result.value();
+    Object value = json ? Json.of(plain) : plain;
+    type(plain).ifPresent(type -> byType.put(type, result));
+    last = new Given(value, result);
+    return value;
+  }
+
+  /**
+   * The result for the value that a command has just given, or for one of its records or a list
+   * that a script has built from some. Empty for values of other commands.
+   */
+  public Optional<CommandResult<?>> find(Object value) {
+    Given given = last;
+    if (given != null && value != null && given.value() == value) {
+      return Optional.of(given.result());
+    }
+    return type(value).map(byType::get).flatMap(result -> with(result, value));
+  }
+
+  /** Whether the value is the JSON of the last result, which needs no more formatting. */
+  boolean isJson(Object value) {
+    Given given = last;
+    return given != null
+        && given.value() == value
+        && value instanceof String
+        && given.result().value() != value;
+  }
+
+  private static Optional<Class<?>> type(Object value) {
+    List<?> items = value instanceof List<?> list ? list : Collections.singletonList(value);
+    return !items.isEmpty()
+            && items.get(0) instanceof Record first
+            && items.stream().allMatch(first.getClass()::isInstance)
+        ? Optional.of(first.getClass())
+        : Optional.empty();
+  }
+
+  @SuppressWarnings("unchecked") // The value has the same type of record, and the same shape.
+  private static <T> Optional<CommandResult<?>> with(CommandResult<T> result, Object value) {
+    boolean many = result.value() instanceof List;
+    if (!many && value instanceof List) {
+      return Optional.empty();
+    }
+    Object shaped = many && !(value instanceof List) ? List.of(value) : value;
+    return Optional.of(new CommandResult<>((T) shaped, result.format(), result.good()));
+  }
+}

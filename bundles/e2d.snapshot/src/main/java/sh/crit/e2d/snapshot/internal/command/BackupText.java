@@ -1,0 +1,266 @@
+package sh.crit.e2d.snapshot.internal.command;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.api.service.BackupProblems;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.ExportView;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.spi.command.TextBuilder;
+import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.spi.command.TextStyle;
+import sh.crit.e2d.spi.command.TextTable;
+
+/** Formats backups for people. No text has a line end after its last line. */
+public final class BackupText {
+  private static final String NOT_HERE =
+      "not known here yet; they are made by the leader's node, or by the companion that records";
+
+  private static final List<String> COLUMNS =
+      List.of(
+          "ID",
+          "MADE",
+          "REVISION",
+          "SIZE",
+          "STORED",
+          "COMPRESSION",
+          "ENCRYPTION",
+          "VERIFIED",
+          "RESTORE TEST",
+          "CLUSTER");
+
+  /**
+   * The answer of {@code snapshot status}.
+   *
+   * @param url where backups are stored
+   * @param newest the newest known backup
+   * @param problem why the last attempt failed; empty if it did not
+   * @param nextTime when the next one is due, ISO-8601 in UTC; empty if none is
+   * @param reach up to where changes after the newest backup are stored; empty if none are
+   */
+  public record State(
+      String url,
+      Optional<BackupView> newest,
+      String problem,
+      String nextTime,
+      String reach,
+      Optional<BackupOutlook.Restorable> restorable,
+      Optional<BackupOutlook.Traffic> traffic) {
+    public static State of(Snapshots.State state, BackupOutlook outlook) {
+      return new State(
+          state.url(),
+          Optional.ofNullable(state.newest()),
+          state.problem(),
+          state.nextTime(),
+          state.reach(),
+          outlook.restorable(),
+          outlook.traffic());
+    }
+  }
+
+  /**
+   * The answer of {@code snapshot prune}.
+   *
+   * @param dryRun whether nothing was deleted
+   * @param backups those that were, or would be, deleted
+   */
+  public record Pruned(boolean dryRun, List<BackupView> backups) {
+    public Pruned {
+      backups = List.copyOf(backups);
+    }
+  }
+
+  /**
+   * The answer of {@code restore --to}.
+   *
+   * @param dataDir the new data directory, an absolute path
+   * @param backup the restored backup
+   */
+  public record Unpacked(String dataDir, BackupView backup) {}
+
+  private BackupText() {}
+
+  /** All details of one backup. */
+  public static String one(BackupView backup, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    add(page, backup);
+    return page.text();
+  }
+
+  /** Backups as a table. */
+  public static String all(List<BackupView> backups, TextLayout screen) {
+    if (backups.isEmpty()) {
+      return "no backups yet";
+    }
+    TextBuilder page = new TextBuilder(screen).table(table(backups, screen)).gap();
+    backups.stream()
+        .filter(backup -> !backup.problem().isEmpty())
+        .forEach(backup -> page.line(TextStyle.BAD, backup.id() + ": " + backup.problem()));
+    return page.text();
+  }
+
+  /** The state of backups, its problem first. */
+  public static String state(State state, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    page.field("problem", TextStyle.BAD, state.problem());
+    page.field("stored at", state.url());
+    page.time("next backup", state.nextTime().isEmpty() ? NOT_HERE : state.nextTime());
+    page.field("changes", state.reach());
+    state.restorable().ifPresent(stored -> addRestorable(page, stored, screen));
+    state.traffic().ifPresent(traffic -> page.field("last 24 hours", traffic(traffic)));
+    if (state.newest().isPresent()) {
+      add(page.gap(), state.newest().get());
+    } else {
+      page.field("backup", TextStyle.WARN, "none known to this node");
+    }
+    return page.text();
+  }
+
+  private static void addRestorable(
+      TextBuilder page, BackupOutlook.Restorable stored, TextLayout screen) {
+    page.field("restorable", anySecond(stored, screen).orElse(""));
+    if (stored.changesSize() > 0) {
+      page.field("later changes", size(stored.changesSize()) + " since the last full backup");
+    }
+    String time = HumanText.seconds(Math.max(1, Math.round(stored.restoreMillis() / 1e3)));
+    page.field(
+        "restore time",
+        stored.testTime().isEmpty()
+            ? "not measured yet: run e2d snapshot drill, or set snapshot.drillInterval"
+            : "about "
+                + time
+                + ", scaled from the restore test of "
+                + screen.time(stored.testTime()));
+  }
+
+  /** The time that the stored changes cover; empty without changes. */
+  public static Optional<String> anySecond(BackupOutlook.Restorable stored, TextLayout screen) {
+    return stored.fromTime().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "any second from " + stored.fromTime() + " to " + screen.time(stored.toTime()));
+  }
+
+  private static String traffic(BackupOutlook.Traffic day) {
+    return String.format(
+            Locale.ROOT,
+            "%s uploaded, %s downloaded, %,d requests",
+            HumanText.size(day.uploaded()),
+            HumanText.size(day.downloaded()),
+            day.requests())
+        + (day.sinceTime().isEmpty() ? "" : "; complete only since " + day.sinceTime())
+        + (day.missing().isEmpty() ? "" : "; without " + String.join(", ", day.missing()));
+  }
+
+  /** The result of a restore test. */
+  public static String drilled(Snapshots.Drill drilled, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    page.line(TextStyle.GOOD, "restore test passed in " + HumanText.millis(drilled.millis()));
+    page.field("revision", Long.toString(drilled.revision()));
+    page.field("keys", Long.toString(drilled.keys()));
+    page.field("hash", drilled.hash());
+    page.field("compared", drilled.compared() ? "revision, keys and hash" : "only the revision");
+    add(page.gap(), drilled.backup());
+    return page.text();
+  }
+
+  /** The backups that were, or would be, deleted. */
+  public static String pruned(Pruned pruned, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    int count = pruned.backups().size();
+    if (count == 0) {
+      return page.line(TextStyle.PLAIN, "no backup to delete: retention keeps every one").text();
+    }
+    page.line(
+        pruned.dryRun() ? TextStyle.WARN : TextStyle.GOOD,
+        (pruned.dryRun() ? "would be deleted: " : "deleted: ")
+            + (count == 1 ? "1 backup" : count + " backups"));
+    return page.table(table(pruned.backups(), screen)).text();
+  }
+
+  /** The new data directory and its use. */
+  public static String unpacked(Unpacked unpacked, TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    page.line(TextStyle.GOOD, "unpacked: a single etcd can be started on this data directory");
+    page.field("data directory", unpacked.dataDir());
+    add(page.gap(), unpacked.backup());
+    return page.text();
+  }
+
+  /** The result of an export. */
+  public static String exported(ExportView view, TextLayout screen) {
+    String time = view.time().isEmpty() ? "" : ", of " + screen.time(view.time());
+    return new TextBuilder(screen)
+        .field("file", view.file() + " (" + HumanText.size(view.bytes()) + ")")
+        .field("state", view.revision() == 0 ? "" : "revision " + view.revision() + time)
+        .field("from", view.state())
+        .field("raised to", "revision " + view.raisedRevision() + ", marked as compacted")
+        .list("notes", TextStyle.WARN, view.notes())
+        .text();
+  }
+
+  private static void add(TextBuilder page, BackupView backup) {
+    page.field("backup", TextStyle.STRONG, backup.id());
+    page.field("problem", TextStyle.BAD, backup.problem());
+    page.time("made", backup.time());
+    page.field("revision", number(backup.revision()));
+    page.field("size", size(backup.size()));
+    page.field("stored size", size(backup.storedSize()));
+    page.field("compression", backup.compression());
+    page.field(
+        "encryption",
+        backup.encryption() + (backup.keyId().isEmpty() ? "" : ", key " + backup.keyId()));
+    page.field("cluster", backup.clusterId());
+    page.field("etcd", backup.etcdVersion());
+    page.time("verified", orElse(backup.verified(), "never"));
+    page.time("restore test", tested(backup));
+    page.field("sha256", backup.sha256());
+    page.field("url", backup.url());
+  }
+
+  /** Names the clusters only where several store backups. */
+  private static TextTable table(List<BackupView> backups, TextLayout screen) {
+    Stream<String> clusters = backups.stream().map(BackupView::clusterId);
+    boolean shared = clusters.filter(id -> !id.isEmpty()).distinct().count() > 1;
+    List<String> titles = shared ? COLUMNS : COLUMNS.subList(0, COLUMNS.size() - 1);
+    TextTable table = new TextTable(titles, "REVISION", "SIZE", "STORED");
+    for (BackupView backup : backups) {
+      table.row(
+          TextStyle.PLAIN,
+          backup.id(),
+          screen.time(backup.time()),
+          number(backup.revision()),
+          size(backup.size()),
+          size(backup.storedSize()),
+          backup.compression(),
+          backup.encryption(),
+          TextLayout.PLAIN.time(orElse(backup.verified(), "never")),
+          TextLayout.PLAIN.time(tested(backup)),
+          backup.clusterId());
+    }
+    return table;
+  }
+
+  private static String tested(BackupView backup) {
+    boolean failed = backup.problem().startsWith(BackupProblems.TEST_FAILED);
+    return orElse(backup.drilled(), failed ? "failed" : "never");
+  }
+
+  /** Empty if the revision is not known. */
+  private static String number(long revision) {
+    return revision == 0 ? "" : Long.toString(revision);
+  }
+
+  /** Empty if the size is not known, because no database or object has zero bytes. */
+  private static String size(long bytes) {
+    return bytes == 0 ? "" : HumanText.size(bytes);
+  }
+
+  private static String orElse(String text, String otherwise) {
+    return text.isEmpty() ? otherwise : text;
+  }
+}

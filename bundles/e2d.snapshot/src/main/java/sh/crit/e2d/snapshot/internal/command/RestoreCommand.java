@@ -1,0 +1,116 @@
+package sh.crit.e2d.snapshot.internal.command;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.api.service.Order.Kind;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.CommandSpec.Wait;
+import sh.crit.e2d.spi.command.Orders;
+
+/** Restores the running cluster, or unpacks a backup without affecting any running process. */
+@Component
+@CommandSpec(
+    name = "restore",
+    summary =
+        "restores the whole cluster from a backup; with --to, only unpacks one, without BACKUP the newest",
+    section = Section.BACKUPS,
+    arguments = "[BACKUP]",
+    flags = {
+      "--to DIR: the data directory to create",
+      "--at TIME: restores the state at this time, for example 2026-01-02T03:04:05Z",
+      Orders.CONFIRM,
+      Orders.WITHOUT_BACKUP
+    },
+    timeout = Wait.UNLIMITED,
+    unavailable = SnapshotCommand.NONE)
+public final class RestoreCommand implements Command {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreCommand.class);
+
+  private final Snapshots snapshots;
+  private final Appliance appliance;
+
+  @Activate
+  public RestoreCommand(@Reference Snapshots snapshots, @Reference Appliance appliance) {
+    this.snapshots = snapshots;
+    this.appliance = appliance;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    Instant at = call.has("--at") ? time(call) : null;
+    if (call.has("--to")) {
+      return unpack(call, at);
+    }
+    if (appliance.isCompanion()) {
+      throw call.refused(
+          CompanionView.REFUSAL + "; e2d snapshot export writes a file that its owner can restore");
+    }
+    // There is no default, because the newest backup may not be the right one.
+    if (at == null && call.argument().isEmpty()) {
+      throw call.wrong(
+          "needs the ID of a backup (see e2d snapshot list) or --at TIME to restore the"
+              + " running cluster; with --to DIR it unpacks one into a new data directory");
+    }
+    // Converts a time to an ID at once, so that the operator confirms exactly what was shown.
+    String id = snapshots.find(call.argument(), at).id();
+    Map<String, String> flags = new LinkedHashMap<>(call.flags());
+    flags.remove("--at");
+    return Orders.give(
+        appliance,
+        Kind.RESTORE,
+        id,
+        new Call(call.name(), List.of(id), flags, call.progress(), call.download()));
+  }
+
+  private CommandResult<?> unpack(Call call, Instant at) throws E2dException {
+    for (String flag : List.of("--confirm", "--without-backup")) {
+      if (call.has(flag)) {
+        throw call.wrong(flag + " applies only to the running cluster, not to --to");
+      }
+    }
+    Path to = call.path(call.value("--to")).orElseThrow();
+    BackupView backup = snapshots.unpack(call.argument(), at, to, call.progress());
+    try {
+      // Each node may keep its backups on its own disk.
+      appliance.newerBackups(backup.id()).forEach(call.progress());
+    } catch (E2dException e) {
+      LOG.debug("the other nodes were not asked for newer backups", e);
+    }
+    return new CommandResult<>(
+        new BackupText.Unpacked(to.toString(), backup), BackupText::unpacked);
+  }
+
+  private static Instant time(Call call) throws E2dException {
+    if (call.argument().contains("@")) {
+      throw call.wrong("takes ID@REVISION or --at TIME, not both");
+    }
+    String typed = call.value("--at");
+    try {
+      return OffsetDateTime.parse(typed).toInstant();
+    } catch (DateTimeParseException e) {
+      throw call.wrong(
+          "--at must be a time with its zone, for example 2026-01-02T03:04:05Z, not \""
+              + typed
+              + "\"");
+    }
+  }
+}

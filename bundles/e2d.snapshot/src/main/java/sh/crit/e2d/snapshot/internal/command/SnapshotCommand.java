@@ -1,0 +1,149 @@
+package sh.crit.e2d.snapshot.internal.command;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.CommandSpec.Wait;
+import sh.crit.e2d.spi.command.TextLayout;
+
+/** Makes, lists, tests and copies backups. A problem with one of them is an error. */
+@Component
+@CommandSpec(
+    name = "snapshot",
+    summary = "makes a backup now, unless the newest one has everything",
+    section = Section.BACKUPS,
+    flags = "--replace-newer: may replace a newer backup, or one of another cluster",
+    timeout = Wait.UNLIMITED,
+    unavailable = SnapshotCommand.NONE)
+@CommandSpec(
+    name = "snapshot list",
+    summary = "lists all backups, newest first",
+    section = Section.BACKUPS,
+    timeout = Wait.THREE_MINUTES,
+    unavailable = SnapshotCommand.NONE)
+@CommandSpec(
+    name = "snapshot status",
+    summary = "shows the state of the backups, and how long a restore takes",
+    section = Section.BACKUPS,
+    timeout = Wait.THREE_MINUTES,
+    unavailable = SnapshotCommand.NONE)
+@CommandSpec(
+    name = "snapshot verify",
+    summary = "reads a backup back and verifies it; without BACKUP the newest",
+    section = Section.BACKUPS,
+    arguments = "[BACKUP]",
+    timeout = Wait.UNLIMITED,
+    unavailable = SnapshotCommand.NONE)
+@CommandSpec(
+    name = "snapshot drill",
+    summary =
+        "restore test: restores a backup into a temporary etcd and compares; without BACKUP the newest",
+    section = Section.BACKUPS,
+    arguments = "[BACKUP]",
+    timeout = Wait.UNLIMITED,
+    unavailable = SnapshotCommand.NONE)
+@CommandSpec(
+    name = "snapshot copy",
+    summary = "copies a backup and the later changes to another store; without BACKUP the newest",
+    section = Section.BACKUPS,
+    arguments = "[BACKUP]",
+    flags = "--url URL: URL of the other store, like snapshot.file",
+    required = "--url",
+    timeout = Wait.UNLIMITED,
+    unavailable = SnapshotCommand.NONE)
+@CommandSpec(
+    name = "snapshot export",
+    summary = "writes any stored state as a snapshot file for etcd's tools; needs no running node",
+    section = Section.BACKUPS,
+    arguments = "[BACKUP]",
+    flags = {
+      "--file FILE: the snapshot file to create",
+      "--at TIME: the state at this time, for example 2026-01-02T03:04:05Z, 10m or a revision"
+    },
+    required = "--file",
+    timeout = Wait.UNLIMITED,
+    unavailable = SnapshotCommand.NONE)
+@CommandSpec(
+    name = "snapshot prune",
+    summary = "deletes the backups that retention does not keep",
+    section = Section.BACKUPS,
+    flags = "--dry-run: only shows what would be done",
+    timeout = Wait.THREE_MINUTES,
+    unavailable = SnapshotCommand.NONE)
+public final class SnapshotCommand implements Command {
+  static final String NONE = "no backups are configured: set snapshot.file";
+
+  private final Snapshots snapshots;
+
+  @Activate
+  public SnapshotCommand(@Reference Snapshots snapshots) {
+    this.snapshots = snapshots;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    String id = call.argument();
+    Consumer<String> progress = call.progress();
+    return switch (call.name()) {
+      case "snapshot" -> one(snapshots.make(call.has("--replace-newer"), progress));
+      case "snapshot verify" -> one(snapshots.verify(id, progress));
+      case "snapshot copy" -> one(snapshots.copy(id, call.value("--url"), progress));
+      case "snapshot list" -> new CommandResult<>(list(progress), BackupText::all);
+      case "snapshot status" -> status();
+      case "snapshot drill" ->
+          new CommandResult<>(snapshots.drill(id, progress), BackupText::drilled);
+      case "snapshot export" -> {
+        Path file = call.path(call.value("--file")).orElseThrow();
+        yield new CommandResult<>(
+            snapshots.export(id, call.value("--at"), file, progress), BackupText::exported);
+      }
+      case "snapshot prune" -> {
+        boolean dryRun = call.has("--dry-run");
+        yield new CommandResult<>(
+            new BackupText.Pruned(dryRun, snapshots.prune(dryRun)), BackupText::pruned);
+      }
+      default -> throw new IllegalArgumentException(call.name());
+    };
+  }
+
+  private static CommandResult<BackupView> one(BackupView backup) {
+    return new CommandResult<>(backup, BackupText::one);
+  }
+
+  private CommandResult<BackupText.State> status() {
+    BackupOutlook outlook = outlook();
+    return new CommandResult<>(
+        BackupText.State.of(snapshots.state(), outlook),
+        BackupText::state,
+        state -> state.problem().isEmpty());
+  }
+
+  /** The list has only full backups, of which even the newest may be a day old. */
+  private List<BackupView> list(Consumer<String> progress) throws E2dException {
+    List<BackupView> backups = snapshots.list();
+    outlook()
+        .restorable()
+        .flatMap(stored -> BackupText.anySecond(stored, TextLayout.PLAIN))
+        .ifPresent(
+            time -> progress.accept("with the stored changes, " + time + " can be restored"));
+    return backups;
+  }
+
+  /** People ask for the status when the store hangs, so it is not waited for long. */
+  private BackupOutlook outlook() {
+    return snapshots.outlook(Duration.ZERO, Duration.ofSeconds(3));
+  }
+}

@@ -1,0 +1,90 @@
+package sh.crit.e2d.spi.command;
+
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+/**
+ * One call of a command.
+ *
+ * @param name as in {@link CommandSpec#name}
+ * @param flags the given flags by their long names, such as {@code --limit}, in the order of their
+ *     declaration; the value is empty for a flag without one
+ * @param progress takes lines that the user sees while the command works, and never blocks
+ * @param download leads to a file that the command line writes with the rights of its user; empty
+ *     in the shell
+ */
+public record Call(
+    String name,
+    List<String> arguments,
+    Map<String, String> flags,
+    Consumer<String> progress,
+    Optional<OutputStream> download) {
+
+  /** Begins an argument that holds a file's content in Base64, because the node cannot read it. */
+  public static final String CONTENT = "data:;base64,";
+
+  public Call {
+    arguments = List.copyOf(arguments);
+    flags = Collections.unmodifiableMap(new LinkedHashMap<>(flags));
+  }
+
+  /** A call whose progress nobody reads. */
+  public Call(String name, List<String> arguments, Map<String, String> flags) {
+    this(name, arguments, flags, line -> {}, Optional.empty());
+  }
+
+  /** The first argument; empty if there is none. */
+  public String argument() {
+    return arguments.isEmpty() ? "" : arguments.get(0);
+  }
+
+  public boolean has(String flag) {
+    return flags.containsKey(flag);
+  }
+
+  /** The value of a flag that was given. */
+  public Optional<String> flag(String flag) {
+    return Optional.ofNullable(flags.get(flag));
+  }
+
+  /** The value of a flag; empty if it was not given. */
+  public String value(String flag) {
+    return flags.getOrDefault(flag, "");
+  }
+
+  /** Whether the user wants the answer as JSON. */
+  public boolean json() {
+    return value("--output").equals("json");
+  }
+
+  /**
+   * The path in an argument or a value; empty for an empty text.
+   *
+   * @throws E2dException if it is not absolute, because the node's directory is not the user's
+   */
+  public Optional<Path> path(String typed) throws E2dException {
+    if (!typed.isEmpty() && (!typed.startsWith("/") || typed.indexOf(0) >= 0)) {
+      throw wrong("\"" + typed + "\" is not an absolute path");
+    }
+    return typed.isEmpty() ? Optional.empty() : Optional.of(Path.of(typed).normalize());
+  }
+
+  /** The error for arguments and flags that do not go together. */
+  public E2dException wrong(String what) {
+    return new E2dException(
+        ErrorCode.BAD_USAGE, "command", name, name + ": " + what + "; see e2d help " + name);
+  }
+
+  /** The error for something that this node cannot do at the moment. */
+  public E2dException refused(String why) {
+    return new E2dException(ErrorCode.FAILED, "command", name, why);
+  }
+}

@@ -1,0 +1,92 @@
+package sh.crit.e2d.spi.command;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Locale;
+import java.util.Optional;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.ShellQuoting;
+
+/**
+ * The properties of the output.
+ *
+ * @param width columns; 0 if lines may have any length (a file, a pipe)
+ * @param colours whether escape sequences are supported
+ * @param caller the text before a typed command, for example {@code "e2d "}
+ * @param now the time from which ages are counted; empty to show none
+ */
+public record TextLayout(int width, boolean colours, String caller, Optional<Instant> now) {
+  private static final int NARROWEST = 20;
+
+  private static final String PROGRAM = "e2d ";
+
+  /** A file or a pipe: lines of any length, no escape sequences. */
+  public static final TextLayout PLAIN = new TextLayout(0, false);
+
+  public TextLayout {
+    width = width <= 0 ? 0 : Math.max(NARROWEST, width);
+  }
+
+  /** The terminal of a user of the command line. */
+  public TextLayout(int width, boolean colours) {
+    this(width, colours, PROGRAM, Optional.empty());
+  }
+
+  /** The same terminal, with another text before typed commands. */
+  public TextLayout calledBy(String prefix) {
+    return new TextLayout(width, colours, prefix, now);
+  }
+
+  /** The same terminal, on which times are shown with their age. */
+  public TextLayout at(Instant time) {
+    return new TextLayout(width, colours, caller, Optional.of(time));
+  }
+
+  /** A time of a view to the second, with its age. Text that is no time stays as it is. */
+  public String time(String text) {
+    try {
+      Instant time = Instant.parse(text);
+      return now.map(then -> HumanText.time(time, then)).orElse(HumanText.time(time));
+    } catch (DateTimeParseException e) {
+      return text;
+    }
+  }
+
+  /** The same terminal, for commands that need the configuration file of their node. */
+  public TextLayout withConfig(String file) {
+    return file.isEmpty() ? this : calledBy(PROGRAM + "-c " + ShellQuoting.word(file) + " ");
+  }
+
+  /**
+   * The output of a client. A client that does not know its width writes to a file or a pipe,
+   * whatever {@code TERM} is set to, so it gets no colours.
+   *
+   * @param terminalType as in {@code TERM}; empty or {@code dumb} for no terminal
+   * @param columns 0 if unknown
+   */
+  public static TextLayout of(String terminalType, int columns) {
+    String type = terminalType.toLowerCase(Locale.ROOT);
+    boolean terminal = columns > 0 && !type.isEmpty() && !type.startsWith("dumb");
+    return new TextLayout(columns, terminal);
+  }
+
+  /** The text in a colour, or unchanged if colours are not supported. */
+  public String paint(TextStyle tone, String text) {
+    if (!colours || tone.code().isEmpty()) {
+      return text;
+    }
+    return "\u001b[" + tone.code() + "m" + text + "\u001b[0m";
+  }
+
+  /**
+   * The text on one line without control characters. Names and reasons come from other machines and
+   * must not control the operator's terminal.
+   */
+  public static String clean(String text) {
+    StringBuilder clean = new StringBuilder(text.length());
+    text.codePoints()
+        .map(c -> Character.isWhitespace(c) ? ' ' : Character.isISOControl(c) ? '?' : c)
+        .forEach(clean::appendCodePoint);
+    return clean.toString();
+  }
+}

@@ -1,0 +1,48 @@
+package sh.crit.e2d.standby.internal;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Order.Kind;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.CommandSpec.Wait;
+import sh.crit.e2d.spi.command.Orders;
+
+/** The orders that change the role of a cluster. */
+@Component
+@CommandSpec(
+    name = "takeover",
+    summary = "a standby becomes the primary, and the former one takes no more writes",
+    section = Section.REPAIR,
+    flags = {"--force: does not wait for the other cluster or its store", Orders.CONFIRM},
+    timeout = Wait.UNLIMITED,
+    ownCluster = true)
+@CommandSpec(
+    name = "follow",
+    summary = "the cluster becomes a standby of its successor, or of the store at URL",
+    section = Section.REPAIR,
+    arguments = "[URL]",
+    flags = {Orders.CONFIRM, Orders.WITHOUT_BACKUP},
+    timeout = Wait.UNLIMITED,
+    ownCluster = true)
+public final class StandbyCommand implements Command {
+  private final Appliance appliance;
+
+  @Activate
+  public StandbyCommand(@Reference Appliance appliance) {
+    this.appliance = appliance;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    return call.name().equals("follow")
+        ? Orders.give(appliance, Kind.FOLLOW, call.argument(), call)
+        : Orders.give(appliance, Kind.TAKEOVER, call.has("--force") ? "force" : "", call);
+  }
+}

@@ -1,0 +1,64 @@
+package sh.crit.e2d.shell.internal.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.Nodes;
+import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.shell.internal.FakeAppliance;
+import sh.crit.e2d.shell.internal.FakeCommands;
+import sh.crit.e2d.shell.internal.FakeNodes;
+import sh.crit.e2d.shell.internal.SampleViews;
+import sh.crit.e2d.spi.command.CommandResult;
+
+class RestartCommandTest {
+  private final FakeAppliance appliance = new FakeAppliance();
+  private final FakeNodes nodes = new FakeNodes();
+  private final FakeCommands services = new FakeCommands();
+  private final List<String> progress = new ArrayList<>();
+
+  @BeforeEach
+  void bind() {
+    services.add(Appliance.class, appliance);
+    services.add(Nodes.class, nodes);
+    nodes.all.add(NodeHealthView.of("alpha", SampleViews.health(true)));
+    nodes.all.add(NodeHealthView.of("be ta", SampleViews.health(true)));
+  }
+
+  private CommandResult<?> ask(String... words) throws CommandFailure {
+    return services.ask(List.of(words), progress::add);
+  }
+
+  @Test
+  void restartsAnotherNode() throws CommandFailure {
+    CommandResult<?> answer = ask("restart", "be ta");
+
+    assertEquals(0, answer.exitCode());
+    assertEquals(
+        new OrderView("restart 'be ta'", true, "", List.of("the etcd of be ta was restarted")),
+        answer.value());
+    assertEquals(List.of(), appliance.orders);
+  }
+
+  @Test
+  void restartsAllInTurnAndReportsProgress() throws CommandFailure {
+    OrderView answer = (OrderView) ask("restart", "--all").value();
+
+    assertEquals("restart --all", answer.order());
+    assertEquals(2, answer.effects().size());
+    assertEquals(List.of("alpha is done", "be ta is done"), progress);
+  }
+
+  @Test
+  void rejectsAnUnknownNodeAndNameWithAll() {
+    assertEquals(1, assertThrows(CommandFailure.class, () -> ask("restart", "delta")).exitCode());
+    assertEquals(
+        2, assertThrows(CommandFailure.class, () -> ask("restart", "alpha", "--all")).exitCode());
+  }
+}
