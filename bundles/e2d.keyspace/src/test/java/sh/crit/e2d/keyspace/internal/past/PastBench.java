@@ -25,6 +25,7 @@ import sh.crit.e2d.crypto.internal.StreamingSnapshotCipher;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.client.EtcdClient;
 import sh.crit.e2d.etcd.internal.data.RecordReader;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
@@ -35,9 +36,9 @@ import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
-import sh.crit.e2d.snapshot.internal.service.Stores;
-import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.storage.file.internal.FileStorage;
@@ -113,7 +114,7 @@ public final class PastBench implements AutoCloseable {
             Duration.ZERO,
             new RetentionPolicy(day, day, day, 3),
             Duration.ZERO),
-        new BackupNode.Parts(
+        new NodeParts(
             stores,
             client.cluster(),
             client.content(),

@@ -24,10 +24,11 @@ import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings.SnapshotConfig;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
-import sh.crit.e2d.snapshot.internal.service.Stores;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -76,7 +77,7 @@ public final class SnapshotComponent {
     node =
         new BackupNode(
             BackupSettings.of(config),
-            new BackupNode.Parts(
+            new NodeParts(
                 stores,
                 cluster,
                 content,

@@ -6,7 +6,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.notice.Loop;
 
 /**

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.snapshot.internal.service.ClusterTraffic;
+import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 

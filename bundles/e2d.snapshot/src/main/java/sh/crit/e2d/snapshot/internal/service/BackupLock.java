@@ -8,6 +8,9 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.snapshot.internal.store.StoreTurns;
 
 /**
  * Allows one backup at a time on this node, and none while old ones are deleted. Others wait while

@@ -8,12 +8,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
@@ -25,6 +25,10 @@ import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.delta.Replayer;
 import sh.crit.e2d.snapshot.internal.delta.Spans;
+import sh.crit.e2d.snapshot.internal.export.Copier;
+import sh.crit.e2d.snapshot.internal.export.HistoryReader;
+import sh.crit.e2d.snapshot.internal.export.StateExporter;
+import sh.crit.e2d.snapshot.internal.export.Unpacker;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecorder;
 import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
@@ -36,13 +40,29 @@ import sh.crit.e2d.snapshot.internal.make.OwnerRestores;
 import sh.crit.e2d.snapshot.internal.make.RemainsKeeper;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
-import sh.crit.e2d.snapshot.internal.service.Schedule.Job;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.snapshot.internal.recording.LatestWrites;
+import sh.crit.e2d.snapshot.internal.recording.LeaseRounds;
+import sh.crit.e2d.snapshot.internal.recording.RecorderElection;
+import sh.crit.e2d.snapshot.internal.recording.RecordingCheck;
+import sh.crit.e2d.snapshot.internal.recording.RecordingLoop;
+import sh.crit.e2d.snapshot.internal.restore.BackupOffers;
+import sh.crit.e2d.snapshot.internal.restore.Fetcher;
+import sh.crit.e2d.snapshot.internal.restore.RestoreTester;
+import sh.crit.e2d.snapshot.internal.retention.DiskRounds;
+import sh.crit.e2d.snapshot.internal.retention.MergeRounds;
+import sh.crit.e2d.snapshot.internal.retention.Pruner;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
+import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.snapshot.internal.store.LocalDisks;
+import sh.crit.e2d.snapshot.internal.store.StoreOutlook;
+import sh.crit.e2d.snapshot.internal.store.StoreTurns;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
@@ -89,44 +109,12 @@ public final class BackupNode {
   private final DiskRounds disk;
 
   /**
-   * The services that it uses.
-   *
-   * @param leads whether this node leads its cluster
-   * @param name this node's name, empty while unknown
-   * @param source the client URL of the member that a companion reads now, empty for none
-   */
-  public record Parts(
-      Stores stores,
-      EtcdCluster cluster,
-      EtcdContent content,
-      EtcdRestore restore,
-      EtcdChanges changes,
-      SnapshotCipher cipher,
-      BooleanSupplier leads,
-      Supplier<String> name,
-      Supplier<String> source) {
-
-    /** The parts of a node that runs its etcd. */
-    public Parts(
-        Stores stores,
-        EtcdCluster cluster,
-        EtcdContent content,
-        EtcdRestore restore,
-        EtcdChanges changes,
-        SnapshotCipher cipher,
-        BooleanSupplier leads,
-        Supplier<String> name) {
-      this(stores, cluster, content, restore, changes, cipher, leads, name, () -> "");
-    }
-  }
-
-  /**
    * Creates the parts; {@link #start} starts the schedules.
    *
    * @param cores how many threads may compress
    */
   public BackupNode(
-      BackupSettings settings, Parts parts, int cores, Timing timing, RandomGenerator random) {
+      BackupSettings settings, NodeParts parts, int cores, Timing timing, RandomGenerator random) {
     this.settings = settings;
     this.timing = timing;
     this.random = random;
@@ -165,12 +153,12 @@ public final class BackupNode {
     history = new HistoryReader(known, chunks, chains, replication, pruner.inUse());
   }
 
-  private Fetcher fetcher(Parts parts, Replayer replayer, LocalDisks disks, Pruner pruner) {
+  private Fetcher fetcher(NodeParts parts, Replayer replayer, LocalDisks disks, Pruner pruner) {
     return new Fetcher(
         new BackupReader(parts.cipher(), settings.caKey()), parts, replayer, disks, pruner.inUse());
   }
 
-  private OwnMember member(Parts parts) {
+  private OwnMember member(NodeParts parts) {
     return settings.companion()
         ? new OwnMember(parts.cluster(), parts.content(), parts.source(), false, parts.name())
         : new OwnMember(parts.cluster(), parts.content(), settings.clientUrl(), parts.name());
@@ -185,7 +173,7 @@ public final class BackupNode {
 
   private SnapshotService.Tools tools(
       KnownStore known, Fetcher fetcher, Chains chains, Points points, Pruner pruner, int cores) {
-    Parts parts = fetcher.parts();
+    NodeParts parts = fetcher.parts();
     BackupReader reader = fetcher.reader();
     ChunkStore chunks = fetcher.replayer().chunks();
     LatestWrites latest = new LatestWrites(known, users(), points, recorder);
@@ -234,7 +222,7 @@ public final class BackupNode {
         .map(r -> new MergeRounds(known, merger, member, r.reach()::stored, leads, traffic));
   }
 
-  private LeaseRounds leaseRounds(KnownStore known, ChunkStore chunks, Parts parts) {
+  private LeaseRounds leaseRounds(KnownStore known, ChunkStore chunks, NodeParts parts) {
     LeaseStore records = new LeaseStore(chunks);
     return new LeaseRounds(
         new LeaseRecorder(known::open, records, parts.changes(), member, timing),
@@ -271,7 +259,7 @@ public final class BackupNode {
   }
 
   /** The changes before a backup are stored first, so that a standby finds none missing. */
-  private BackupMaker maker(Points points, Parts parts, int cores) {
+  private BackupMaker maker(Points points, NodeParts parts, int cores) {
     BackupMaker maker =
         new BackupMaker(
             settings, member, majority, points, parts.cipher(), cores, timing, random::nextInt);

@@ -11,7 +11,10 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
+import sh.crit.e2d.snapshot.internal.recording.RecordingCheck;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /**

@@ -12,8 +12,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.snapshot.internal.service.BackupStatus.Topic;
-import sh.crit.e2d.snapshot.internal.service.Schedule.Job;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 
 /** The backups that the leader's node makes without an order. Safe for several threads. */
 final class LeaderBackups {

@@ -9,6 +9,8 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.common.concurrent.Backoff;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.spi.notice.Loop;
 
 /**

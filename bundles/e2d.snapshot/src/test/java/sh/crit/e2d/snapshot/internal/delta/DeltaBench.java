@@ -18,6 +18,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.client.EtcdClient;
 import sh.crit.e2d.etcd.internal.restore.EtcdRestorer;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -26,9 +27,9 @@ import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
-import sh.crit.e2d.snapshot.internal.service.Stores;
-import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FaultyStore;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
@@ -83,7 +84,7 @@ final class DeltaBench implements AutoCloseable {
             Duration.ZERO,
             Bench.DEFAULT_RETENTION,
             Duration.ZERO),
-        new BackupNode.Parts(
+        new NodeParts(
             stores,
             client.cluster(),
             client.content(),

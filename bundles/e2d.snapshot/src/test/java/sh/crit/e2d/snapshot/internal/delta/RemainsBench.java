@@ -22,13 +22,14 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.client.EtcdClient;
 import sh.crit.e2d.etcd.internal.restore.EtcdRestorer;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
-import sh.crit.e2d.snapshot.internal.service.Stores;
-import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.notice.Loop;
@@ -95,7 +96,7 @@ final class RemainsBench implements AutoCloseable {
                 Duration.ZERO,
                 Bench.DEFAULT_RETENTION,
                 deltaInterval),
-            new BackupNode.Parts(
+            new NodeParts(
                 stores,
                 client.cluster(),
                 client.content(),

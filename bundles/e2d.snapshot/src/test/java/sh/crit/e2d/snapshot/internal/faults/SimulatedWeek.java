@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -171,7 +172,7 @@ public final class SimulatedWeek {
             leads ? step : Duration.ZERO,
             leads,
             WEEK),
-        new BackupNode.Parts(
+        new NodeParts(
             store.everywhere(),
             etcd,
             etcd,

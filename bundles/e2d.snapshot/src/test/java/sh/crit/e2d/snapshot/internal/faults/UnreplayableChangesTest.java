@@ -21,10 +21,11 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
-import sh.crit.e2d.snapshot.internal.service.Stores;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -147,7 +148,7 @@ class UnreplayableChangesTest {
             Duration.ZERO,
             Bench.DEFAULT_RETENTION,
             Duration.ZERO),
-        new BackupNode.Parts(
+        new NodeParts(
             stores, etcd, etcd, etcd, changes, SampleSnapshots.CIPHER, () -> true, () -> "n1"),
         1,
         world.timing,

@@ -4,7 +4,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.snapshot.internal.service.Stores;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
@@ -28,9 +29,9 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
-import sh.crit.e2d.snapshot.internal.service.Stores;
-import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
@@ -125,8 +126,7 @@ final class World {
             deltaInterval,
             auto,
             keepChanges),
-        new BackupNode.Parts(
-            through, etcd, etcd, etcd, etcd, SampleSnapshots.CIPHER, leads, () -> "n1"),
+        new NodeParts(through, etcd, etcd, etcd, etcd, SampleSnapshots.CIPHER, leads, () -> "n1"),
         2,
         time,
         random);

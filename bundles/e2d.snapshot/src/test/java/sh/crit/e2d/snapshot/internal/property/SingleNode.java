@@ -24,14 +24,15 @@ import sh.crit.e2d.core.internal.restore.StoreRestorer;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.client.EtcdClient;
 import sh.crit.e2d.etcd.internal.restore.EtcdRestorer;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
-import sh.crit.e2d.snapshot.internal.service.Stores;
-import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.Loop;
@@ -76,8 +77,8 @@ final class SingleNode implements Timing, AutoCloseable {
             config(dataDir, binaries));
     Stores stores = new Stores();
     stores.add(new LateStorage());
-    BackupNode.Parts parts =
-        new BackupNode.Parts(
+    NodeParts parts =
+        new NodeParts(
             stores,
             own.cluster(),
             own.content(),

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.restore.BackupOffers;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
 /** Making a backup hangs at each of its calls in turn, until its thread is interrupted. */

@@ -18,11 +18,13 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots.Drill;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.CtlEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
@@ -58,7 +60,7 @@ class RealBackupTest {
             Duration.ZERO,
             Bench.DEFAULT_RETENTION,
             Duration.ZERO),
-        new BackupNode.Parts(
+        new NodeParts(
             stores,
             parts,
             parts,

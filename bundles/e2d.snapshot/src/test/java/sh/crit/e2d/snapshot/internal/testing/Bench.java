@@ -12,13 +12,14 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
-import sh.crit.e2d.snapshot.internal.service.Stores;
+import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.storage.file.internal.FileStorage;
@@ -106,7 +107,7 @@ public final class Bench {
             drillInterval,
             retention,
             deltaInterval),
-        new BackupNode.Parts(
+        new NodeParts(
             stores, etcd, etcd, restore, changes, SampleSnapshots.CIPHER, () -> leads, () -> name),
         2,
         timing,

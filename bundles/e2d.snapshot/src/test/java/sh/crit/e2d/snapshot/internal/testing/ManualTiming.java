@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import sh.crit.e2d.snapshot.internal.service.Timing;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /** Time that only passes when a test says so, on the test's own thread. */
 public final class ManualTiming implements Timing {

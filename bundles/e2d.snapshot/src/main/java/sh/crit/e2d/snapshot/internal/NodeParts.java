@@ -1,0 +1,42 @@
+package sh.crit.e2d.snapshot.internal;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import sh.crit.e2d.snapshot.internal.store.Stores;
+import sh.crit.e2d.spi.crypto.SnapshotCipher;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
+
+/**
+ * The services of a node that its backups and restores use.
+ *
+ * @param leads whether this node leads its cluster
+ * @param name this node's name, empty while unknown
+ * @param source the client URL of the member that a companion reads now, empty for none
+ */
+public record NodeParts(
+    Stores stores,
+    EtcdCluster cluster,
+    EtcdContent content,
+    EtcdRestore restore,
+    EtcdChanges changes,
+    SnapshotCipher cipher,
+    BooleanSupplier leads,
+    Supplier<String> name,
+    Supplier<String> source) {
+
+  /** The parts of a node that runs its etcd. */
+  public NodeParts(
+      Stores stores,
+      EtcdCluster cluster,
+      EtcdContent content,
+      EtcdRestore restore,
+      EtcdChanges changes,
+      SnapshotCipher cipher,
+      BooleanSupplier leads,
+      Supplier<String> name) {
+    this(stores, cluster, content, restore, changes, cipher, leads, name, () -> "");
+  }
+}

@@ -1,0 +1,300 @@
+package sh.crit.e2d.snapshot.internal.export;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.Timeline;
+import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
+import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
+import sh.crit.e2d.snapshot.internal.delta.Chain;
+import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
+import sh.crit.e2d.snapshot.internal.make.BackupReader;
+import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.pipeline.Report;
+import sh.crit.e2d.snapshot.internal.pipeline.Stored;
+import sh.crit.e2d.snapshot.internal.recording.LatestWrites;
+import sh.crit.e2d.snapshot.internal.restore.Doubts;
+import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
+import sh.crit.e2d.snapshot.internal.status.Views;
+import sh.crit.e2d.snapshot.internal.store.Stores;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.storage.Upload;
+
+/** Copies a backup and the changes after it to another store with its own catalog. */
+public record Copier(
+    Stores stores,
+    BackupReader reader,
+    Points points,
+    ChainCopy changes,
+    LatestWrites latest,
+    BackupsInUse inUse,
+    InstantSource clock) {
+  private static final String OPERATION = "snapshot.copy";
+
+  /**
+   * Copies a backup, reads the copy back, and copies the changes after it. The copy becomes the
+   * newest backup there, unless the newest one is later or of another cluster.
+   *
+   * @param id a backup; empty for the newest state
+   * @return the copy
+   */
+  public BackupView copy(Catalog from, String id, String to, Consumer<String> progress)
+      throws E2dException {
+    requireWhole(id);
+    if (id.isEmpty()) {
+      latest.tell(progress);
+    }
+    Listing listing = from.confirmedListing();
+    Entry wanted = from.find(listing, id);
+    try (Catalog there = new Catalog(target(to), new CatalogCache());
+        BackupsInUse.Hold hold = inUse.hold(from, listing)) {
+      requireOther(from, there, to);
+      List<Entry> others =
+          id.isEmpty() && !wanted.isForeign() ? others(from, listing, wanted) : List.of();
+      hold.keepOnly(
+          Stream.concat(Stream.of(wanted), others.stream())
+              .map(Entry::id)
+              .collect(Collectors.toSet()));
+      Listing before = there.listing();
+      for (Entry former : others) {
+        progress.accept("some of the latest changes follow backup " + former.id());
+        Entry placed = placed(listing, before, former);
+        noteUsers(Point.of(former), from, placed, there);
+        copy(from, former.object(), placed, there, progress);
+      }
+      Entry entry = placed(listing, before, described(from, wanted, progress));
+      noteUsers(Point.of(wanted), from, entry, there);
+      Entry copied = copy(from, wanted.object(), entry, there, progress);
+      LeaseStore.copy(from.store(), there.store(), wanted.origin().clusterId());
+      // Users may have changed before the last chunks that were copied.
+      Optional<String> warning = noteUsers(reached(from, wanted), from, copied, there).warning();
+      warning.ifPresent(text -> progress.accept("warning: backup " + entry.id() + " " + text));
+      return Views.withProblem(Views.of(there.store(), copied), warning);
+    }
+  }
+
+  private Point reached(Catalog from, Entry backup) throws E2dException {
+    Optional<Chain> chain =
+        backup.isForeign()
+            ? Optional.empty()
+            : points.readable(from, from.confirmedListing(), backup, false);
+    return chain.map(all -> new Point(all, all.reach(), false)).orElse(Point.of(backup));
+  }
+
+  /**
+   * Notes beside the copy if users have changed since, because the later backups that show this are
+   * not copied.
+   */
+  private Doubts noteUsers(Point state, Catalog from, Entry copy, Catalog there)
+      throws E2dException {
+    Doubts doubts = Doubts.about(state, from, from.confirmedListing(), latest.users().running());
+    if (doubts.users().isPresent()) {
+      UserChanges.Found change = doubts.users().get();
+      // The version of another timeline would speak against later copies of this one.
+      long version = change.until() == Long.MAX_VALUE ? 0 : change.version();
+      long until = Math.min(change.until(), state.revision());
+      UsersNote.after(copy, copy.origin().authVersion(), until, version).write(there, copy.id());
+    }
+    return doubts;
+  }
+
+  /**
+   * Returns the backup with a timeline of the other store. If that has backups of another cluster,
+   * restores must not use the copy.
+   */
+  private static Entry placed(Listing from, Listing there, Entry entry) {
+    Optional<Entry> newest = there.newest();
+    if (newest.isEmpty()) {
+      return entry;
+    }
+    Timeline current = newest.get().origin().timeline();
+    if (from.entries().stream().noneMatch(newest.get()::sameCluster)) {
+      return entry.on(current.asBeside());
+    }
+    Timeline own = entry.origin().timeline();
+    boolean behind = !own.beside() && own.number() < current.number();
+    boolean later =
+        from.newest().filter(entry::sameTimeline).isPresent()
+            && (!entry.sameCluster(newest.get())
+                || entry.origin().revision() >= newest.get().origin().revision());
+    if (!behind || !later) {
+      return entry;
+    }
+    return entry.on(entry.sameCluster(newest.get()) ? current : current.next(own.follows()));
+  }
+
+  /** Returns the other backups whose changes the newest state needs. */
+  private List<Entry> others(Catalog from, Listing listing, Entry newest) throws E2dException {
+    return points.after(from, listing, newest).bases().stream()
+        .filter(base -> !base.equals(newest.id()))
+        .flatMap(base -> listing.entry(base).stream())
+        .toList();
+  }
+
+  private Entry copy(
+      Catalog from, String object, Entry entry, Catalog there, Consumer<String> progress)
+      throws E2dException {
+    Optional<Entry> present = there.listing().entry(entry.id());
+    if (present.isPresent()) {
+      progress.accept("backup " + entry.id() + " already exists there");
+    }
+    Entry copied =
+        present.isPresent() ? present.get() : stored(from, object, entry, there, progress);
+    changes.run(from, entry, there, copied, progress);
+    publish(there, copied, progress);
+    return copied;
+  }
+
+  /** Publishes the copy, unless another program's object is at the published name. */
+  private static void publish(Catalog there, Entry copied, Consumer<String> progress)
+      throws E2dException {
+    Listing now = there.listing();
+    boolean newest = now.newest().filter(e -> e.id().equals(copied.id())).isPresent();
+    if (newest && there.foreign(now).isEmpty()) {
+      if (!there.isPublished(now, copied)) {
+        there.publish(now, copied);
+      }
+    } else {
+      progress.accept(there.url() + " is not replaced; the copy is in the history beside it");
+    }
+  }
+
+  private static void requireWhole(String id) throws E2dException {
+    PointId wanted = PointId.parse(id);
+    if (wanted.revision().isPresent()) {
+      throw badUsage(
+          id,
+          "'%s': a backup is always copied with all changes after it; name backup %s"
+              .formatted(id, wanted.id()));
+    }
+  }
+
+  private static void requireOther(Catalog from, Catalog there, String to) throws E2dException {
+    if (there.url().equals(from.url())) {
+      throw badUsage(to, "--url: '" + to + "' already has the backup; name another store");
+    }
+  }
+
+  /** Opens the store. A wrong URL is a wrong argument here, not a wrong configuration. */
+  private Store target(String to) throws E2dException {
+    if (!stores.serves(to)) {
+      throw badUsage(
+          to,
+          "--url: no storage bundle serves '"
+              + to
+              + "'; write file:///path, s3://bucket/path or the URL of a Space, or add a plugin");
+    }
+    try {
+      return stores.openUrl(to);
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.BAD_CONFIGURATION);
+      String message = "--url: " + e.getMessage();
+      throw new E2dException(ErrorCode.BAD_USAGE, OPERATION, to, message, e);
+    }
+  }
+
+  private static E2dException badUsage(String argument, String message) {
+    return new E2dException(ErrorCode.BAD_USAGE, OPERATION, argument, message);
+  }
+
+  /** If a backup has no sidecar, reads the backup to write one for the copy. */
+  private Entry described(Catalog from, Entry backup, Consumer<String> progress)
+      throws E2dException {
+    if (backup.isDescribed()) {
+      return backup;
+    }
+    Report report = reader.verify(from.store(), backup, progress);
+    String id =
+        backup.isForeign()
+            ? BackupObjectNames.id(backup.time(), 0, report.stored().sha256().hashCode())
+            : backup.id();
+    return Entry.of(id, from.names().folder() + id + ".db", backup.time(), backup.origin(), report);
+  }
+
+  private Entry stored(
+      Catalog from, String object, Entry entry, Catalog there, Consumer<String> progress)
+      throws E2dException {
+    String folder = from.names().folder();
+    String file =
+        entry.object().startsWith(folder)
+            ? entry.object().substring(folder.length())
+            : entry.id() + ".db";
+    Entry moved = entry.at(there.names().folder() + file);
+    // Checked now, because the final check of the copy only happens after everything is
+    // transferred.
+    reader.requireKey(from.store(), entry.at(object));
+    try {
+      transfer(from.store(), object, there.store(), moved, progress);
+      progress.accept("backup " + entry.id() + " is stored; reading it back");
+      reader.verify(there.store(), moved, progress);
+      Entry verified = moved.verifiedAt(clock.instant());
+      there.add(verified);
+      return verified;
+    } catch (E2dException e) {
+      // An object that another program has written there meanwhile must not be deleted.
+      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        there.giveUp(moved.id(), moved.object());
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Copies the object. It may replace the remains of an interrupted copy, which have no sidecar.
+   */
+  private void transfer(Store from, String object, Store to, Entry entry, Consumer<String> progress)
+      throws E2dException {
+    String url = from.url(object);
+    Optional<StoredObject> left = to.find(entry.object());
+    try (InputStream in = from.read(object, 0);
+        DigestInputStream digested = new DigestInputStream(in, reader.cipher().sha256());
+        Upload upload = to.write(entry.object(), entry.stored().bytes())) {
+      long bytes = pump(digested, upload.stream(), ByteListener.reporting("copied", url, progress));
+      String sha256 = Sha256.hex(digested.getMessageDigest().digest());
+      if (!new Stored(bytes, sha256).equals(entry.stored())) {
+        throw new E2dException(ErrorCode.SNAPSHOT_DAMAGED, OPERATION, url, url + " was altered");
+      }
+      upload.complete(left.map(Condition::unchanged).orElse(Condition.ABSENT));
+    } catch (IOException e) {
+      throw Failures.ofStore(OPERATION, url, "cannot be copied to " + to.url(entry.object()), e);
+    }
+  }
+
+  private static long pump(InputStream in, OutputStream out, ByteListener listener)
+      throws IOException {
+    byte[] buffer = new byte[8192];
+    long bytes = 0;
+    for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+      out.write(buffer, 0, read);
+      bytes += read;
+      if (!listener.moved(bytes, bytes)) {
+        throw new InterruptedIOException();
+      }
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,150 @@
+package sh.crit.e2d.snapshot.internal.export;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.TypedTime;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.delta.TimedPoints;
+
+/**
+ * Finds the state that an operator wants as a file. No cluster has to answer for that.
+ *
+ * @param running the cluster of this node, if it has one that answers
+ */
+record ExportChoice(
+    Points points, Catalog catalog, Listing listing, OptionalLong running, Instant now) {
+
+  /** For how long after a cluster has gone back its newest state is in doubt in any case. */
+  private static final Duration DOUBT = Duration.ofDays(1);
+
+  /** Returns at least one way to the state. A later one serves if a backup is beyond the state. */
+  List<Point> find(String id, String at) throws E2dException {
+    if (at.isEmpty()) {
+      Point point = points.find(catalog, listing, id);
+      if (id.isEmpty()) {
+        requireUndoubted(point);
+      }
+      return List.of(point);
+    }
+    if (TypedTime.isRevision(at)) {
+      if (!id.isEmpty()) {
+        throw Points.badUsage(
+            id, "name a backup with a revision as " + PointId.parse(id).id() + "@" + at);
+      }
+      return atRevision(Long.parseLong(at));
+    }
+    Instant time = time(at);
+    TimedPoints.requirePast(time, now);
+    OptionalLong cluster = clusterAt(time).map(OptionalLong::of).orElse(running);
+    return List.of(points.byTime(catalog, listing, now).find(id, time, cluster));
+  }
+
+  private Instant time(String typed) throws E2dException {
+    try {
+      return TypedTime.parse(typed, now.atZone(ZoneId.systemDefault()));
+    } catch (IllegalArgumentException e) {
+      throw Points.badUsage(typed, e.getMessage());
+    }
+  }
+
+  /**
+   * A time means the cluster that restores would have used then, whatever has replaced it since.
+   */
+  private Optional<Long> clusterAt(Instant time) {
+    return history()
+        .filter(e -> !e.time().isAfter(time))
+        .findFirst()
+        .map(e -> e.origin().clusterId());
+  }
+
+  /** The good backups that restores use, the latest timeline first, and in that the latest. */
+  private Stream<Entry> history() {
+    return listing.bestFirst().stream().filter(e -> e.problem().isEmpty());
+  }
+
+  /** A revision may be in several timelines, and then means the latest that has reached it. */
+  private List<Point> atRevision(long revision) throws E2dException {
+    List<Point> ways = new ArrayList<>();
+    Set<Long> tooShort = new HashSet<>();
+    for (Entry base : history().filter(e -> e.origin().revision() <= revision).toList()) {
+      if (ways.size() == 2
+          || (ways.size() == 1 && !base.sameTimeline(ways.get(0).chain().base()))) {
+        break;
+      }
+      long timeline = base.origin().timeline().number();
+      if (!tooShort.contains(timeline) && points.reach(catalog, listing, base) >= revision) {
+        ways.add(
+            points.at(catalog, listing, base, new PointId(base.id(), OptionalLong.of(revision))));
+      } else {
+        tooShort.add(timeline);
+      }
+    }
+    if (ways.isEmpty()) {
+      throw new E2dException(
+          ErrorCode.NOT_FOUND,
+          StateExporter.OPERATION,
+          Long.toString(revision),
+          "no backup at %s leads to revision %s with its changes%s"
+              .formatted(catalog.url(), revision, range()));
+    }
+    return ways;
+  }
+
+  private String range() throws E2dException {
+    Optional<Entry> newest = history().findFirst();
+    return newest.isEmpty()
+        ? ""
+        : "; the newest leads from %s to %s"
+            .formatted(
+                newest.get().origin().revision(), points.reach(catalog, listing, newest.get()));
+  }
+
+  /**
+   * An etcd that has lost its data starts empty, and its companion backs that up like any other
+   * state. So the newest state is no default after the revision has gone back.
+   */
+  private void requireUndoubted(Point newest) throws E2dException {
+    Entry base = newest.chain().base();
+    Optional<Entry> former =
+        history()
+            .filter(e -> e.origin().timeline().number() < base.origin().timeline().number())
+            .max(Comparator.comparingLong(e -> e.origin().revision()));
+    if (former.isEmpty()) {
+      return;
+    }
+    long reached = points.reach(catalog, listing, former.get());
+    Entry first = history().filter(base::sameTimeline).reduce(base, (later, earlier) -> earlier);
+    boolean recent = first.time().isAfter(now.minus(DOUBT)) && first.origin().revision() < reached;
+    if (recent || newest.revision() < reached) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          StateExporter.OPERATION,
+          newest.id(),
+          ("the cluster has gone back from revision %s, and was at %s at %s, so it may have lost its"
+                  + " data; name %s@%s for the state before that, or use --at now for the newest")
+              .formatted(
+                  reached,
+                  first.origin().revision(),
+                  HumanText.time(first.time()),
+                  former.get().id(),
+                  reached));
+    }
+  }
+}

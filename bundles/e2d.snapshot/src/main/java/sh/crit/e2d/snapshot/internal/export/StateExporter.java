@@ -1,0 +1,226 @@
+package sh.crit.e2d.snapshot.internal.export;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.service.ExportView;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
+import sh.crit.e2d.snapshot.internal.codec.FirstPage;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
+import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
+import sh.crit.e2d.snapshot.internal.restore.Doubts;
+import sh.crit.e2d.snapshot.internal.restore.Fetcher;
+import sh.crit.e2d.snapshot.internal.restore.ReplayFailure;
+import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
+
+/**
+ * Writes a state as a snapshot file for etcd's own tools. It is restored as for a cluster of one
+ * member, and the database of that gets etcd's hash. So the file has all that a restore by e2d has:
+ * a raised revision, aged leases and no alarms. Safe for several threads.
+ */
+public record StateExporter(
+    Fetcher fetcher, Points points, MemberUsers users, InstantSource clock, IntSupplier random) {
+
+  static final String OPERATION = "snapshot.export";
+
+  /** The ways to the wanted state, and what was known when they were chosen. */
+  private record Found(
+      Listing listing, Optional<Origin> running, List<Point> ways, boolean rewinds) {}
+
+  /** A state, and what the time since then has made of it. */
+  private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
+
+  /** See {@link sh.crit.e2d.api.service.Snapshots#export}. */
+  public ExportView export(Catalog catalog, String id, String at, Path to, Consumer<String> lines)
+      throws E2dException {
+    Path target = to.toAbsolutePath().normalize();
+    Unpacker.requireNew(target, "file");
+    Unpacker.deleteLeftovers(target);
+    Listing listing = catalog.confirmedListing();
+    try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
+      Optional<Origin> running = users.running();
+      OptionalLong cluster = running.stream().mapToLong(Origin::clusterId).findFirst();
+      List<Point> ways =
+          new ExportChoice(points, catalog, listing, cluster, clock.instant()).find(id, at);
+      hold.keepOnly(
+          ways.stream().flatMap(way -> BackupsInUse.ids(way).stream()).collect(Collectors.toSet()));
+      Found found = new Found(listing, running, ways, !(id + at).isEmpty());
+      return exportFound(catalog, found, target, RestoreMeter.untimed(lines));
+    } catch (E2dException e) {
+      if (!e.getMessage().contains(Restore.KEY_REMEDY)) {
+        throw e;
+      }
+      // To the owner of Kubernetes, the cluster's CA is another one.
+      String remedy =
+          "; give --key with the file that e2d had in tls.caKey when it made the backup";
+      throw new E2dException(
+          e.code(), OPERATION, e.subject(), e.getMessage().replace(Restore.KEY_REMEDY, remedy), e);
+    }
+  }
+
+  private ExportView exportFound(Catalog catalog, Found found, Path target, RestoreMeter progress)
+      throws E2dException {
+    Listing listing = found.listing();
+    Iterator<Point> ways = found.ways().iterator();
+    while (true) {
+      Terms terms = terms(catalog, listing, ways.next(), found.rewinds());
+      try {
+        Optional<Instant> written =
+            points.byTime(catalog, listing, clock.instant()).written(terms.point());
+        long bytes = write(catalog, terms, target, progress);
+        return new ExportView(
+            target.toString(),
+            bytes,
+            terms.point().id(),
+            terms.point().revision(),
+            written.map(Instant::toString).orElse(""),
+            terms.revision(),
+            notes(catalog, listing, terms.point(), found.running()));
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.NOT_FOUND || !ways.hasNext()) {
+          throw ReplayFailure.offering("e2d snapshot export --file " + target, e);
+        }
+      }
+    }
+  }
+
+  private Terms terms(Catalog catalog, Listing listing, Point point, boolean rewinds)
+      throws E2dException {
+    Instant now = clock.instant();
+    LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
+    Backups.Basis basis = LeaseFates.basis(records, catalog.store(), listing, point, now, rewinds);
+    RestoreTime time = new RestoreTime(now.toEpochMilli());
+    return new Terms(
+        point,
+        time.revision(Math.max(point.revision(), RevisionMark.highest(catalog))),
+        time.age(basis.asOf()),
+        basis.leases().strictly());
+  }
+
+  /** The file gets its name only when it is whole and durable. */
+  private long write(Catalog catalog, Terms terms, Path target, RestoreMeter progress)
+      throws E2dException {
+    String unique = String.format("%08x", random.getAsInt());
+    Path work = target.resolveSibling("." + target.getFileName() + "-" + unique + ".export");
+    try {
+      Files.createDirectory(work, Permissions.OWNER_DIRECTORY);
+      Path fetched = work.resolve("fetched.db");
+      fetcher.fetch(catalog.store(), terms.point(), fetched, Fetcher.Purpose.EXPORT, progress);
+      progress.accept("raising the revision, and ending the leases that have run out");
+      NodeFiles data = new NodeFiles(work.resolve("data"));
+      Ballot.Founder alone = Unpacker.ALONE;
+      fetcher
+          .parts()
+          .restore()
+          .restore(
+              new EtcdRestore.Order(
+                  fetched,
+                  false,
+                  data.dataDir(),
+                  alone.name(),
+                  List.of(alone),
+                  unique,
+                  RestoreTime.BUMP,
+                  terms.age(),
+                  terms.revision(),
+                  terms.leases()));
+      appendHash(data.database());
+      Files.move(data.database(), target);
+      DurableFile.sync(target.getParent());
+      return Files.size(target);
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          OPERATION,
+          target.toString(),
+          target + " cannot be written: " + FileErrors.reason(e),
+          e);
+    } finally {
+      Fetcher.remove(work);
+    }
+  }
+
+  private void appendHash(Path database) throws IOException {
+    MessageDigest sha256 = fetcher.parts().cipher().sha256();
+    try (FileChannel file =
+        FileChannel.open(database, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      FirstPage.trim(file);
+      new DigestInputStream(Channels.newInputStream(file.position(0)), sha256)
+          .transferTo(OutputStream.nullOutputStream());
+      Channels.newOutputStream(file).write(sha256.digest());
+      file.force(true);
+    }
+  }
+
+  private List<String> notes(
+      Catalog catalog, Listing listing, Point point, Optional<Origin> running) throws E2dException {
+    Entry base = point.chain().base();
+    List<String> notes = new ArrayList<>();
+    Doubts.about(point, catalog, listing, running)
+        .warning()
+        .ifPresent(text -> notes.add("backup " + base.id() + " " + text));
+    point
+        .chain()
+        .broken()
+        .filter(any -> point.revision() == point.chain().reach())
+        .ifPresent(why -> notes.add("later changes cannot be read: " + why.getMessage()));
+    if (!base.isForeign() && points.reach(catalog, listing, base) == point.revision()) {
+      notes.add(
+          "the stored changes end with this state, so the cluster's last writes may be missing");
+    }
+    if (point.replays() && base.origin().authVersion() == 0) {
+      notes.add(
+          "etcd's users and roles are those of "
+              + HumanText.time(base.time())
+              + "; repeat later changes of them");
+    }
+    clientsNote(base).ifPresent(notes::add);
+    return notes;
+  }
+
+  /** Tells what is left to the operator where e2d does not start the restored etcd. */
+  static Optional<String> clientsNote(Entry base) {
+    // An odd version has authentication disabled.
+    return Optional.of(
+            "after the restore, restart the clients that log in with a password, because etcd leaves requests with their old tokens unanswered; the passwords are those of the backup")
+        .filter(any -> base.origin().authVersion() % 2 == 0);
+  }
+}

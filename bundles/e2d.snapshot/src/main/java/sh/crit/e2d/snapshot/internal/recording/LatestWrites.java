@@ -1,0 +1,174 @@
+package sh.crit.e2d.snapshot.internal.recording;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.delta.RecorderReach;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+
+/**
+ * The store is always a little behind the cluster. This closes the gap, or tells of it, for
+ * commands that take the newest state from the store. Safe for several threads.
+ */
+public record LatestWrites(
+    KnownStore known, MemberUsers users, Points points, Optional<Recorder> recorder) {
+  private static final Logger LOG = LoggerFactory.getLogger(LatestWrites.class);
+  private static final String OPERATION = "snapshot.catchUp";
+
+  /** How long this node's recorder is waited for. */
+  private static final Duration RECORDER = Duration.ofSeconds(10);
+
+  /** A service manager gives a stop little time, and etcd needs most of it. */
+  private static final Duration BEFORE_STOP = Duration.ofSeconds(2);
+
+  private OwnMember member() {
+    return users.member();
+  }
+
+  /** Has this node's recorder, if it records, store the changes that it holds back. */
+  public void flush() throws E2dException {
+    try {
+      if (recorder.isPresent() && recorder.get().reach().stored() > 0 && member().catchUp()) {
+        recorder.get().reach().await(member().status().revision(), RECORDER);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new E2dException(
+          ErrorCode.CANCELLED, OPERATION, known.url(), "interrupted while changes were stored", e);
+    }
+  }
+
+  /** Flushes in little time and without a quorum, since the other members may have stopped. */
+  public void flushBeforeStop() {
+    Optional<RecorderReach> reach = recorder.map(Recorder::reach).filter(r -> r.stored() > 0);
+    if (reach.isEmpty()) {
+      return;
+    }
+    try {
+      long revision = member().cluster().status(member().endpoint(), BEFORE_STOP).revision();
+      reach.get().await(revision, BEFORE_STOP);
+      if (reach.get().stored() < revision) {
+        LOG.warn("etcd is stopped although its revision {} is not in the store yet", revision);
+      }
+    } catch (E2dException e) {
+      LOG.warn("the latest changes may not be in the store: {}", e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Flushes, and tells if the newest state in the store lacks writes of this cluster. */
+  public void tell(Consumer<String> progress) throws E2dException {
+    Optional<MemberStatus> now = acknowledged();
+    if (now.isPresent()) {
+      flush();
+      long stored = stored(now.get());
+      if (stored > 0 && stored < now.get().revision()) {
+        progress.accept(
+            "the store ends at revision %s, and the cluster is at %s; to include the latest writes, run e2d snapshot first"
+                .formatted(stored, now.get().revision()));
+      }
+    }
+  }
+
+  /**
+   * Refuses a state that was found for a time only because the recorded changes end there. The
+   * writes that the store still lacks may have come before that time.
+   */
+  public void requireNotAtEnd(Snapshots.Target found, Instant at) throws E2dException {
+    Optional<MemberStatus> now = recorder.isPresent() ? acknowledged() : Optional.empty();
+    if (now.isPresent()
+        && found.revision() < now.get().revision()
+        && found.revision() == stored(now.get())) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          OPERATION,
+          known.url(),
+          ("the state at %s is not known yet, because the store ends at revision %s and the cluster is at %s;"
+                  + " try again in some seconds, or name %s instead of the time")
+              .formatted(at, found.revision(), now.get().revision(), found.id()));
+    }
+  }
+
+  /**
+   * Makes the newest state in the store hold all acknowledged writes.
+   *
+   * @param backup makes a full backup
+   */
+  public void require(Consumer<String> progress, Failures.Attempt<?> backup) throws E2dException {
+    Optional<MemberStatus> now = acknowledged();
+    if (now.isEmpty()) {
+      progress.accept(
+          "the cluster does not answer, so its writes since the last ones in the store are missing");
+      return;
+    }
+    long revision = now.get().revision();
+    flush();
+    if (stored(now.get()) >= revision) {
+      renewUsers(progress, backup);
+      return;
+    }
+    progress.accept("the store lacks the latest writes, so a backup is made first");
+    try {
+      backup.run();
+    } catch (E2dException e) {
+      String what = "the store lacks the latest writes, and a backup of them failed: ";
+      throw new E2dException(e.code(), OPERATION, known.url(), what + e.getMessage(), e);
+    }
+    if (stored(now.get()) < revision) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          OPERATION,
+          known.url(),
+          known.url()
+              + ": its newest backup is of another cluster; give this one a snapshot.file of its"
+              + " own, or run e2d snapshot --replace-newer");
+    }
+  }
+
+  /** Changes of users are only in full backups. Without one, the copy says what it lacks. */
+  private void renewUsers(Consumer<String> progress, Failures.Attempt<?> backup)
+      throws E2dException {
+    try (Catalog catalog = known.open()) {
+      long last = catalog.listing().newest().map(e -> e.origin().authVersion()).orElse(0L);
+      if (last != 0 && users.addTo(member().origin()).authVersion() > last) {
+        progress.accept("the store lacks the latest users and roles, so a backup is made first");
+        backup.run();
+      }
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      progress.accept("the latest users and roles are not backed up: " + e.getMessage());
+    }
+  }
+
+  /** Returns the member's state with all acknowledged writes; empty without a quorum. */
+  private Optional<MemberStatus> acknowledged() throws E2dException {
+    return member().catchUp() ? Optional.of(member().status()) : Optional.empty();
+  }
+
+  /** Returns the revision that a restore would reach; 0 if it would not be of this cluster. */
+  private long stored(MemberStatus now) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.listing();
+      Optional<Entry> own = listing.newest().filter(e -> e.origin().clusterId() == now.clusterId());
+      return own.isPresent() ? points.reach(catalog, listing, own.get()) : 0;
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package sh.crit.e2d.snapshot.internal.recording;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.RecorderClaim;
+import sh.crit.e2d.snapshot.internal.make.OwnerRestores;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * Chooses one of a cluster's companions to make the backups and record the changes. They share only
+ * the store, because they must not write to etcd. One renews a {@link RecorderClaim}, and another
+ * takes that over when it has stood still for a while. No clocks are compared.
+ *
+ * <p>Two recorders at once only waste work, because each chunk of changes is written under a
+ * condition. So a node records whenever it is in doubt, as when it cannot read the store. Nodes
+ * with a folder of their own all record. The next recorder goes on where the store ends, long
+ * before Kubernetes has etcd compact those changes.
+ *
+ * <p>Safe for several threads.
+ */
+public final class RecorderElection implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RecorderElection.class);
+
+  private static final Duration RENEWAL = Duration.ofSeconds(10);
+  private static final Duration SILENCE = Duration.ofSeconds(25);
+  private static final Duration WITHOUT_CLUSTER = Duration.ofSeconds(1);
+  private static final Duration BEFORE_STOP = Duration.ofSeconds(2);
+
+  private final KnownStore known;
+  private final OwnMember member;
+  private final OwnerRestores owner;
+  private final Timing timing;
+  private final RandomGenerator random;
+  private final Loop loop = new Loop("the choice of the recorder", Loop.BRIEF, LOG::error);
+
+  private volatile String name = "";
+
+  /** The cluster whose member has answered last time; 0 for none. */
+  private volatile long cluster;
+
+  private volatile Optional<Claim> own = Optional.empty();
+  private volatile Optional<Rival> rival = Optional.empty();
+
+  private record Claim(long cluster, StoredObject object) {}
+
+  /** Another node's claim, and since when it has been as it is. */
+  private record Rival(String version, String node, Duration since) {}
+
+  public RecorderElection(
+      KnownStore known,
+      OwnMember member,
+      OwnerRestores owner,
+      Timing timing,
+      RandomGenerator random) {
+    this.known = known;
+    this.member = member;
+    this.owner = owner;
+    this.timing = timing;
+    this.random = random;
+  }
+
+  public void start() {
+    loop.repeatOn(timing::after, Duration.ZERO, this::turn, RENEWAL);
+  }
+
+  public boolean isElected() {
+    return cluster != 0 && livingRival().isEmpty();
+  }
+
+  public CompanionView view() {
+    return isElected()
+        ? new CompanionView(true, name)
+        : new CompanionView(false, livingRival().map(Rival::node).orElse(""));
+  }
+
+  private Optional<Rival> livingRival() {
+    return rival.filter(other -> timing.elapsed().minus(other.since()).compareTo(SILENCE) < 0);
+  }
+
+  /** A node that reads no member lets its claim stand still, so that another one takes over. */
+  private Duration turn() {
+    long now;
+    try {
+      now = member.status().clusterId();
+    } catch (E2dException e) {
+      LOG.debug("this node cannot record without a member", e);
+      cluster = 0;
+      return WITHOUT_CLUSTER;
+    }
+    name = member.node().get();
+    owner.note(now);
+    try (Catalog catalog = known.open()) {
+      contend(new RecorderClaim(catalog, now));
+    } catch (E2dException e) {
+      LOG.debug("the claim of the recorder is not settled", e);
+      if (e.code() == ErrorCode.PRECONDITION_FAILED) {
+        own = Optional.empty();
+        return WITHOUT_CLUSTER;
+      }
+    }
+    cluster = now;
+    return RENEWAL;
+  }
+
+  private void contend(RecorderClaim claim) throws E2dException {
+    Optional<StoredObject> seen =
+        own.filter(last -> last.cluster() == claim.clusterId()).map(Claim::object);
+    if (seen.isEmpty()) {
+      own = Optional.empty();
+      seen = claim.find();
+      if (seen.isPresent() && isAlive(claim, seen.get())) {
+        return;
+      }
+    }
+    StoredObject written = claim.write(name, random.nextLong(), seen);
+    if (own.isEmpty()) {
+      LOG.info("this node makes the backups and records the changes");
+    }
+    own = Optional.of(new Claim(claim.clusterId(), written));
+    rival = Optional.empty();
+  }
+
+  private boolean isAlive(RecorderClaim claim, StoredObject seen) throws E2dException {
+    if (rival.filter(last -> last.version().equals(seen.version())).isEmpty()) {
+      String node = claim.node();
+      if (rival.filter(last -> last.node().equals(node)).isEmpty()) {
+        LOG.info("{} makes the backups and records the changes", node);
+      }
+      rival = Optional.of(new Rival(seen.version(), node, timing.elapsed()));
+    }
+    return livingRival().isPresent();
+  }
+
+  /** Gives the claim up, so that the next node need not wait. A store that hangs delays no stop. */
+  @Override
+  public void close() {
+    loop.close();
+    try {
+      if (own.isPresent()) {
+        DaemonThreads.start("e2d-resign", () -> resign(own.orElseThrow()))
+            .join(BEFORE_STOP.toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void resign(Claim last) {
+    try (Catalog catalog = known.open()) {
+      RecorderClaim claim = new RecorderClaim(catalog, last.cluster());
+      if (Condition.unchanged(last.object()).holds(claim.find())) {
+        claim.delete();
+      }
+    } catch (E2dException e) {
+      LOG.debug("the next recorder waits until the claim has stood still", e);
+    }
+  }
+}

@@ -1,0 +1,373 @@
+package sh.crit.e2d.snapshot.internal.recording;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.concurrent.Backoff;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.delta.StoredReach;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.snapshot.internal.store.StoreTurns;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.spi.notice.Loop;
+
+/**
+ * Finds out whether changes are stored, without relying on any recorder: it notes a revision of
+ * etcd, and expects it in the store within the promised time. Every node does this, so that it is
+ * also noticed when nobody records. The store is not asked while nothing is written. With {@code
+ * auto}, the leader's node does not ask for what its recorder has read back, because its regular
+ * check of the backups does.
+ *
+ * <p>A full backup stores the missing changes, but does not end the warning: the next change would
+ * be as late. Only recorded changes do, or a recorder that has nothing left to record.
+ *
+ * <p>Safe for several threads. Questions run apart from the timer, because they may hang.
+ *
+ * <p>While changes are overdue, full backups follow after a minute and then at growing intervals up
+ * to snapshot.interval, or 5 minutes with auto. There is no warning without writes or a quorum, on
+ * another node than the leader's that cannot read the store or has a folder of its own, while a
+ * first backup is not yet late, or after a single lost connection to etcd.
+ */
+public final class RecordingCheck implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordingCheck.class);
+  private static final Duration TICK = Duration.ofSeconds(10);
+
+  /** The promise, in delta intervals: one upload may fail, and the next one takes time. */
+  private static final int INTERVALS = 3;
+
+  /** Enough for a change of the leader. */
+  private static final Duration MIN_PROMISE = Duration.ofSeconds(30);
+
+  /** How long a recorder or a question may make no progress before it has to begin again. */
+  static final Duration STUCK = Duration.ofMinutes(2);
+
+  /**
+   * With {@code auto}, how often other nodes than the leader's ask the store, which costs money.
+   */
+  private static final Duration FOLLOWER_PAUSE = Duration.ofMinutes(1);
+
+  private static final String NAME = "the check of the recording";
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+
+  private final BackupSettings settings;
+  private final Duration promise;
+  private final OwnMember member;
+  private final ChunkStore chunks;
+  private final BackupStatus status;
+  private final Remedies remedies;
+  private final Timing timing;
+  private final StoreTurns questions;
+  private final AtomicBoolean asking = new AtomicBoolean();
+  private final Loop loop = new Loop(NAME, Loop.LASTING, LOG::error);
+  private long cluster;
+  private long seen;
+
+  /** A revision at which this node's folder was found to be its own, or that it has recorded. */
+  private long excused;
+
+  /** How far the changes reached at the last look since this node has led; 0 before the first. */
+  private long followed;
+
+  /** Whether changes have arrived since this node has led, so that the folder is not its own. */
+  private boolean othersRecord;
+
+  private boolean leader;
+  private StoredReach stored = new StoredReach(Optional.empty(), 0);
+  private Optional<Awaited> awaited = Optional.empty();
+  private Optional<Outage> outage = Optional.empty();
+
+  /** What this node can do about changes that are not stored. */
+  public interface Remedies {
+    /** Starts a full backup; returns at once. */
+    void backUp();
+
+    /** Makes this node's recorder begin again; returns at once. */
+    void restart();
+
+    /** Returns the last revision that this node's recorder has stored; 0 if it does not record. */
+    long recorded();
+
+    /** Whether it is this node's turn to record. */
+    boolean leads(MemberStatus now);
+  }
+
+  /** A revision that etcd had at that time, and that was not seen in the store yet. */
+  private record Awaited(long revision, Duration since) {}
+
+  /** The times since changes were found overdue. */
+  private static final class Outage {
+    private Duration moved;
+    private Duration lacked;
+    private Duration nextBackup;
+    private int backups;
+
+    Outage(Duration now) {
+      moved = now;
+      lacked = now;
+      nextBackup = now;
+    }
+  }
+
+  public RecordingCheck(
+      BackupSettings settings,
+      KnownStore known,
+      OwnMember member,
+      ChunkStore chunks,
+      Remedies remedies,
+      Timing timing) {
+    this.settings = settings;
+    this.promise =
+        Collections.max(List.of(settings.deltaInterval().multipliedBy(INTERVALS), MIN_PROMISE));
+    this.member = member;
+    this.chunks = chunks;
+    this.status = known.status();
+    this.remedies = remedies;
+    this.timing = timing;
+    this.questions = new StoreTurns(known, timing);
+  }
+
+  public void start() {
+    loop.repeatOn(timing::after, TICK, this::tick, TICK);
+  }
+
+  /** Returns what the store had when it was last asked. */
+  public synchronized StoredReach stored() {
+    return stored;
+  }
+
+  private Duration tick() {
+    if (!asking.get()) {
+      timing.after(Duration.ZERO, this::askOnce);
+    } else if (questions.isSilent(TICK)) {
+      unanswered();
+      questions.interruptIfSilent(STUCK);
+    }
+    return TICK;
+  }
+
+  private void askOnce() {
+    if (asking.compareAndSet(false, true)) {
+      try {
+        if (!Loop.once(NAME, Loop.LASTING, LOG::error, () -> questions.turn(this::ask))) {
+          unanswered();
+        }
+      } finally {
+        asking.set(false);
+      }
+    }
+  }
+
+  /** Returns whether the member has answered. */
+  private boolean ask() {
+    MemberStatus now;
+    try {
+      now = member.status();
+    } catch (E2dException e) {
+      LOG.debug("the recording cannot be checked without the member", e);
+      postpone();
+      return false;
+    }
+    Optional<Awaited> due = due(now);
+    if (due.isPresent() && !member.catchUp()) {
+      // Nobody records without a quorum, and this member may be of a cluster that was replaced.
+      postpone();
+    } else if (due.isPresent()) {
+      compareWithStore(now, due.get());
+    }
+    return true;
+  }
+
+  private void compareWithStore(MemberStatus now, Awaited due) {
+    try (Catalog catalog = questions.open()) {
+      Listing listing = catalog.listing();
+      StoredReach reach = StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision());
+      if (remedies.leads(now) || getsChanges(reach, due) || isShared(listing, now)) {
+        found(now, due, reach);
+      } else {
+        excuse();
+      }
+    } catch (E2dException e) {
+      LOG.debug("the store does not tell whether changes are stored", e);
+      unanswered();
+    }
+  }
+
+  /** With {@code auto}, a new leader's node may show itself in a folder by its changes alone. */
+  private synchronized boolean getsChanges(StoredReach reach, Awaited due) {
+    othersRecord |= followed > 0 && reach.changes() > followed;
+    followed = reach.changes();
+    return settings.auto() && (othersRecord || reach.changes() >= due.revision());
+  }
+
+  /** A folder that is this node's own gets no changes while another one leads. */
+  private boolean isShared(Listing listing, MemberStatus now) throws E2dException {
+    // A companion that does not record has found the claim of another one there.
+    if (!settings.isFolder() || settings.companion()) {
+      return true;
+    }
+    Set<String> makers =
+        listing.entries().stream()
+            .filter(entry -> entry.origin().clusterId() == now.clusterId())
+            .map(entry -> entry.origin().node())
+            .filter(node -> !node.isEmpty() && !node.equals(member.node().get()))
+            .collect(Collectors.toSet());
+    return !makers.isEmpty()
+        && member.members().stream().anyMatch(other -> makers.contains(other.name()));
+  }
+
+  /** Notes the state of etcd, and returns the revision that the store is to be asked for now. */
+  private synchronized Optional<Awaited> due(MemberStatus now) {
+    boolean leads = remedies.leads(now);
+    if (now.clusterId() != cluster || now.revision() < seen) {
+      forget();
+    } else if (leads != leader) {
+      if (settings.isFolder()) {
+        postpone();
+      }
+      excused = 0;
+      followed = 0;
+      othersRecord = false;
+    }
+    cluster = now.clusterId();
+    seen = now.revision();
+    leader = leads;
+    long recorded = settings.auto() && leads && outage.isEmpty() ? remedies.recorded() : 0;
+    if (awaited.filter(a -> a.revision() <= recorded).isPresent()) {
+      postpone();
+      excused = recorded;
+      status.changesSeen(Math.min(recorded, seen));
+    }
+    if (awaited.isEmpty()) {
+      awaitNext();
+      return Optional.empty();
+    }
+    Duration least = settings.auto() && !leads ? FOLLOWER_PAUSE : Duration.ZERO;
+    Duration pause = Collections.max(List.of(least, promise.dividedBy(2)));
+    return awaited.filter(a -> outage.isPresent() || isOver(a.since(), pause));
+  }
+
+  private void awaitNext() {
+    if (seen > Math.max(stored.revision(), excused)) {
+      awaited = Optional.of(new Awaited(seen, timing.elapsed()));
+    } else if (outage.isPresent()) {
+      // Nothing is left to record, so the store cannot show that the recording works again.
+      if (remedies.recorded() >= seen || (!leader && isOver(outage.get().lacked, STUCK))) {
+        mended();
+      } else {
+        restartIfStuck(outage.get());
+      }
+    }
+  }
+
+  private synchronized void found(MemberStatus now, Awaited due, StoredReach reach) {
+    boolean late = isOver(due.since(), promise);
+    if (reach.changes() > stored.changes()) {
+      outage.ifPresent(current -> current.moved = timing.elapsed());
+    }
+    stored = reach;
+    status.changesSeen(reach.changes());
+    if (reach.changes() >= (late ? now.revision() : due.revision())) {
+      mended();
+    }
+    if (reach.revision() >= due.revision()) {
+      awaited = Optional.empty();
+      awaitNext();
+    } else if (late) {
+      overdue(due);
+    }
+  }
+
+  /** The leader's node cannot store anything where it cannot read. Other nodes cannot tell. */
+  private synchronized void unanswered() {
+    if (leader) {
+      awaited.filter(a -> isOver(a.since(), promise)).ifPresent(this::overdue);
+    } else {
+      postpone();
+    }
+  }
+
+  private void overdue(Awaited due) {
+    Duration now = timing.elapsed();
+    if (outage.isEmpty()) {
+      outage = Optional.of(new Outage(now));
+      String what =
+          "revision %s did not reach the store within %s s, so full backups are made instead; the log of the leader's node tells more"
+              .formatted(due.revision(), promise.toSeconds());
+      status.changesOverdue(what);
+      LOG.warn("changes between backups are not stored: revision {} is overdue", due.revision());
+    }
+    Outage current = outage.get();
+    current.lacked = now;
+    restartIfStuck(current);
+    if (now.compareTo(current.nextBackup) >= 0 && isMyTurn(due)) {
+      current.nextBackup =
+          now.plus(
+              current.backups++ == 0
+                  ? FIRST_PAUSE
+                  : new Backoff(FIRST_PAUSE, settings.interval()).after(current.backups));
+      remedies.backUp();
+    }
+  }
+
+  /** A first backup is requested anyway. Other nodes leave the leader's node time for its own. */
+  private boolean isMyTurn(Awaited due) {
+    Optional<Duration> took = stored.backup().map(Entry::duration);
+    return took.isPresent()
+        && (leader || isOver(due.since(), promise.plus(took.get()).multipliedBy(2)));
+  }
+
+  private void restartIfStuck(Outage current) {
+    if (isOver(current.moved, STUCK.plus(settings.deltaInterval()))) {
+      current.moved = timing.elapsed();
+      remedies.restart();
+    }
+  }
+
+  private void mended() {
+    if (outage.isPresent()) {
+      outage = Optional.empty();
+      status.changesOverdue("");
+      LOG.info("changes are no longer overdue");
+    }
+  }
+
+  private synchronized void postpone() {
+    awaited = Optional.empty();
+  }
+
+  private synchronized void excuse() {
+    forget();
+    excused = seen;
+  }
+
+  private void forget() {
+    postpone();
+    excused = 0;
+    stored = new StoredReach(Optional.empty(), 0);
+    status.changesSeen(0);
+    mended();
+  }
+
+  private boolean isOver(Duration since, Duration time) {
+    return timing.elapsed().minus(since).compareTo(time) >= 0;
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,90 @@
+package sh.crit.e2d.snapshot.internal.recording;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.StoreTurns;
+import sh.crit.e2d.spi.notice.Loop;
+
+/** Gives the recorder one turn after another, whatever the last one has thrown. */
+public final class RecordingLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordingLoop.class);
+  private static final Duration AFTER_MISTAKE = Duration.ofSeconds(5);
+
+  /** Shorter than the time for which a member that leaves still serves after it has led. */
+  private static final Duration GLANCE = Duration.ofSeconds(2);
+
+  private final Recorder recorder;
+  private final Duration interval;
+  private final StoreTurns turns;
+  private final BooleanSupplier leads;
+  private final Timing timing;
+  private final Loop loop;
+  private final Loop handover = new Loop("the handover of the recording", Loop.BRIEF, LOG::error);
+
+  /** Whether the last turn has ended abruptly. */
+  private volatile boolean broken;
+
+  /**
+   * @param turns through which the recorder opens the store
+   */
+  public RecordingLoop(
+      Recorder recorder,
+      Duration interval,
+      StoreTurns turns,
+      BooleanSupplier leads,
+      Timing timing) {
+    this.recorder = recorder;
+    this.interval = interval;
+    this.turns = turns;
+    this.leads = leads;
+    this.timing = timing;
+    this.loop = new Loop("the recording of changes", Loop.LASTING.plus(interval), LOG::error);
+  }
+
+  public void start() {
+    loop.repeatOn(timing::after, recorder.shortly(), () -> turns.turn(this::turn), AFTER_MISTAKE);
+    handover.repeatOn(timing::after, GLANCE, this::handOver, GLANCE);
+  }
+
+  /**
+   * Ends the turn of a node that no longer leads. Else the next leader's etcd would have to send
+   * its changes again, which holds up writes.
+   */
+  private Duration handOver() {
+    long stored = recorder.reach().stored();
+    if (stored > 0 && recorder.readsFollower() && !leads.getAsBoolean()) {
+      recorder.flush(stored + 1);
+    }
+    return GLANCE;
+  }
+
+  private Duration turn() {
+    boolean leading = leads.getAsBoolean();
+    boolean recovers = broken && leading;
+    broken = true;
+    if (recovers) {
+      recorder.recover();
+    }
+    Duration pause = recorder.turn(leading);
+    broken = false;
+    return pause;
+  }
+
+  /** Makes the recorder begin again with a new watch, and frees it from a store that hangs. */
+  public void restart() {
+    recorder.restart();
+    turns.interruptIfSilent(RecordingCheck.STUCK.plus(interval));
+  }
+
+  /** Must be called after the last turn has ended. */
+  @Override
+  public void close() {
+    loop.close();
+    handover.close();
+    recorder.end();
+  }
+}

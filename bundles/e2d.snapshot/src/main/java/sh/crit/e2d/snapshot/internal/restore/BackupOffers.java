@@ -1,0 +1,339 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState.Choice;
+import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
+import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
+import sh.crit.e2d.snapshot.internal.delta.Chains;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
+import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
+import sh.crit.e2d.snapshot.internal.retention.Pruner;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.spi.etcd.LastSessions;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
+
+/**
+ * Offers core the state that {@link StateChooser} has chosen, fetches it, and sees to it that no
+ * failure is repeated for ever without a way out.
+ */
+public final class BackupOffers implements Backups {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupOffers.class);
+
+  private final KnownStore known;
+  private final boolean encrypted;
+  private final Pruner pruner;
+  private final Fetcher fetcher;
+  private final Points points;
+  private final PendingMarks marks;
+
+  /** Of all stores, also those that a standby follows. */
+  private final AtomicLong answers;
+
+  private final StateChooser chooser;
+  private final StateReader reader;
+
+  public BackupOffers(
+      KnownStore known,
+      boolean encrypted,
+      Pruner pruner,
+      Fetcher fetcher,
+      Points points,
+      PendingMarks marks) {
+    this(known, encrypted, pruner, fetcher, points, marks, false, new AtomicLong());
+  }
+
+  private BackupOffers(
+      KnownStore known,
+      boolean encrypted,
+      Pruner pruner,
+      Fetcher fetcher,
+      Points points,
+      PendingMarks marks,
+      boolean followed,
+      AtomicLong answers) {
+    this.answers = answers;
+    this.known = known;
+    this.encrypted = encrypted;
+    this.pruner = pruner;
+    this.fetcher = fetcher;
+    this.marks = marks;
+    this.points = points;
+    PlainBackups plain = new PlainBackups(encrypted);
+    this.chooser = new StateChooser(known, points, plain, followed);
+    this.reader = new StateReader(fetcher, plain);
+  }
+
+  /** The offers of the store that a standby follows, in which nothing is deleted. */
+  public BackupOffers at(KnownStore other, ChunkStore chunks) {
+    Points ofThatStore = new Points(new Chains(points.copies()), chunks);
+    return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore, marks, true, answers);
+  }
+
+  @Override
+  public Optional<Offer> newest() throws E2dException {
+    return newest(logged());
+  }
+
+  private static RestoreMeter logged() {
+    return RestoreMeter.untimed(line -> LOG.info("restore: {}", line));
+  }
+
+  @Override
+  public Optional<Offer> newest(RestoreMeter progress) throws E2dException {
+    try (Catalog catalog = known.open(silence -> answers.incrementAndGet())) {
+      RestoreForecast.follow(catalog, progress);
+      return points
+          .copies()
+          .keeping(() -> newest(catalog, marks.applyTo(catalog.confirmedListing())));
+    }
+  }
+
+  /** Frees the room of changes that were downloaded for a restore that has not come. */
+  public void tidy() {
+    points.copies().tidy();
+  }
+
+  @Override
+  public long progress() {
+    return answers.get();
+  }
+
+  private Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {
+    known.used().demand(catalog.store(), listing);
+    // One that this node cannot use, as without its key, is missed too when it is gone.
+    if (listing.entries().isEmpty()
+        && listing.published().isPresent()
+        && fetcher.mayBeBackup(catalog.store(), listing.published().get())) {
+      known.used().remember();
+    }
+    return chooser.newest(catalog, listing);
+  }
+
+  @Override
+  public Optional<String> withheld() {
+    return chooser.withheld();
+  }
+
+  @Override
+  public Optional<Choice> choice() {
+    return chooser.choice();
+  }
+
+  @Override
+  public void release(String id) {
+    chooser.release(PointId.parse(id));
+  }
+
+  @Override
+  public Fetched fetch(String id, Path to) throws E2dException {
+    return fetch(id, to, logged());
+  }
+
+  @Override
+  public Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
+    return fetchFor(Fetcher.Purpose.CLUSTER, id, to, progress);
+  }
+
+  @Override
+  public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
+    return fetchFor(Fetcher.Purpose.MIXED_CLUSTER, id, to, progress);
+  }
+
+  @Override
+  public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException {
+    return fetchFor(Fetcher.Purpose.FIRST_TTL_CLUSTER, id, to, progress);
+  }
+
+  @Override
+  public Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
+    PointId wanted = PointId.parse(id);
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.confirmedListing();
+      Entry base = catalog.find(listing, wanted.id());
+      Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
+      LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
+      return Optional.of(LeaseFates.basis(records, catalog.store(), listing, point, now, rewinds));
+    }
+  }
+
+  @Override
+  public boolean hasFormerUsers(String id) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.listing();
+      Entry base = catalog.find(listing, PointId.parse(id).id());
+      return UserChanges.after(catalog, listing, base, Set.of(), Optional.empty()).isPresent();
+    }
+  }
+
+  @Override
+  public LastSessions lastSessions(long clusterId) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return LeaseFates.lastSessions(
+          new LeaseStore(fetcher.replayer().chunks()), catalog.store(), clusterId);
+    }
+  }
+
+  @Override
+  public Optional<LastEtcd> lastEtcd(String id) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return catalog
+          .listing()
+          .lastOfRunningEtcd()
+          .map(
+              last ->
+                  new LastEtcd(
+                      last.origin().etcdVersion(), last.asOf().orElse(last.time()).toEpochMilli()));
+    }
+  }
+
+  @Override
+  public long highestRevision() throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return RevisionMark.highest(catalog);
+    }
+  }
+
+  @Override
+  public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.listing();
+      if (listing.isReplacedByCopyOf(clusterId)) {
+        return RestoreTrace.BACKED_UP;
+      }
+      Optional<Entry> own = listing.newestOf(clusterId);
+      return own.isPresent() && RevisionMark.isRaisedBeyond(catalog, revision, own.get())
+          ? RestoreTrace.BEGUN
+          : RestoreTrace.NONE;
+    }
+  }
+
+  @Override
+  public void noteRevision(long revision) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      RevisionMark.raise(catalog, revision);
+    }
+  }
+
+  private Fetched fetchFor(Fetcher.Purpose purpose, String id, Path to, RestoreMeter progress)
+      throws E2dException {
+    PointId wanted = PointId.parse(id);
+    chooser.requireUntried(wanted);
+    pruner.reserve(wanted.id());
+    try (Catalog catalog = known.open()) {
+      Fetched fetched = fetch(catalog, wanted, new StateReader.Target(to, purpose, progress));
+      chooser.fetched(wanted);
+      return fetched;
+    } catch (E2dException e) {
+      if (ReplayFailure.lastWorking(e).isPresent()) {
+        E2dException why = chooser.unapplied(e);
+        LOG.error("{}", why.getMessage());
+        throw why;
+      } else if (Failures.isDamage(e) || StateReader.isDeleted(e)) {
+        LOG.error("backup {} is not used from now on: {}", id, e.getMessage());
+        chooser.reject(id, e.getMessage());
+      } else if (e.code() == ErrorCode.NOT_FOUND) {
+        // Another program's backup is identified by its bytes, which may have been read wrongly.
+        known.cache().forgetPublished();
+        points.forget();
+      }
+      throw e;
+    }
+  }
+
+  private Fetched fetch(Catalog catalog, PointId wanted, StateReader.Target to)
+      throws E2dException {
+    RestoreForecast forecast = RestoreForecast.follow(catalog, to.progress());
+    Listing listing = marks.applyTo(catalog.confirmedListing());
+    Entry base = catalog.find(listing, wanted.id());
+    try (BackupsInUse.Hold hold = pruner.inUse().hold(catalog, listing, base.id())) {
+      Point named = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
+      // Nobody has asked for the exact revision of an offer, which the backup itself may be beyond.
+      Point point = chooser.hasOffered(wanted) ? named.orLater() : named;
+      hold.keepOnly(BackupsInUse.ids(point));
+      chooser.requireBest(catalog, listing, point);
+      forecast.found(point);
+      return fetch(catalog, listing, point, to);
+    }
+  }
+
+  private Fetched fetch(Catalog catalog, Listing listing, Point point, StateReader.Target to)
+      throws E2dException {
+    Entry base = point.chain().base();
+    // If the operator was not asked here, either the users are current or an order's plan told.
+    Doubts doubts =
+        chooser.choice().isPresent()
+            ? Doubts.about(point, catalog, listing, Optional.empty())
+            : Doubts.aboutChanges(point, listing);
+    try {
+      Fetched fetched = reader.fetch(catalog, listing, point, to);
+      Stream.concat(
+              Stream.of(base).filter(Entry::isContradicted).map(Entry::problem),
+              doubts.warning().stream())
+          .forEach(doubt -> warn("backup " + base.id() + " is restored, but " + doubt));
+      return fetched;
+    } catch (E2dException e) {
+      boolean ofChanges = !StateReader.isOfObject(e, base);
+      throw mayLast(e, to) ? chooser.blocked(catalog, listing, point, e, ofChanges) : e;
+    }
+  }
+
+  /** Whether the store or the state is the cause, and neither damage nor the key. */
+  private static boolean mayLast(E2dException e, StateReader.Target to) {
+    boolean local = e.subject().startsWith(String.valueOf(to.file().toAbsolutePath().getParent()));
+    return !local
+        && (e.code() == ErrorCode.STORAGE_UNUSABLE
+            || (e.code() == ErrorCode.FAILED && e.operation().equals(Fetcher.OPERATION)));
+  }
+
+  private void warn(String warning) {
+    LOG.warn("{}", warning);
+    known.status().happened(warning);
+  }
+
+  @Override
+  public void probe(String id, Path to) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      reader.probe(catalog, id, to);
+      pruner.inUse().plan(catalog, Set.of(PointId.parse(id).id()));
+    }
+    pruner.reserve(PointId.parse(id).id());
+  }
+
+  @Override
+  public long bytes(String id) throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return catalog
+          .confirmedListing()
+          .entry(PointId.parse(id).id())
+          .map(e -> e.report().database().bytes())
+          .orElse(0L);
+    }
+  }
+
+  @Override
+  public void reject(String id, String reason) {
+    LOG.error("backup {} is not used from now on: {}", id, reason);
+    chooser.reject(id, known.url() + ": backup " + id + " cannot be used: " + reason);
+  }
+}

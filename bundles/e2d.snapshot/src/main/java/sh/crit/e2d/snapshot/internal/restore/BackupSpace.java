@@ -1,0 +1,81 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
+import sh.crit.e2d.spi.crypto.UnusableObjectException;
+
+/**
+ * What a database and the files that are made from it need beside the {@link DiskReserve}.
+ *
+ * @param bytes the size of the database, empty if unknown in advance
+ * @param to the target file
+ * @param copies how many are made from it
+ */
+record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskReserve reserve) {
+  static BackupSpace of(Entry backup, Path to, int copies, DiskReserve reserve) {
+    return new BackupSpace(backup.id(), backup.databaseBytes(), to, copies, reserve);
+  }
+
+  /**
+   * Checks the free space, as far as the size is known in advance.
+   *
+   * @param least the minimum size
+   * @param changes the room that the changes after the backup take while they are applied
+   */
+  void demand(long least, long changes) throws E2dException {
+    require(all(least, changes), 0);
+  }
+
+  /** Whether {@link #demand} would pass. */
+  boolean fits(long least, long changes) {
+    return reserve.balance(0) >= all(least, changes);
+  }
+
+  /** Checks the room beside a database that was written, which changes may have made larger. */
+  void demandBeside(long size) throws E2dException {
+    require(beside(size), size);
+  }
+
+  private long all(long least, long changes) {
+    long size = bytes.orElse(least);
+    return size + DbDigest.HASH_BYTES + changes + beside(size);
+  }
+
+  /** The reserve of a repair is for the log of the directory that it makes. */
+  private long beside(long size) {
+    return size * copies + DiskReserve.NEW_LOG * (reserve.repair() ? copies - 1 : 1);
+  }
+
+  private void require(long needed, long held) throws E2dException {
+    try {
+      reserve.require(needed, held);
+    } catch (DiskReserve.ReservedException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          Fetcher.OPERATION,
+          to.toString(),
+          "no room to unpack backup %s to %s: %s; free some space, or use another disk"
+              .formatted(backup, to, e.getMessage()),
+          e);
+    }
+  }
+
+  /** Goes on checking, because others write too, and a compressed backup may have any size. */
+  OutputStream guarded(OutputStream sink) {
+    return DiskReserve.checked(
+        sink,
+        (more, written) -> {
+          try {
+            require(Math.max(more, beside(written)), written);
+          } catch (E2dException e) {
+            throw new UnusableObjectException(e);
+          }
+        });
+  }
+}

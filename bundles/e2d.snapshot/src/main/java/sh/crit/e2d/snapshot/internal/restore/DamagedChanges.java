@@ -1,0 +1,77 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.delta.Chains;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+
+/** What follows when a command finds that stored changes cannot be restored. */
+public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup) {
+
+  /** Makes a backup of the current state, and deletes none. */
+  public interface FullBackup {
+    BackupView make(Consumer<String> progress) throws E2dException;
+  }
+
+  /** Reads the changes after a backup again, and fails if they are damaged. */
+  public void verify(Catalog catalog, Entry base, Consumer<String> progress) throws E2dException {
+    Optional<E2dException> damage = chains.reread(catalog, base).broken().filter(Chains::isBreak);
+    if (damage.isPresent()) {
+      boolean newest = catalog.listing().newest().filter(e -> e.id().equals(base.id())).isPresent();
+      throw newest ? replaced("a verification", damage.get(), progress) : damage.get();
+    }
+  }
+
+  /**
+   * Handles the failure of a restore test, and returns the error to report.
+   *
+   * @param newest whether the test was of the newest state
+   */
+  public E2dException afterTest(E2dException failure, boolean newest, Consumer<String> progress) {
+    rereadAfter(failure);
+    boolean ofChanges = ReplayFailure.lastWorking(failure).isPresent() || Chains.isBreak(failure);
+    return newest && ofChanges ? replaced("a restore test", failure, progress) : failure;
+  }
+
+  /** Damage that any reader finds must reach the recorder, which relies on earlier readings. */
+  public void rereadAfter(E2dException failure) {
+    if (!Failures.isDamage(failure)) {
+      return;
+    }
+    try (Catalog catalog = known.open()) {
+      Optional<Entry> newest = catalog.listing().newest().filter(e -> !e.isForeign());
+      if (newest.isPresent()) {
+        chains.reread(catalog, newest.get());
+      }
+    } catch (E2dException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  /**
+   * Makes a full backup, because the newest changes cannot be restored. The next test will pass, so
+   * the failure is reported as an incident too.
+   *
+   * @return the failure, with what was done about it
+   */
+  private E2dException replaced(String test, E2dException failure, Consumer<String> progress) {
+    String remedy;
+    try {
+      remedy = "backup " + backup.make(progress).id() + " has the current state";
+      // The backup has reported the same damaged chunk, in other words than a replay does.
+      String cause =
+          (failure.getCause() instanceof E2dException inner ? inner : failure).getMessage();
+      known.status().happened(test + " failed: " + failure.getMessage() + "; " + remedy, cause);
+    } catch (E2dException e) {
+      remedy = "no new backup could be made: " + e.getMessage();
+    }
+    String message = failure.getMessage() + "; " + remedy;
+    return new E2dException(
+        failure.code(), failure.operation(), failure.subject(), message, failure);
+  }
+}

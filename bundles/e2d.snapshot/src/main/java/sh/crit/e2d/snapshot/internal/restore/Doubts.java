@@ -1,0 +1,98 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
+import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+
+/**
+ * What speaks against a state that can be restored, so that only the operator may choose it.
+ *
+ * @param users the change of users or roles that it lacks
+ * @param suspect the first backup after which it has changes of a member that differed
+ */
+public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<Entry> suspect) {
+
+  /**
+   * Looks for them.
+   *
+   * @param running the state of a member that still runs, if any
+   */
+  public static Doubts about(
+      Point state, Catalog catalog, Listing listing, Optional<Origin> running) throws E2dException {
+    Entry base = state.chain().base();
+    return new Doubts(
+        state,
+        UserChanges.after(catalog, listing, base, state.chain().bases(), running),
+        aboutChanges(state, listing).suspect());
+  }
+
+  /** Looks only for suspect changes, which takes no request. */
+  static Doubts aboutChanges(Point state, Listing listing) {
+    Entry base = state.chain().base();
+    return new Doubts(
+        state,
+        Optional.empty(),
+        base.isContradicted() || !state.replays()
+            ? Optional.empty()
+            : SuspectChanges.firstUsed(listing, base, state.revision()));
+  }
+
+  /** Returns them as words that follow the name of the backup; empty if there are none. */
+  public Optional<String> warning() {
+    return Optional.of(
+            Stream.concat(
+                    suspect.map(first -> SuspectChanges.upTo(first, state.revision())).stream(),
+                    users.map(this::formerUsers).stream())
+                .collect(Collectors.joining("; it also ")))
+        .filter(words -> !words.isEmpty());
+  }
+
+  /** Whether authentication is disabled in the state, and was enabled later. */
+  boolean opensKeys() {
+    // An even version has it enabled.
+    return state.chain().base().origin().authVersion() % 2 == 1
+        && users.filter(change -> change.version() > 0 && change.version() % 2 == 0).isPresent();
+  }
+
+  private String formerUsers(UserChanges.Found change) {
+    String when = change.until() < state.revision() ? "revision " + change.until() : "it";
+    return (opensKeys()
+            ? "has authentication switched off and former users and roles, so anybody can read its keys"
+            : "has former users and roles")
+        + ": they were changed after "
+        + when;
+  }
+
+  /** Returns the line that offers the operator the choices; empty if there are no doubts. */
+  Optional<String> question() {
+    return warning().map(why -> "backup %s %s; %s".formatted(state.id(), why, choices()));
+  }
+
+  private String choices() {
+    long safe =
+        Math.min(
+            users.map(UserChanges.Found::until).orElse(Long.MAX_VALUE),
+            suspect.map(first -> first.origin().revision()).orElse(Long.MAX_VALUE));
+    if (safe >= state.revision()) {
+      return "no later state can be used; to restore it all the same: e2d restore " + state.id();
+    }
+    Entry base = state.chain().base();
+    PointId earlier =
+        new PointId(
+            base.id(),
+            safe > base.origin().revision() ? OptionalLong.of(safe) : OptionalLong.empty());
+    return ("to restore the newest keys all the same: e2d restore %s; to restore the state of"
+            + " revision %s, without the later writes: e2d restore %s")
+        .formatted(state.id(), safe, earlier);
+  }
+}

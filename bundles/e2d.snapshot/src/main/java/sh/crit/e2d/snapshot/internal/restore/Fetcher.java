@@ -1,0 +1,426 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.DoubleConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.RestoreTerms.Replay;
+import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.files.SyncingOutput;
+import sh.crit.e2d.snapshot.internal.NodeParts;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.delta.Replayer;
+import sh.crit.e2d.snapshot.internal.delta.ScratchReplay;
+import sh.crit.e2d.snapshot.internal.make.BackupReader;
+import sh.crit.e2d.snapshot.internal.pipeline.Backup;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.pipeline.Report;
+import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
+import sh.crit.e2d.snapshot.internal.store.LocalDisks;
+import sh.crit.e2d.spi.etcd.DatabaseWriter;
+import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * Writes a state to a file. If changes follow the backup, a new database is written from both. Only
+ * for a database that the writer does not know are they replayed in a scratch etcd, whose snapshot
+ * the file then is. Safe for several threads.
+ */
+public record Fetcher(
+    BackupReader reader, NodeParts parts, Replayer replayer, LocalDisks disks, BackupsInUse inUse) {
+  private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
+  static final String OPERATION = "snapshot.fetch";
+  private static final Duration SILENCE = Duration.ofMinutes(1);
+  private static final BackupFormat PLAIN =
+      new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
+
+  private static final int ATTEMPTS = 3;
+
+  /** What a state is fetched for. */
+  public enum Purpose {
+    /** Needs room for the data directory, and for a database without the expired leases. */
+    CLUSTER(2, OldRevisions.DROP),
+    /**
+     * The same, overruled by {@link DatabaseWriter#keepEverything} for founders of an earlier e2d.
+     */
+    MIXED_CLUSTER(2, OldRevisions.DROP),
+    /**
+     * The same as the first, for founders of an e2d that keeps the first time to live of a lease.
+     */
+    FIRST_TTL_CLUSTER(2, OldRevisions.DROP),
+    /** The same as the first, for a file that the owner of a cluster restores. */
+    EXPORT(2, OldRevisions.DROP),
+    /** A data directory for a single etcd, in which people may look at earlier revisions. */
+    DIRECTORY(1, OldRevisions.KEEP_IF_ROOM),
+    /** A restore test checks every byte in the store, and spares the disk of the serving etcd. */
+    TEST(2, OldRevisions.DROP);
+
+    /** How many times the size of the file must be free in addition, for what is made from it. */
+    private final int spare;
+
+    private final OldRevisions old;
+
+    Purpose(int spare, OldRevisions old) {
+      this.spare = spare;
+      this.old = old;
+    }
+
+    private Replay rules() {
+      return switch (this) {
+        case MIXED_CLUSTER -> Replay.EVERYTHING;
+        case FIRST_TTL_CLUSTER -> Replay.FIRST_TTL;
+        case CLUSTER, EXPORT, DIRECTORY, TEST -> Replay.LATEST_TTL;
+      };
+    }
+  }
+
+  private record Job(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress) {
+    Entry backup() {
+      return point.chain().base();
+    }
+
+    boolean isTest() {
+      return purpose == Purpose.TEST;
+    }
+
+    Path beside(String suffix) {
+      return to.resolveSibling("." + to.getFileName() + suffix);
+    }
+
+    /**
+     * Returns its changes, whose replay notes the last revision that works, and its share of all.
+     */
+    Replayer.Job changes(AtomicLong reached, DoubleConsumer share) {
+      long begin = backup().origin().revision();
+      double all = (double) Math.max(1, point.revision() - begin);
+      return new Replayer.Job(
+          store,
+          point,
+          to.toAbsolutePath().getParent(),
+          purpose.rules(),
+          revision -> {
+            reached.set(revision);
+            share.accept(Math.min(1, (revision - begin) / all));
+          });
+    }
+
+    /** Reports the progress of a step that is a part of the current phase. */
+    DoubleConsumer step(long before, long work) {
+      return share -> progress.reached(before + (long) (share * work));
+    }
+  }
+
+  /**
+   * Creates a file with a state, deleted after a failure. The file is not synced: it only serves to
+   * make a data directory, which is. The caller holds the state, see {@link #inUse}.
+   *
+   * @return the backup as it was read, with the database of that file
+   * @throws E2dException a {@link ReplayFailure} if the changes cannot all be applied
+   */
+  public Report fetch(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress)
+      throws E2dException {
+    requireNew(to);
+    Job job = new Job(store, point, to, purpose, progress);
+
+    long least = job.backup().stored().bytes();
+    long changes = Replayer.bytes(point);
+    BackupSpace room = room(job, least, changes);
+    if (job.isTest() || !point.replays() || !room.fits(least, changes)) {
+      replayer.copies().drop();
+    }
+    room.demand(least, changes);
+    if (!point.replays()) {
+      return unpack(job, room, to);
+    }
+    Path base = job.beside(".base");
+    remove(base);
+    boolean whole = false;
+    try {
+      Report backup = unpack(job, room, base);
+      progress.accept(
+          "backup "
+              + job.backup().id()
+              + " is unpacked; replaying to revision "
+              + point.revision());
+      DbDigest result = applied(job, base, backup.database());
+      discard(base, purpose);
+      room.demandBeside(result.bytes());
+      whole = true;
+      return backup.with(result);
+    } finally {
+      if (!whole) {
+        remove(base);
+        remove(to);
+      }
+    }
+  }
+
+  /**
+   * A test spares etcd's room. So do a file and a directory, unless etcd is down and needs them.
+   */
+  private BackupSpace room(Job job, long least, long changes) {
+    Path directory = job.to().toAbsolutePath().getParent();
+    int copies = job.purpose().spare;
+    BackupSpace repair =
+        BackupSpace.of(job.backup(), job.to(), copies, DiskReserve.forRepair(directory));
+    if (!Set.of(Purpose.TEST, Purpose.EXPORT, Purpose.DIRECTORY).contains(job.purpose())) {
+      return repair;
+    }
+    long database = Math.max(disks.database(), job.backup().databaseBytes().orElse(0));
+    return disks
+        .reserve(directory, database)
+        .map(reserve -> BackupSpace.of(job.backup(), job.to(), copies, reserve))
+        .filter(room -> job.isTest() || room.fits(least, changes) || disks.mayServe())
+        .orElse(repair);
+  }
+
+  /** Whether an object may be a backup, which its beginning shows also without the key. */
+  boolean mayBeBackup(Store store, StoredObject object) throws E2dException {
+    return reader
+        .peek(store, object.name())
+        .filter(e -> e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED)
+        .isEmpty();
+  }
+
+  /**
+   * Checks that {@link #fetch} would have enough room after the existing data is deleted.
+   *
+   * @param changes the stored size of the changes after the backup; empty if none are included
+   */
+  void probe(Store store, Entry backup, OptionalLong changes, Path to) throws E2dException {
+    int spare = Purpose.CLUSTER.spare;
+    long size = backup.databaseBytes().orElse(backup.stored().bytes());
+    // They may all be new keys, and may unpack to much more than is stored.
+    long more = changes.isEmpty() ? 0 : Math.max(size, (spare + 1) * changes.getAsLong());
+    try {
+      more -= FileTree.size(to);
+    } catch (IOException e) {
+      throw unusable(to, "cannot be examined", e);
+    }
+    BackupSpace room = BackupSpace.of(backup, to, spare, DiskReserve.forRepair(to));
+    if (!room.fits(size, more)) {
+      replayer.copies().drop();
+    }
+    room.demand(size, more);
+    reader.requireKey(store, backup);
+  }
+
+  private Report unpack(Job job, BackupSpace room, Path to) throws E2dException {
+    // Changes name their backup by the hash of its object, which a quick reading does not check.
+    // Only a thorough second reading calls a backup damaged.
+    AtomicBoolean quick = new AtomicBoolean(!job.isTest() && !job.point().replays());
+    Source source =
+        sink -> {
+          job.progress().begin(Phase.DOWNLOADING, job.backup().databaseBytes().orElse(0));
+          OutputStream watched = reporting(room.guarded(sink), job.progress());
+          return reader.read(
+              job.store(), job.backup(), quick.getAndSet(false), watched, job.progress());
+        };
+    return Failures.rereadIfDamaged(() -> write(job, to, source));
+  }
+
+  private static OutputStream reporting(OutputStream sink, RestoreMeter progress) {
+    return new FilterOutputStream(sink) {
+      private long written;
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        out.write(bytes, offset, length);
+        written += length;
+        progress.reached(written);
+      }
+    };
+  }
+
+  /**
+   * Writes the database with the changes. The same input fails in the same way, so it tries once.
+   */
+  private DbDigest applied(Job job, Path base, DbDigest backup) throws E2dException {
+    long reading = backup.bytes();
+    long applying = 2 * Replayer.bytes(job.point());
+    long writing = reading + applying / 2;
+    job.progress().begin(Phase.APPLYING, reading + applying + writing);
+    Optional<DatabaseWriter> known =
+        parts.restore().writer(base, job.isTest(), job.step(0, reading));
+    if (known.isEmpty()) {
+      LOG.warn(
+          "backup {} has a kind of database that e2d cannot write, so a scratch etcd replays its changes, which is slow",
+          job.backup().id());
+      return replayed(job, base, backup.proven());
+    }
+    AtomicLong reached = new AtomicLong();
+    try (DatabaseWriter writer = known.get()) {
+      replayer.replay(job.changes(reached, job.step(reading, applying)), writer, writer.revision());
+      boolean hasOld =
+          writer.finish(job.to(), job.purpose().old, job.step(reading + applying, writing));
+      job.progress().reached(reading + applying + writing);
+      job.progress().paused(writer.waited());
+      if (!hasOld && job.purpose().old == OldRevisions.KEEP_IF_ROOM) {
+        job.progress().accept("earlier revisions are compacted, because they would fill the quota");
+      }
+      return new DbDigest(job.to().toFile().length(), "", false);
+    } catch (E2dException e) {
+      throw Failures.isDamage(e) ? failure(job.point(), reached.get(), e) : e;
+    }
+  }
+
+  /**
+   * Replays the changes in a scratch etcd. The first failure may be the machine's fault, so it
+   * starts again, unless the same revision was refused twice.
+   */
+  private DbDigest replayed(Job job, Path base, boolean hashed) throws E2dException {
+    long before = 0;
+    EtcdRestore.Pace pace = EtcdRestore.Pace.USUAL;
+    for (int attempt = 1; ; attempt++) {
+      AtomicLong reached = new AtomicLong();
+      try (var etcd = parts.restore().scratch(base, hashed, job.beside(".replay"), pace)) {
+        return attempt(job, etcd, reached).database();
+      } catch (E2dException e) {
+        remove(job.to());
+        if (reached.get() == 0 || !isOfReplay(e)) {
+          throw e;
+        }
+        // Leases run out, and requests time out, while etcd applies a large one.
+        boolean mayBeTime = !Failures.isDamage(e) && pace == EtcdRestore.Pace.USUAL;
+        boolean again = reached.get() == before && !mayBeTime;
+        if (again || attempt == ATTEMPTS) {
+          throw failure(job.point(), reached.get(), e);
+        }
+        LOG.warn("starting again from the beginning: {}", e.getMessage());
+        pace = mayBeTime && attempt > 1 ? EtcdRestore.Pace.PATIENT : pace;
+        before = reached.get();
+      }
+    }
+  }
+
+  /** Whether the changes or the scratch etcd have failed, and not the store or the caller. */
+  private static boolean isOfReplay(E2dException e) {
+    return Failures.isDamage(e)
+        || e.code() == ErrorCode.REFUSED_FOR_NOW
+        || (Failures.isOfEtcd(e) && !Thread.currentThread().isInterrupted());
+  }
+
+  /** After the last revision only the copy can fail, which is no reason to leave anything out. */
+  private static E2dException failure(Point point, long reached, E2dException e) {
+    return reached < point.revision()
+        ? ReplayFailure.of(point, reached, e)
+        : new E2dException(ErrorCode.FAILED, OPERATION, point.id(), e.getMessage(), e);
+  }
+
+  private Report attempt(Job job, EtcdRestore.Scratch etcd, AtomicLong reached)
+      throws E2dException {
+    long work = Replayer.bytes(job.point());
+    job.progress().begin(Phase.APPLYING, work);
+    return new ScratchReplay(replayer, parts.cluster(), parts.changes())
+        .replay(
+            job.changes(reached, job.step(0, work)),
+            etcd.endpoint(),
+            () -> write(job, job.to(), sink -> snapshot(etcd, job.point(), sink)));
+  }
+
+  private Report snapshot(EtcdRestore.Scratch etcd, Point point, OutputStream sink)
+      throws E2dException {
+    try (EtcdContent.Snapshot snapshot = parts.content().snapshot(etcd.endpoint(), SILENCE)) {
+      Backup.Order order = new Backup.Order(point.id(), PLAIN, Optional.empty(), snapshot.bytes());
+      return new Backup(parts.cipher(), 1).run(order, snapshot.stream(), sink, ByteListener.NONE);
+    }
+  }
+
+  private interface Source {
+    Report into(OutputStream sink) throws E2dException;
+  }
+
+  private static Report write(Job job, Path to, Source source) throws E2dException {
+    OutputStream sink = create(to, job.isTest());
+    boolean whole = false;
+    try (sink) {
+      Report report = source.into(sink);
+      if (sink instanceof SyncingOutput gentle) {
+        job.progress().paused(gentle.waited());
+      }
+      whole = true;
+      return report;
+    } catch (IOException e) {
+      whole = false;
+      throw unusable(to, "cannot be written", e);
+    } finally {
+      if (!whole) {
+        remove(to);
+      }
+    }
+  }
+
+  private static void requireNew(Path to) throws E2dException {
+    if (Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          OPERATION,
+          to.toString(),
+          to + " already exists; a backup is unpacked to a new file");
+    }
+  }
+
+  private static OutputStream create(Path to, boolean gentle) throws E2dException {
+    try {
+      Set<OpenOption> anew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      FileChannel file = FileChannel.open(to, anew, Permissions.OWNER_FILE);
+      return gentle ? new SyncingOutput(file) : Channels.newOutputStream(file);
+    } catch (IOException e) {
+      throw unusable(to, "cannot be created", e);
+    }
+  }
+
+  /** Deletes a fetched file. Deleting it gradually would first write all of it to the disk. */
+  public static void discard(Path file, Purpose purpose) {
+    if (purpose == Purpose.TEST || !file.toFile().delete()) {
+      remove(file);
+    }
+  }
+
+  /** Deletes a file or a directory; a failure is only logged. */
+  public static void remove(Path leftover) {
+    try {
+      FileTree.deleteGradually(leftover);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be deleted: {}", leftover, e.getMessage());
+    }
+  }
+
+  static E2dException unusable(Path to, String what, IOException e) {
+    return new E2dException(
+        ErrorCode.STORAGE_UNUSABLE,
+        OPERATION,
+        to.toString(),
+        to + " " + what + ": " + e.getMessage() + "; check space and permissions",
+        e);
+  }
+}

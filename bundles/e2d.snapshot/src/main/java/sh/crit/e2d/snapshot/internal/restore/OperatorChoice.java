@@ -1,0 +1,69 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.BackupState.Choice;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.spi.snapshot.Backups.Offer;
+
+/**
+ * The question that is put to the operator about the newest state, and the answer. An answer holds
+ * only while the store has nothing newer than when it was given. Safe for several threads.
+ */
+final class OperatorChoice {
+  private Optional<Choice> question = Optional.empty();
+  private Optional<PointId> answer = Optional.empty();
+
+  synchronized Optional<Choice> current() {
+    return question.map(asked -> answer.isPresent() ? asked.answered() : asked);
+  }
+
+  /**
+   * Asks which state is restored.
+   *
+   * @param required whether the newest one waits for the answer; otherwise it is tried meanwhile
+   */
+  synchronized void ask(Offer newest, String why, boolean required) {
+    answer = chosenOver(newest);
+    question = Optional.of(new Choice(newest.announced(), why, required, false));
+  }
+
+  synchronized void answer(PointId state) {
+    answer = question.map(asked -> state);
+  }
+
+  synchronized void forgetAnswer() {
+    answer = Optional.empty();
+  }
+
+  /** Returns the state that the question is about, and the chosen one. */
+  synchronized List<PointId> subjects() {
+    return Stream.concat(
+            question.map(asked -> PointId.parse(asked.newest().id())).stream(), answer.stream())
+        .toList();
+  }
+
+  /** Returns what the operator has chosen in place of the newest state. */
+  synchronized Optional<PointId> chosenOver(Offer newest) {
+    return answer.filter(
+        chosen ->
+            question
+                .map(Choice::newest)
+                .filter(then -> backup(then.id()).equals(backup(newest.id())))
+                .filter(then -> then.revision() >= newest.revision())
+                .isPresent());
+  }
+
+  /** Withdraws the question, unless it is about a failure to read this very state. */
+  synchronized void withdrawUnlessFailing(String newest) {
+    if (question.filter(q -> !q.required() && q.newest().id().equals(newest)).isEmpty()) {
+      question = Optional.empty();
+      answer = Optional.empty();
+    }
+  }
+
+  private static String backup(String state) {
+    return PointId.parse(state).id();
+  }
+}

@@ -1,0 +1,70 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.BackupProblems;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.make.BackupReader;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Refuses plain backups if encryption is configured, until the operator releases one: anybody who
+ * can write to the store could choose the cluster's content with one. Safe for several threads.
+ */
+final class PlainBackups {
+  private final boolean encrypted;
+  private volatile Optional<String> withheld = Optional.empty();
+  private volatile Optional<String> refused = Optional.empty();
+  private volatile String released = "";
+
+  PlainBackups(boolean encrypted) {
+    this.encrypted = encrypted;
+  }
+
+  /** Checks a backup that is about to be offered. */
+  void beforeOffer(Store store, Entry entry) throws E2dException {
+    boolean lacks = isRequired(entry) && BackupReader.inspect(store, entry).seal().isEmpty();
+    withheld = lacks ? Optional.of(entry.id()) : Optional.empty();
+    if (lacks) {
+      throw notEncrypted(store, entry);
+    }
+  }
+
+  /** Checks an inspected backup that is asked for by its ID, which may have been replaced since. */
+  void beforeReading(Store store, Entry inspected) throws E2dException {
+    if (isRequired(inspected) && inspected.seal().isEmpty()) {
+      refused = Optional.of(inspected.id());
+      throw notEncrypted(store, inspected);
+    }
+  }
+
+  private boolean isRequired(Entry entry) {
+    return encrypted && !entry.id().equals(released);
+  }
+
+  /** Returns the newest backup, if it is not offered. */
+  Optional<String> withheld() {
+    return withheld;
+  }
+
+  /** Returns the backup that was last asked for in vain. */
+  Optional<String> refused() {
+    return refused;
+  }
+
+  void release(String backup) {
+    released = backup;
+    refused = Optional.empty();
+  }
+
+  private static E2dException notEncrypted(Store store, Entry entry) {
+    String url = store.url(entry.object());
+    return new E2dException(
+        ErrorCode.BAD_CONFIGURATION,
+        "snapshot.newest",
+        url,
+        "%s: %s. If it is yours, run on each node: e2d restore %s"
+            .formatted(url, BackupProblems.NOT_ENCRYPTED, entry.id()));
+  }
+}

@@ -1,0 +1,53 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+
+/** The error for changes that cannot be applied, which names the last state that works. */
+public final class ReplayFailure {
+  private static final String OPERATION = "snapshot.apply";
+
+  private ReplayFailure() {}
+
+  /**
+   * Creates the error; its subject is that state.
+   *
+   * @param works the last revision that was applied
+   */
+  static E2dException of(Point wanted, long works, E2dException cause) {
+    String base = wanted.chain().base().id();
+    String what =
+        Failures.isDamage(cause)
+            ? ""
+            : "the changes after backup %s cannot be replayed: ".formatted(base);
+    return new E2dException(
+        ErrorCode.SNAPSHOT_DAMAGED,
+        OPERATION,
+        new PointId(base, OptionalLong.of(works)).toString(),
+        "%s%s; the last revision that works is %s, of %s"
+            .formatted(what, cause.getMessage(), works, wanted.revision()),
+        cause);
+  }
+
+  /** Returns the last state that works; empty for every other error. */
+  static Optional<PointId> lastWorking(E2dException e) {
+    return e.operation().equals(OPERATION)
+        ? Optional.of(PointId.parse(e.subject()))
+        : Optional.empty();
+  }
+
+  /** Adds how that state is restored. Every other error is returned as it is. */
+  public static E2dException offering(String command, E2dException e) {
+    if (lastWorking(e).isEmpty()) {
+      return e;
+    }
+    String offer = "; to restore that one, without the later writes: %s %s";
+    String message = e.getMessage() + offer.formatted(command, e.subject());
+    return new E2dException(e.code(), OPERATION, e.subject(), message, e.getCause());
+  }
+}

@@ -1,0 +1,237 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.snapshot.internal.NodeParts;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
+import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.pipeline.Report;
+import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.status.Views;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
+
+/**
+ * Tests a backup by restoring it into a scratch etcd. It must reach its revision. Its keys must
+ * have the same count and hash as the member's at that revision, unless either was compacted since.
+ * Then the changes after it are replayed, as in a restore. All files are deleted afterwards.
+ *
+ * @param directory for the scratch files of this object alone; created when needed
+ */
+public record RestoreTester(
+    Fetcher fetcher, Points points, NodeParts parts, Path directory, Timing clock) {
+
+  /**
+   * Tests a backup. Only one test may run at a time, so that remains of a killed one can be
+   * recognised.
+   *
+   * @param id a backup alone, or ID@REVISION; empty for the newest and all changes after it
+   */
+  public synchronized Snapshots.Drill drill(Catalog catalog, String id, Consumer<String> lines)
+      throws E2dException {
+    RestoreMeter progress = RestoreMeter.ofTest(lines, () -> clock.elapsed().toNanos());
+    RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
+    Listing listing = catalog.confirmedListing();
+    try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
+      Point point = points.find(catalog, listing, id);
+      hold.keepOnly(BackupsInUse.ids(point));
+      return drill(catalog, point, id.isEmpty(), forecast, progress);
+    }
+  }
+
+  private Snapshots.Drill drill(
+      Catalog catalog, Point point, boolean newest, RestoreForecast forecast, RestoreMeter progress)
+      throws E2dException {
+    Entry backup = point.chain().base();
+    Instant begin = clock.instant();
+    try {
+      Tested base = catalog.recordingDamage(backup, () -> restored(catalog, backup, progress));
+      // The backup itself is intact, so any later problem concerns the changes.
+      EtcdContent.Proof found = point.replays() ? replayed(catalog, point, progress) : base.found();
+      if (newest) {
+        point.chain().requireWhole();
+      }
+      requireUndoubted(point, catalog);
+      Instant end = clock.instant();
+      long millis = Duration.between(begin, end).toMillis();
+      Entry.RestoreTest test =
+          new Entry.RestoreTest(
+              end, found.revision(), found.keys(), found.hash(), base.compared(), millis, "");
+      Entry good = catalog.recordGood(base.backup(), entry -> entry.drilledAs(test), progress);
+      recordPace(catalog, backup, forecast.size(point), progress);
+      return new Snapshots.Drill(
+          Views.of(catalog.store(), good),
+          found.revision(),
+          found.keys(),
+          HexId.format(found.hash()),
+          base.compared() && !point.replays(),
+          millis);
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.SNAPSHOT_DAMAGED && !backup.isForeign()) {
+        Entry.RestoreTest failed = Entry.RestoreTest.failed(clock.instant(), e.getMessage());
+        catalog.recordDamage(backup, entry -> entry.drilledAs(failed));
+      }
+      throw e;
+    }
+  }
+
+  /** No test can tell wrong values from right ones. The mark may have come while this one ran. */
+  private static void requireUndoubted(Point point, Catalog catalog) throws E2dException {
+    Listing listing = catalog.listing();
+    Optional<String> doubt =
+        listing
+            .entry(point.chain().base().id())
+            .filter(Entry::isContradicted)
+            .map(Entry::problem)
+            .or(() -> Doubts.aboutChanges(point, listing).warning());
+    if (doubt.isPresent()) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "snapshot.drill",
+          point.id(),
+          "backup %s can be restored, but %s; make a new one with e2d snapshot"
+              .formatted(point.id(), doubt.get()));
+    }
+  }
+
+  /** A test downloads the changes again while it applies them, so their check is not counted. */
+  private void recordPace(Catalog catalog, Entry backup, RestoreSize size, RestoreMeter progress) {
+    if (!backup.isForeign()) {
+      new RestorePace(
+              clock.instant().toString(),
+              size,
+              progress.worked(Phase.DOWNLOADING).toMillis(),
+              progress.worked(Phase.APPLYING).toMillis(),
+              progress.worked(Phase.CREATING).toMillis())
+          .write(catalog);
+    }
+  }
+
+  /**
+   * A backup that was restored without its changes.
+   *
+   * @param compared whether its keys were compared with those of the member
+   */
+  private record Tested(Entry backup, EtcdContent.Proof found, boolean compared) {}
+
+  /** A query to the scratch etcd. */
+  private interface Question<T> {
+    T ask(String endpoint, Report report) throws E2dException;
+  }
+
+  private <T> T asked(Catalog catalog, Point point, RestoreMeter progress, Question<T> question)
+      throws E2dException {
+    clean();
+    try {
+      make();
+      Path database = directory.resolve("database");
+      Report report =
+          fetcher.fetch(catalog.store(), point, database, Fetcher.Purpose.TEST, progress);
+      progress.accept("backup " + point.id() + " is unpacked; starting a scratch etcd on it");
+      progress.begin(Phase.CREATING, 1);
+      boolean hashed = report.database().proven();
+      try (EtcdRestore.Scratch etcd =
+          parts.restore().scratch(database, hashed, directory.resolve("etcd"))) {
+        progress.reached(1);
+        return question.ask(etcd.endpoint(), report);
+      }
+    } finally {
+      clean();
+    }
+  }
+
+  private EtcdContent.Proof replayed(Catalog catalog, Point point, RestoreMeter progress)
+      throws E2dException {
+    EtcdContent.Proof found = asked(catalog, point, progress, (etcd, report) -> prove(etcd, 0));
+    if (found.revision() < point.revision()
+        || (point.exact() && found.revision() > point.revision())) {
+      throw differs(
+          catalog.store().url(point.chain().base().object()) + " and the changes after it",
+          "revision " + found.revision(),
+          "revision " + point.revision());
+    }
+    return found;
+  }
+
+  private EtcdContent.Proof prove(String scratch, long revision) throws E2dException {
+    return parts.content().prove(scratch, revision, EtcdRestore.Scratch.NO_DEADLINE);
+  }
+
+  private Tested restored(Catalog catalog, Entry backup, RestoreMeter progress)
+      throws E2dException {
+    return asked(
+        catalog,
+        Point.of(backup),
+        progress,
+        (etcd, report) -> compared(catalog, backup.read(report), etcd));
+  }
+
+  private Tested compared(Catalog catalog, Entry backup, String endpoint) throws E2dException {
+    EtcdContent.Proof all = prove(endpoint, 0);
+    String url = catalog.store().url(backup.object());
+    long promised = backup.origin().revision();
+    if (all.revision() < promised) {
+      throw differs(url, "revision " + all.revision(), "revision " + promised);
+    }
+    Optional<EtcdContent.Proof> member = backup.proof();
+    boolean comparable = false;
+    if (member.isPresent()) {
+      EtcdContent.Proof there = member.get();
+      EtcdContent.Proof here = prove(endpoint, there.revision());
+      comparable =
+          here.revision() == there.revision() && here.compactRevision() == there.compactRevision();
+      if (comparable && !here.equals(there)) {
+        throw differs(url, keys(here), keys(there));
+      }
+    }
+    return new Tested(backup, all, comparable);
+  }
+
+  private static String keys(EtcdContent.Proof proof) {
+    return "%s keys with hash %s at revision %s"
+        .formatted(proof.keys(), HexId.format(proof.hash()), proof.revision());
+  }
+
+  private static E2dException differs(String url, String found, String expected) {
+    return new E2dException(
+        ErrorCode.SNAPSHOT_DAMAGED,
+        "snapshot.drill",
+        url,
+        url + ": after the restore it has " + found + " instead of " + expected);
+  }
+
+  private void make() throws E2dException {
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "snapshot.drill",
+          directory.toString(),
+          directory + " cannot be created: " + e.getMessage(),
+          e);
+    }
+  }
+
+  /** Deletes scratch files, also those of a killed process. */
+  public synchronized void clean() {
+    Fetcher.remove(directory);
+  }
+}

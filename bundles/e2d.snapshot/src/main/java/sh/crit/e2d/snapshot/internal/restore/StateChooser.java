@@ -1,0 +1,355 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.BackupState.Choice;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.restore.UnappliedChanges.Stuck;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Backups.Offer;
+
+/**
+ * Chooses the state that is offered for a restore: the newest of the history, or an earlier one if
+ * that is damaged. Without a history, it is another program's object at the published name.
+ *
+ * <p>A damaged backup is not offered again until this process restarts. One with another key is,
+ * and so is one that the store does not serve, because that can be mended: restoring an older
+ * backup instead would lose data without an order. For the same reason nothing is offered after
+ * changes could not be applied, or if there are {@link Doubts} about the newest state, until the
+ * operator chooses one. Safe for several threads.
+ */
+final class StateChooser {
+  private static final Logger LOG = LoggerFactory.getLogger(StateChooser.class);
+  private static final String OPERATION = "snapshot.newest";
+
+  private final KnownStore known;
+  private final Points points;
+  private final PlainBackups plain;
+  private final boolean followed;
+  private final Map<String, String> unusable;
+  private final UnappliedChanges unapplied;
+  private final OperatorChoice choice = new OperatorChoice();
+  private volatile Optional<Entry> waitedWith = Optional.empty();
+  private volatile Optional<Offer> offered = Optional.empty();
+
+  /**
+   * @param followed whether it is the store of a standby's primary, about which nobody is asked
+   */
+  StateChooser(KnownStore known, Points points, PlainBackups plain, boolean followed) {
+    this.known = known;
+    this.points = points;
+    this.plain = plain;
+    this.followed = followed;
+    this.unusable = known.status().unusable();
+    this.unapplied = new UnappliedChanges(known.clock());
+  }
+
+  /** See {@link Backups#newest}. */
+  Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {
+    List<Entry> entries = inOrder(catalog, listing);
+    // An object that was replaced or deleted needs no warning.
+    Set<String> there = entries.stream().map(Entry::id).collect(Collectors.toSet());
+    unusable.keySet().removeIf(id -> !there.contains(PointId.parse(id).id()));
+    if (listing.nothing()) {
+      return Optional.empty();
+    }
+    List<String> reasons = new ArrayList<>();
+    for (Entry entry : entries) {
+      String reason = unusable.get(entry.id());
+      if (reason == null) {
+        Optional<Offer> best = Optional.of(offer(restorable(catalog, listing, entry)));
+        offered = best;
+        return best;
+      }
+      reasons.add(reason);
+    }
+    reasons.addAll(listing.broken());
+    throw new E2dException(
+        ErrorCode.SNAPSHOT_DAMAGED,
+        OPERATION,
+        known.url(),
+        known.url()
+            + ": has backups, but none of them can be used: "
+            + (reasons.isEmpty() ? "one was never completed" : reasons.get(0)));
+  }
+
+  /**
+   * Returns the last state after a backup, or what is restored instead.
+   *
+   * @throws E2dException with the commands by which the operator chooses one
+   */
+  private Point restorable(Catalog catalog, Listing listing, Entry entry) throws E2dException {
+    plain.beforeOffer(catalog.store(), entry);
+    reportLoss(catalog, listing, entry);
+    Point furthest;
+    try {
+      furthest = points.furthest(catalog, listing, entry);
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE);
+      Point alone = Point.of(entry);
+      return chosen(catalog, listing, alone).orElseThrow(() -> offering(offer(alone), e, alone));
+    }
+    Optional<Stuck> stuck = unapplied.preventing(PointId.parse(furthest.id()));
+    if (stuck.isEmpty()) {
+      reportBreak(furthest);
+      return decided(catalog, listing, usable(furthest));
+    }
+    PointId less = stuck.get().chosen().orElseThrow(stuck.get()::why);
+    Point works = usable(points.at(catalog, listing, furthest.chain().base(), less));
+    // The plan of the operator's order has named the doubts.
+    return followed ? decided(catalog, listing, works) : works;
+  }
+
+  /** After damage the backup is tried alone, so that all nodes learn whether that is damaged. */
+  private Point usable(Point state) {
+    return unusable.containsKey(state.id()) ? Point.of(state.chain().base()) : state;
+  }
+
+  /** Returns the newest state if there are no doubts about it, and otherwise the chosen one. */
+  private Point decided(Catalog catalog, Listing listing, Point newest) throws E2dException {
+    Optional<Point> chosen = chosen(catalog, listing, newest);
+    if (chosen.isPresent()) {
+      return chosen.get();
+    }
+    Doubts doubts = Doubts.about(newest, catalog, listing, Optional.empty());
+    if (doubts.warning().isEmpty() || (followed && keepsChangingUsers(doubts))) {
+      choice.withdrawUnlessFailing(newest.id());
+      return newest;
+    }
+    String why =
+        followed
+            ? "backup %s %s; run e2d snapshot on the primary, or, if that is gone, restore it from %s"
+                .formatted(newest.id(), doubts.warning().get(), known.url())
+            : doubts.question().orElseThrow();
+    choice.ask(offer(newest), why, true);
+    throw new E2dException(ErrorCode.PRECONDITION_FAILED, OPERATION, newest.id(), why);
+  }
+
+  /**
+   * Whether a standby has waited for the next backup, and that has former users again. It would
+   * never begin otherwise, and its status tells of its users.
+   */
+  private boolean keepsChangingUsers(Doubts doubts) {
+    Entry base = doubts.state().chain().base();
+    Optional<Entry> before = waitedWith;
+    waitedWith = before.filter(base::sameTimeline).or(() -> Optional.of(base));
+    return doubts.suspect().isEmpty()
+        && !doubts.opensKeys()
+        && before
+            .filter(base::sameTimeline)
+            .filter(former -> former.origin().authVersion() < base.origin().authVersion())
+            .isPresent();
+  }
+
+  private Optional<Point> chosen(Catalog catalog, Listing listing, Point newest)
+      throws E2dException {
+    Optional<PointId> state = choice.chosenOver(offer(newest));
+    Optional<Entry> base =
+        state.flatMap(id -> listing.entry(id.id())).filter(e -> !unusable.containsKey(e.id()));
+    if (base.isEmpty()) {
+      choice.forgetAnswer();
+      return Optional.empty();
+    }
+    plain.beforeOffer(catalog.store(), base.get());
+    Optional<Stuck> stuck = unapplied.preventing(state.get());
+    PointId wanted =
+        stuck.isEmpty() ? state.get() : stuck.get().chosen().orElseThrow(stuck.get()::why);
+    try {
+      return Optional.of(usable(points.at(catalog, listing, base.get(), wanted)));
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.SNAPSHOT_DAMAGED);
+      known.status().happened("the chosen state cannot be restored: " + e.getMessage());
+      choice.forgetAnswer();
+      return Optional.empty();
+    }
+  }
+
+  /** Nothing else shows that a later backup has been deleted. */
+  private void reportLoss(Catalog catalog, Listing listing, Entry offered) throws E2dException {
+    Optional<String> gone =
+        catalog
+            .lastPublished()
+            .filter(id -> listing.entry(id).isEmpty() && !offered.isForeign())
+            .filter(id -> id.compareTo(offered.id()) > 0);
+    if (gone.isPresent()) {
+      String lost = "backup %s was the newest, but is gone; the earlier backup %s is used";
+      known.status().happened(lost.formatted(gone.get(), offered.id()));
+    }
+  }
+
+  private void reportBreak(Point furthest) {
+    Optional<E2dException> broken = furthest.chain().broken();
+    if (broken.isPresent()) {
+      String lost = "changes after revision %d cannot be restored: %s";
+      known.status().happened(lost.formatted(furthest.revision(), broken.get().getMessage()));
+    }
+  }
+
+  private static List<Entry> inOrder(Catalog catalog, Listing listing) throws E2dException {
+    return listing.entries().isEmpty() && listing.published().isPresent()
+        ? List.of(catalog.lasting(listing.published().get()))
+        : listing.bestFirst();
+  }
+
+  private static Offer offer(Point point) {
+    Entry base = point.chain().base();
+    // With the first term, it loses against every backup of its cluster in another node's store.
+    OwnMember.Position position =
+        base.isContradicted() ? new OwnMember.Position(1, 0, point.revision()) : point.position();
+    return new Offer(
+        point.id(),
+        point.revision(),
+        base.time(),
+        base.verified().isPresent(),
+        base.origin().clusterId(),
+        position.term(),
+        position.index(),
+        base.origin().timeline().follows());
+  }
+
+  /** Whether this state was the last to be offered. */
+  boolean hasOffered(PointId state) {
+    return offered.filter(last -> last.id().equals(state.toString())).isPresent();
+  }
+
+  /** See {@link Backups#withheld}. */
+  Optional<String> withheld() {
+    return plain
+        .withheld()
+        .or(() -> choice().filter(Choice::required).map(asked -> asked.newest().id()))
+        .or(() -> unapplied.lastWorking().map(PointId::toString))
+        .or(plain::refused);
+  }
+
+  /** A plain backup, and changes that cannot be applied, have to be decided on first. */
+  Optional<Choice> choice() {
+    return choice
+        .current()
+        .filter(asked -> plain.withheld().isEmpty())
+        .filter(
+            asked ->
+                choice.subjects().stream()
+                    .flatMap(state -> unapplied.preventing(state).stream())
+                    .allMatch(stuck -> stuck.chosen().isPresent()));
+  }
+
+  /** See {@link Backups#release}. */
+  void release(PointId state) {
+    if (unapplied.preventing(state).isPresent()) {
+      return;
+    }
+    Optional<Choice> asked = choice.current();
+    choice.answer(state);
+    if (unapplied.choose(state)) {
+      known.status().happened("the operator chose %s, without the later writes".formatted(state));
+    } else if (asked
+        .filter(q -> PointId.parse(q.newest().id()).id().equals(state.id()))
+        .isEmpty()) {
+      // The backup of a question needs no release, because it is encrypted if it has to be.
+      plain.release(state.id());
+    }
+  }
+
+  /** Refuses a state that is known to fail. */
+  void requireUntried(PointId state) throws E2dException {
+    Optional<Stuck> stuck = unapplied.preventing(state);
+    if (stuck.isPresent()) {
+      throw stuck.get().why();
+    }
+  }
+
+  /**
+   * Refuses a backup alone after it has failed with its changes, if an earlier one leads further.
+   * Its database may be intact although its object is not the one that the changes name.
+   */
+  void requireBest(Catalog catalog, Listing listing, Point state) throws E2dException {
+    Optional<String> failed =
+        unusable.entrySet().stream()
+            .filter(each -> each.getKey().startsWith(state.id() + "@"))
+            .map(Map.Entry::getValue)
+            .findFirst();
+    if (failed.isPresent()
+        && earlier(catalog, listing, state.chain().base())
+            .filter(other -> other.chain().base().sameTimeline(state.chain().base()))
+            .filter(other -> other.revision() > state.revision())
+            .isPresent()) {
+      throw new E2dException(ErrorCode.SNAPSHOT_DAMAGED, OPERATION, state.id(), failed.get());
+    }
+  }
+
+  void fetched(PointId state) {
+    unapplied.applied(state);
+  }
+
+  /** Keeps a state whose content is of no use from being offered again. */
+  void reject(String state, String why) {
+    unusable.put(state, why);
+  }
+
+  /** Notes a {@link ReplayFailure}, and returns it as the operator is to see it. */
+  E2dException unapplied(E2dException failure) {
+    return unapplied.failed(failure, followed);
+  }
+
+  /**
+   * Adds to a failure that may last how the operator passes over the offered state.
+   *
+   * @param ofChanges whether the backup itself was read
+   */
+  E2dException blocked(
+      Catalog catalog, Listing listing, Point state, E2dException why, boolean ofChanges) {
+    Optional<Offer> newest = offered.filter(last -> last.id().equals(state.id()));
+    Optional<Point> instead =
+        ofChanges && state.replays()
+            ? Optional.of(Point.of(state.chain().base()))
+            : earlier(catalog, listing, state.chain().base());
+    return newest.isEmpty() || instead.isEmpty() ? why : offering(newest.get(), why, instead.get());
+  }
+
+  private E2dException offering(Offer newest, E2dException why, Point instead) {
+    if (followed) {
+      return why;
+    }
+    String line =
+        "%s; this is tried again. If it cannot be mended, restore an earlier state: e2d restore %s"
+            .formatted(why.getMessage(), instead.id());
+    if (choice.current().filter(asked -> asked.required() || asked.made()).isEmpty()) {
+      choice.ask(newest, line, false);
+    }
+    return new E2dException(why.code(), why.operation(), why.subject(), line, why);
+  }
+
+  /** Returns the last state of the backup that is tried after this one. */
+  private Optional<Point> earlier(Catalog catalog, Listing listing, Entry backup) {
+    Optional<Entry> next =
+        listing.bestFirst().stream()
+            .dropWhile(e -> !e.id().equals(backup.id()))
+            .skip(1)
+            .filter(e -> !unusable.containsKey(e.id()))
+            .findFirst();
+    try {
+      return next.isEmpty()
+          ? Optional.empty()
+          : Optional.of(points.furthest(catalog, listing, next.get()));
+    } catch (E2dException e) {
+      LOG.debug("the changes after an earlier backup cannot be read", e);
+      return next.map(Point::of);
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.make.BackupReader;
+import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.snapshot.Backups.Fetched;
+import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * Reads a state for the restore of a cluster, from the published copy if the backup's own object is
+ * of no use. Safe for several threads.
+ */
+record StateReader(Fetcher fetcher, PlainBackups plain) {
+  private static final Logger LOG = LoggerFactory.getLogger(StateReader.class);
+  private static final String DELETED = "snapshot.deleted";
+
+  /** Where a state is written, and for what. */
+  record Target(Path file, Fetcher.Purpose purpose, RestoreMeter progress) {}
+
+  Fetched fetch(Catalog catalog, Listing listing, Point point, Target to) throws E2dException {
+    Entry base = point.chain().base();
+    try {
+      return read(catalog.store(), point, to);
+    } catch (E2dException e) {
+      if (isOfObject(e, base) && !base.isForeign() && !mayBeDamage(e)) {
+        return unserved(catalog, listing, point, to, e);
+      }
+      if (!mayBeDamage(e) || ReplayFailure.lastWorking(e).isPresent() || !hasCopy(listing, base)) {
+        throw e;
+      }
+      return readCopy(catalog, point, to, e);
+    }
+  }
+
+  /** Damage at the beginning can look like another key, or like a file that is not a backup. */
+  private static boolean mayBeDamage(E2dException e) {
+    return Failures.isDamage(e) || e.code() == ErrorCode.WRONG_KEY;
+  }
+
+  /** Whether a failure concerns the backup's own object. */
+  static boolean isOfObject(E2dException e, Entry backup) {
+    return e.subject().endsWith(backup.object()) || e.getMessage().contains(backup.object() + ":");
+  }
+
+  /** Whether a failure says that a listed backup does not exist. */
+  static boolean isDeleted(E2dException e) {
+    return e.operation().equals(DELETED);
+  }
+
+  /** Goes on after the store has not given out the backup's object. */
+  private Fetched unserved(
+      Catalog catalog, Listing listing, Point point, Target to, E2dException why)
+      throws E2dException {
+    Failures.rethrowUnless(why, ErrorCode.NOT_FOUND, ErrorCode.STORAGE_UNUSABLE);
+    Entry base = point.chain().base();
+    boolean gone =
+        why.code() == ErrorCode.NOT_FOUND && catalog.store().find(base.object()).isEmpty();
+    if (hasCopy(listing, base)) {
+      try {
+        return readCopy(catalog, point, to, why);
+      } catch (E2dException e) {
+        // The published object may be of another backup, which says nothing about this one.
+        boolean ofCopy = mayBeDamage(e) || (!gone && e.code() == ErrorCode.STORAGE_UNUSABLE);
+        if (!ofCopy || ReplayFailure.lastWorking(e).isPresent()) {
+          throw e;
+        }
+      }
+    }
+    throw gone ? new E2dException(why.code(), DELETED, why.subject(), why.getMessage(), why) : why;
+  }
+
+  private Fetched readCopy(Catalog catalog, Point point, Target to, E2dException why)
+      throws E2dException {
+    LOG.error("{}; trying its published copy", why.getMessage());
+    return read(catalog.store(), point.withBaseAt(catalog.names().newest()), to);
+  }
+
+  /** Whether there may be a published copy. Its SHA-256 is checked when it is read. */
+  private static boolean hasCopy(Listing listing, Entry entry) {
+    return entry.isDescribed()
+        && listing.published().filter(o -> o.size() == entry.stored().bytes()).isPresent();
+  }
+
+  private Fetched read(Store store, Point point, Target to) throws E2dException {
+    Entry base = point.chain().base();
+    // The reader refuses plain bytes in place of a backup that is known to be encrypted.
+    Entry seen = BackupReader.inspect(store, base);
+    plain.beforeReading(store, seen);
+    Point state = base.isForeign() ? Point.of(seen) : point;
+    DbDigest database =
+        fetcher.fetch(store, state, to.file(), to.purpose(), to.progress()).database();
+    Optional<Instant> asOf = point.chain().time(point.revision());
+    return new Fetched(database.proven(), database.restoredBytes(), asOf);
+  }
+
+  /** Checks that a state could be fetched, without reading more than its beginning. */
+  void probe(Catalog catalog, String id, Path to) throws E2dException {
+    PointId wanted = PointId.parse(id);
+    Listing listing = catalog.confirmedListing();
+    // Whether the bytes match the ID is only known when all of them have been read.
+    boolean foreign =
+        BackupObjectNames.isForeign(id)
+            && listing.entries().isEmpty()
+            && listing.published().isPresent();
+    Entry base = catalog.find(listing, foreign ? BackupObjectNames.FOREIGN_ID : wanted.id());
+    if (wanted.revision().isPresent() && base.isForeign()) {
+      throw catalog.missing(id);
+    }
+    fetcher.probe(catalog.store(), base, storedChanges(catalog, wanted), to);
+  }
+
+  /** Returns about how many bytes of changes a state needs, without reading any. */
+  private static OptionalLong storedChanges(Catalog catalog, PointId state) throws E2dException {
+    if (state.revision().isEmpty()) {
+      return OptionalLong.empty();
+    }
+    long last = state.revision().getAsLong();
+    return OptionalLong.of(
+        ChainFolder.list(catalog, state.id()).widest().stream()
+            .filter(o -> catalog.names().place(o.name()).filter(p -> p.from() <= last).isPresent())
+            .mapToLong(StoredObject::size)
+            .sum());
+  }
+}

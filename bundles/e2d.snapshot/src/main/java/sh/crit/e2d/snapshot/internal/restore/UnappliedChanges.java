@@ -1,0 +1,86 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+
+/**
+ * Remembers changes that cannot be applied, and what is restored instead. Safe for several threads.
+ */
+final class UnappliedChanges {
+  /** After this time a replay is tried again whose failure may have been the machine's fault. */
+  private static final Duration PAUSE = Duration.ofMinutes(2);
+
+  private final InstantSource clock;
+  private Optional<Stuck> stuck = Optional.empty();
+
+  /**
+   * A replay that has failed.
+   *
+   * @param works the last state before the failure
+   * @param chosen what is restored instead; empty until the operator has said so
+   */
+  record Stuck(PointId works, E2dException why, Optional<PointId> chosen, Instant since) {
+    /** Whether there is no point in another attempt now. */
+    private boolean lasts(Instant now) {
+      boolean refused = why.getCause() instanceof E2dException cause && Failures.isDamage(cause);
+      return refused
+          || chosen.isPresent()
+          || Duration.between(since, now).abs().compareTo(PAUSE) < 0;
+    }
+
+    private boolean prevents(PointId state) {
+      return state.id().equals(works.id())
+          && state.revision().orElse(0) > works.revision().orElse(0);
+    }
+  }
+
+  UnappliedChanges(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  /** Returns the failure because of which a state is not tried now. */
+  synchronized Optional<Stuck> preventing(PointId state) {
+    return stuck.filter(s -> s.prevents(state) && s.lasts(clock.instant()));
+  }
+
+  synchronized Optional<PointId> lastWorking() {
+    return stuck.map(Stuck::works);
+  }
+
+  /**
+   * Notes a {@link ReplayFailure}, and returns it as the operator is to see it.
+   *
+   * @param followed whether a standby restores, which needs no order to begin with less: its
+   *     primary has the rest
+   */
+  synchronized E2dException failed(E2dException failure, boolean followed) {
+    PointId works = ReplayFailure.lastWorking(failure).orElseThrow();
+    E2dException why = followed ? failure : ReplayFailure.offering("e2d restore", failure);
+    // The operator may have chosen during this attempt.
+    Optional<PointId> chosen =
+        followed
+            ? Optional.of(works)
+            : stuck.filter(s -> s.works().equals(works)).flatMap(Stuck::chosen);
+    stuck = Optional.of(new Stuck(works, why, chosen, clock.instant()));
+    return why;
+  }
+
+  synchronized void applied(PointId state) {
+    stuck = stuck.filter(s -> !s.prevents(state));
+  }
+
+  /** Takes the operator's choice, and returns whether it is a state that works. */
+  synchronized boolean choose(PointId state) {
+    Optional<Stuck> found =
+        stuck.filter(s -> s.works().id().equals(state.id()) && !s.prevents(state));
+    if (found.isPresent()) {
+      stuck = found.map(s -> new Stuck(s.works(), s.why(), Optional.of(state), s.since()));
+    }
+    return found.isPresent();
+  }
+}

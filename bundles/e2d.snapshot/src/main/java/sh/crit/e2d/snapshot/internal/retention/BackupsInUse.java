@@ -1,0 +1,187 @@
+package sh.crit.e2d.snapshot.internal.retention;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.HoldMark;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.spi.notice.Loop;
+
+/**
+ * The backups that are not deleted, because some process reads them or is about to restore them.
+ * The others learn of it by a {@link HoldMark}. If the store takes none, the work goes on, and only
+ * this process knows. Any thread.
+ */
+public final class BackupsInUse {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupsInUse.class);
+
+  /** The time to confirm a plan, or to make the backup before a restore. */
+  private static final Duration TERM = Duration.ofMinutes(30);
+
+  /** The rest of the term allows for clocks that differ. */
+  private static final Duration RENEWAL = Duration.ofMinutes(5);
+
+  /** For how long the mark of a plan also serves the next steps of the same restore. */
+  private static final Duration FRESH = Duration.ofMinutes(1);
+
+  /** A mark that ends later than this comes from a wrong clock. */
+  private static final Duration IMPLAUSIBLE = Duration.ofDays(1);
+
+  private final Timing timing;
+  private final List<Hold> holds = new CopyOnWriteArrayList<>();
+  private final Map<String, Duration> planned = new ConcurrentHashMap<>();
+
+  /** When the marks of plans were written, by the store's URL and the backup. */
+  private final Map<List<String>, Duration> marked = new ConcurrentHashMap<>();
+
+  BackupsInUse(Timing timing) {
+    this.timing = timing;
+  }
+
+  /** Returns the backups that a state is made of. */
+  public static Set<String> ids(Point state) {
+    Set<String> ids = new HashSet<>(state.chain().bases());
+    ids.add(state.chain().base().id());
+    return ids;
+  }
+
+  /** Keeps backups for one term, because somebody has asked for them. */
+  public void plan(Catalog catalog, Set<String> ids) {
+    ids.forEach(id -> planned.put(id, timing.elapsed()));
+    mark(catalog, ids).forEach(m -> marked.put(List.of(catalog.url(), m.id()), timing.elapsed()));
+  }
+
+  /** Keeps all backups until the result is limited or closed. The catalog must stay open. */
+  public Hold hold(Catalog catalog, Listing listing) {
+    return hold(catalog, listing, HoldMark.ALL);
+  }
+
+  /** The same, beginning with one backup. */
+  public Hold hold(Catalog catalog, Listing listing, String id) {
+    Hold hold = new Hold(catalog);
+    // A store that was written to is no longer taken for a new one.
+    if (!listing.entries().isEmpty()) {
+      holds.add(hold);
+      hold.keepOnly(Set.of(id));
+      hold.renewLater();
+    }
+    return hold;
+  }
+
+  /** Asks the store which backups are in use at this time. */
+  Predicate<Entry> read(Catalog catalog, Instant now) throws E2dException {
+    Duration ended = timing.elapsed().minus(TERM);
+    planned.values().removeIf(since -> since.compareTo(ended) < 0);
+    Set<String> ids = new HashSet<>(planned.keySet());
+    holds.stream()
+        .filter(h -> h.catalog.url().equals(catalog.url()))
+        .forEach(h -> ids.addAll(h.ids));
+    HoldMark.list(catalog).stream().filter(m -> counts(m, now)).forEach(m -> ids.add(m.id()));
+    return backup -> ids.contains(HoldMark.ALL) || ids.contains(backup.id());
+  }
+
+  /** Deletes the marks that plans and killed processes have left. */
+  void tidy(Catalog catalog, Instant now) throws E2dException {
+    unmark(catalog, HoldMark.list(catalog).stream().filter(m -> !counts(m, now)).toList());
+  }
+
+  private boolean counts(HoldMark mark, Instant now) {
+    return mark.until().isAfter(now) && mark.until().isBefore(timing.instant().plus(IMPLAUSIBLE));
+  }
+
+  /** Returns the marks that the store has taken. */
+  private List<HoldMark> mark(Catalog catalog, Set<String> ids) {
+    String holder = Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
+    List<HoldMark> written = new ArrayList<>();
+    try {
+      for (String id : ids.stream().filter(id -> needsMark(catalog, id)).toList()) {
+        HoldMark mark = new HoldMark(id, timing.instant().plus(TERM), holder);
+        mark.write(catalog);
+        written.add(mark);
+      }
+    } catch (E2dException e) {
+      LOG.debug("other nodes cannot be told that backups are in use", e);
+    }
+    return written;
+  }
+
+  private boolean needsMark(Catalog catalog, String id) {
+    Duration stale = timing.elapsed().minus(FRESH);
+    marked.values().removeIf(since -> since.compareTo(stale) < 0);
+    return !BackupObjectNames.isForeign(id) && !marked.containsKey(List.of(catalog.url(), id));
+  }
+
+  /** Also works after an interrupt. */
+  private static void unmark(Catalog catalog, List<HoldMark> marks) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      for (HoldMark mark : marks) {
+        mark.delete(catalog);
+      }
+    } catch (E2dException e) {
+      LOG.debug("a hold stays in the store, where it ends by itself", e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** A renewal leaves the former marks, so that no listing falls between two of them. */
+  public final class Hold implements AutoCloseable {
+    private final Catalog catalog;
+    private final List<HoldMark> marks = new ArrayList<>();
+    private volatile Set<String> ids = Set.of();
+
+    private Hold(Catalog catalog) {
+      this.catalog = catalog;
+    }
+
+    /** Keeps only these backups from now on. */
+    public synchronized void keepOnly(Set<String> needed) {
+      if (holds.contains(this) && !needed.equals(ids)) {
+        List<HoldMark> former = List.copyOf(marks);
+        ids = needed;
+        marks.clear();
+        marks.addAll(mark(catalog, needed));
+        unmark(catalog, former);
+      }
+    }
+
+    private void renewLater() {
+      timing.after(
+          RENEWAL,
+          () -> Loop.once("the renewal of a hold", Loop.UNLIMITED, LOG::error, this::renew));
+    }
+
+    private synchronized void renew() {
+      if (holds.contains(this)) {
+        renewLater();
+        marks.addAll(mark(catalog, ids));
+      }
+    }
+
+    @Override
+    public synchronized void close() {
+      holds.remove(this);
+      unmark(catalog, marks);
+      marks.clear();
+    }
+  }
+}

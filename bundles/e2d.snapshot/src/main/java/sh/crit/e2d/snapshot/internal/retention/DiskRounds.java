@@ -1,0 +1,150 @@
+package sh.crit.e2d.snapshot.internal.retention;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
+import sh.crit.e2d.snapshot.internal.store.LocalDisks;
+import sh.crit.e2d.snapshot.internal.store.StoreFolder;
+import sh.crit.e2d.spi.notice.Loop;
+
+/**
+ * Watches a store on a disk that etcd may use. It warns first, then shortens the history so that
+ * the next backup fits, and has a backup made as soon as there is room after a refusal. Every node
+ * does this, because each may have a directory of its own, and its etcd grows.
+ */
+public final class DiskRounds implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskRounds.class);
+
+  private static final Duration SOONEST = Duration.ofSeconds(2);
+  private static final Duration LATEST = Duration.ofMinutes(1);
+
+  /** More bytes in a second than etcd and its backups write for long. */
+  private static final long FASTEST = 100 << 20;
+
+  /** For how long the room that was made does not end the warning. */
+  private static final Duration REMEMBERED = Duration.ofDays(1);
+
+  private final LocalDisks disks;
+  private final Pruner pruner;
+  private final BackupStatus status;
+  private final Timing timing;
+  private final Loop loop = new Loop("the watch over the store's disk", Loop.UNLIMITED, LOG::error);
+  private volatile Shortened last = new Shortened(0, Duration.ZERO);
+  private String warning = "";
+
+  /** The size of the store before it was shortened, and when that was. */
+  private record Shortened(long held, Duration time) {}
+
+  /** The bytes that the store has, that it may still take, and that its next backup needs. */
+  private record Budget(long held, long balance, long next) {
+    /** What is missing for the next backup, its published copy, and the changes until then. */
+    long missing() {
+      long changes = Math.min(DiskReserve.LOG_FILE, Math.max(0, held + balance) / 8);
+      return 2 * next + changes - balance;
+    }
+
+    /** Whether a history of this size could not grow by a third. */
+    boolean isTightFor(long history) {
+      return history + history / 3 > held - missing();
+    }
+  }
+
+  public DiskRounds(LocalDisks disks, Pruner pruner, BackupStatus status, Timing timing) {
+    this.disks = disks;
+    this.pruner = pruner;
+    this.status = status;
+    this.timing = timing;
+  }
+
+  /**
+   * @param shorten calls {@link #shorten} when no backup is under way
+   * @param backUp requests a full backup
+   */
+  public void start(Schedule.Work shorten, Runnable backUp) {
+    loop.repeatOn(timing::after, SOONEST, () -> turn(shorten, backUp), LATEST);
+  }
+
+  private Duration turn(Schedule.Work shorten, Runnable backUp) {
+    Optional<StoreFolder> folder = disks.own();
+    if (folder.flatMap(StoreFolder::reserve).isEmpty()) {
+      warn("");
+      return folder.isEmpty() ? SOONEST : LATEST;
+    }
+    // While the cluster is down, any backup may be the one that somebody is about to restore.
+    boolean serves = disks.askMember();
+    Budget now = budget(folder.get());
+    boolean recent = timing.elapsed().minus(last.time()).compareTo(REMEMBERED) < 0;
+    boolean tight = now.isTightFor(Math.max(now.held(), recent ? last.held() : 0));
+    warn(tight ? advice(folder.get()) : "");
+    if (serves && now.missing() > 0) {
+      try {
+        shorten.run();
+      } catch (E2dException e) {
+        status.tried(Topic.PRUNING, e.getMessage());
+      }
+    }
+    if (now.balance() > now.next() && folder.get().takeRefusal()) {
+      backUp.run();
+    }
+    long seconds = Math.min(LATEST.toSeconds(), -now.missing() / FASTEST);
+    return Duration.ofSeconds(Math.max(SOONEST.toSeconds(), seconds));
+  }
+
+  private static String advice(StoreFolder folder) {
+    return ("the backups in %s give way, so older ones are deleted early and new ones may stop;"
+            + " free some space, lower snapshot.keep, or move snapshot.file to another disk")
+        .formatted(folder.path());
+  }
+
+  private void warn(String now) {
+    if (!now.isEmpty() && !now.equals(warning)) {
+      LOG.warn("{}{}", DiskReserve.WARNING, now);
+    }
+    warning = now;
+    status.tried(Topic.DISK, now);
+  }
+
+  private Budget budget(StoreFolder folder) {
+    BackupView newest = status.state(timing.instant(), true).newest();
+    boolean known = newest != null && newest.size() > 0;
+    double packed = known ? (double) newest.storedSize() / newest.size() : 1;
+    folder.expect((long) (disks.database() * packed));
+    long held = folder.held();
+    long balance = folder.reserve().map(disk -> disk.balance(held)).orElse(FreeSpace.UNKNOWN);
+    return new Budget(held, balance, folder.nextBackup());
+  }
+
+  /** Deletes old backups until the next one fits, and returns whether there were any. */
+  public boolean shorten(Catalog catalog) throws E2dException {
+    Optional<StoreFolder> folder = disks.own();
+    if (folder.isEmpty()) {
+      return false;
+    }
+    folder.get().changed();
+    Budget now = budget(folder.get());
+    // If something else has filled the disk, the loss of a small history would help nobody.
+    long worthwhile = Math.min(DiskReserve.LOG_FILE, now.next() - now.balance());
+    boolean deleted = now.missing() > 0 && pruner.giveWay(catalog, now.missing(), worthwhile);
+    folder.get().noteShortest(now.missing() > 0 && !deleted);
+    if (deleted) {
+      folder.get().changed();
+      last = new Shortened(now.held(), timing.elapsed());
+    }
+    return deleted;
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

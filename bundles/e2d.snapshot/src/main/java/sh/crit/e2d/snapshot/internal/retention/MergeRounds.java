@@ -1,0 +1,99 @@
+package sh.crit.e2d.snapshot.internal.retention;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
+import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+
+/**
+ * The scheduled merging of chunks, which asks the store nothing while the cluster is idle. One
+ * thread at a time.
+ */
+public final class MergeRounds implements Schedule.Work {
+  /** A restart or an upgrade of a node is no reason for a warning. */
+  private static final int QUIET_ROUNDS = 60;
+
+  private final KnownStore known;
+  private final ChunkMerger merger;
+  private final OwnMember member;
+  private final LongSupplier recorded;
+  private final BooleanSupplier leads;
+  private final ClusterTraffic nodes;
+  private long settledAt = -1;
+  private int roundsWaited;
+
+  /**
+   * @param recorded the last revision that this node has stored
+   */
+  public MergeRounds(
+      KnownStore known,
+      ChunkMerger merger,
+      OwnMember member,
+      LongSupplier recorded,
+      BooleanSupplier leads,
+      ClusterTraffic nodes) {
+    this.known = known;
+    this.merger = merger;
+    this.member = member;
+    this.recorded = recorded;
+    this.leads = leads;
+    this.nodes = nodes;
+  }
+
+  public Schedule.Job job() {
+    return new Schedule.Job(
+        "merging of changes",
+        ChunkMerger.INTERVAL,
+        ChunkMerger.INTERVAL,
+        leads,
+        this,
+        this::planned);
+  }
+
+  /** A node that no longer merges cannot tell when a problem ends. */
+  private void planned(Optional<Instant> next) {
+    if (next.isEmpty()) {
+      roundsWaited = 0;
+      known.status().tried(Topic.MERGING, "");
+    }
+  }
+
+  /**
+   * Whether a node may be unable to restore merged chunks. Every version that tells its traffic
+   * reads them.
+   */
+  private boolean waitsForNodes() {
+    List<String> silent = nodes.silent();
+    roundsWaited = silent.isEmpty() ? 0 : roundsWaited + 1;
+    if (roundsWaited > QUIET_ROUNDS) {
+      String why = "they are not merged while these nodes are down or run an earlier e2d: ";
+      known.status().tried(Topic.MERGING, why + String.join(", ", silent));
+    }
+    return !silent.isEmpty();
+  }
+
+  @Override
+  public void run() throws E2dException {
+    long revision = recorded.getAsLong();
+    if (revision == 0 || revision == settledAt || waitsForNodes()) {
+      return;
+    }
+    long cluster = member.status().clusterId();
+    try (Catalog catalog = known.open()) {
+      settledAt = merger.run(catalog, cluster) ? revision : -1;
+      known.status().tried(Topic.MERGING, merger.problem().orElse(""));
+    } catch (E2dException e) {
+      known.status().tried(Topic.MERGING, e.getMessage());
+      throw e;
+    }
+  }
+}

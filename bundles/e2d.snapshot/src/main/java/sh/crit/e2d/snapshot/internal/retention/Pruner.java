@@ -1,0 +1,276 @@
+package sh.crit.e2d.snapshot.internal.retention;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
+import sh.crit.e2d.snapshot.internal.delta.ChangeRetention;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/** Deletes backups that retention does not keep, and incomplete ones. Safe for several threads. */
+public final class Pruner {
+  private static final Logger LOG = LoggerFactory.getLogger(Pruner.class);
+  private static final String NOT_KEPT = "backup {} is deleted: retention does not keep it";
+  private static final Duration RESERVED = Duration.ofDays(1);
+  private static final RetentionPolicy NEWEST_ONLY =
+      new RetentionPolicy(Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
+
+  private final RetentionPolicy policy;
+  private final ChangeRetention changes;
+  private final Points points;
+  private final Timing timing;
+  private final AgeClock ages;
+  private final BackupsInUse inUse;
+  private final Map<String, Duration> reserved = new ConcurrentHashMap<>();
+
+  public Pruner(BackupSettings settings, Points points, Timing timing) {
+    this.policy = settings.retention();
+    this.changes = new ChangeRetention(settings.keepChanges(), points);
+    this.points = points;
+    this.timing = timing;
+    this.inUse = new BackupsInUse(timing);
+    // With automatic backups, it is usual that the last one is nearly a day old.
+    this.ages = new AgeClock(timing, Duration.ofDays(settings.auto() ? 2 : 1));
+  }
+
+  public BackupsInUse inUse() {
+    return inUse;
+  }
+
+  /**
+   * Keeps a backup for a day, however old it is. It is part of a restore, and the slowest node may
+   * still need it when the others already make new backups.
+   */
+  public void reserve(String id) {
+    reserved.put(id, timing.elapsed());
+  }
+
+  /** Whether a restore has reserved it, perhaps before it was added to the history. */
+  private boolean isReserved(Entry entry) {
+    Duration ended = timing.elapsed().minus(RESERVED);
+    reserved.values().removeIf(since -> since.compareTo(ended) < 0);
+    return reserved.containsKey(entry.id())
+        || reserved.containsKey(BackupObjectNames.foreignId(entry.stored().sha256()));
+  }
+
+  /**
+   * Deletes backups, the latest first.
+   *
+   * @param dryRun whether nothing is deleted
+   * @return the deleted backups, or those that would be deleted
+   */
+  public List<Entry> run(Catalog catalog, boolean dryRun) throws E2dException {
+    Listing listing = catalog.listing();
+    Instant now = ages.now(listing);
+    Set<String> history = changes.needed(catalog, listing, now);
+    List<Entry> superfluous =
+        superfluous(catalog, listing, policy, now).stream()
+            .filter(e -> !history.contains(e.id()))
+            .toList();
+    if (dryRun) {
+      return superfluous.stream().filter(inUse.read(catalog, now).negate()).toList();
+    }
+    List<Entry> deleted = new ArrayList<>();
+    for (Entry entry : superfluous) {
+      if (remove(catalog, entry, now)) {
+        LOG.info(NOT_KEPT, entry.id());
+        deleted.add(entry);
+      }
+    }
+    if (!deleted.isEmpty()) {
+      inUse.tidy(catalog, now);
+    }
+    for (StoredObject orphan : listing.orphans()) {
+      if (RetentionPolicy.abandoned(orphan.modified(), now)) {
+        catalog.store().delete(orphan.name());
+        LOG.info(
+            "{} is deleted: it belongs to no complete backup", catalog.store().url(orphan.name()));
+      }
+    }
+    catalog.deleteOrphans(listing, now);
+    return deleted;
+  }
+
+  /**
+   * Deletes backups that {@link #run} would only delete when they are older, because a full store
+   * takes no new one: the oldest, until another as large as the newest fits. This may shorten the
+   * time in which any second can be restored.
+   *
+   * @return how many
+   */
+  public int makeRoom(Catalog catalog) throws E2dException {
+    Listing listing = catalog.listing();
+    long wanted = listing.newest().map(e -> e.stored().bytes()).orElse(0L);
+    Instant now = ages.now(listing);
+    List<Entry> latestFirst = superfluous(catalog, listing, policy.thinned(), now);
+    int deleted = 0;
+    for (int i = latestFirst.size() - 1; i >= 0 && (wanted > 0 || deleted == 0); i--) {
+      Entry entry = latestFirst.get(i);
+      if (remove(catalog, entry, now)) {
+        LOG.info(NOT_KEPT, entry.id());
+        wanted -= entry.stored().bytes();
+        deleted++;
+      }
+    }
+    return deleted;
+  }
+
+  /**
+   * Deletes backups with their changes, whatever retention asks for, because etcd needs their room.
+   *
+   * @param least deletes nothing unless so many bytes can be freed
+   * @return whether any was deleted
+   */
+  boolean giveWay(Catalog catalog, long wanted, long least) throws E2dException {
+    Listing listing = catalog.listing();
+    List<Entry> victims = new ArrayList<>();
+    long freed = 0;
+    for (Entry entry : expendable(catalog, listing)) {
+      if (freed < wanted) {
+        victims.add(entry);
+        freed += entry.stored().bytes();
+        for (StoredObject chunk : catalog.store().list(catalog.names().changes(entry.id()))) {
+          freed += chunk.size();
+        }
+      }
+    }
+    if (freed < least) {
+      return false;
+    }
+    boolean deleted = false;
+    for (Entry entry : victims) {
+      if (remove(catalog, entry, ages.now(listing))) {
+        LOG.warn("backup {} is deleted early, to leave room for etcd", entry.id());
+        deleted = true;
+      }
+    }
+    return deleted;
+  }
+
+  /**
+   * All that no restore of the newest state needs, oldest first, and hourly and daily ones last.
+   */
+  private List<Entry> expendable(Catalog catalog, Listing listing) throws E2dException {
+    Set<Entry> thin = Set.copyOf(policy.thinned().superfluous(listing, ages.now(listing)));
+    // No backup may count as recent, whatever the clocks say.
+    Instant afterAll =
+        listing.entries().stream()
+            .map(Entry::time)
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.EPOCH)
+            .plusSeconds(1);
+    return superfluous(catalog, listing, NEWEST_ONLY, afterAll).stream()
+        .filter(e -> !isLastOfOtherCluster(listing, e))
+        .filter(inUse.read(catalog, ages.now(listing)).negate())
+        .sorted(Comparator.comparing((Entry e) -> !thin.contains(e)).thenComparing(Entry::time))
+        .toList();
+  }
+
+  private static boolean isLastOfOtherCluster(Listing listing, Entry entry) {
+    return entry.origin().timeline().beside()
+        && listing.newestOf(entry.origin().clusterId()).filter(entry::equals).isPresent();
+  }
+
+  private List<Entry> superfluous(
+      Catalog catalog, Listing listing, RetentionPolicy kept, Instant now) throws E2dException {
+    Optional<Entry> newest = listing.newest();
+    Set<String> needed =
+        newest.isPresent() ? points.needed(catalog, listing, newest.get()) : Set.of();
+    return kept.superfluous(listing, now).stream()
+        .filter(e -> !isReserved(e) && !needed.contains(e.id()))
+        .toList();
+  }
+
+  /** Deletes a backup unless it is in use. That is asked each time, because deleting takes long. */
+  private boolean remove(Catalog catalog, Entry entry, Instant now) throws E2dException {
+    if (inUse.read(catalog, now).test(entry)) {
+      LOG.info("backup {} is not deleted yet: it is in use", entry.id());
+      return false;
+    }
+    catalog.remove(entry);
+    return true;
+  }
+
+  /**
+   * Provides the time for calculating ages. If a clock is ahead, all backups look old and would be
+   * deleted. So a time that is later than expected only counts after a day. Safe for several
+   * threads.
+   */
+  private static final class AgeClock {
+    /** Larger than any change that time synchronisation makes. */
+    private static final Duration STEP = Duration.ofMinutes(10);
+
+    private static final Duration BELIEVED = Duration.ofDays(1);
+
+    private final Timing timing;
+    private final Duration usual;
+    private Instant clock;
+    private Duration elapsed;
+    private Optional<Duration> ahead = Optional.empty();
+    private boolean compared;
+
+    /**
+     * @param usual up to which age of the last backup the clock is trusted at the start
+     */
+    AgeClock(Timing timing, Duration usual) {
+      this.usual = usual;
+      this.timing = timing;
+      this.clock = timing.instant();
+      this.elapsed = timing.elapsed();
+    }
+
+    /** The clock may have been ahead at the start: expected is a time soon after a backup. */
+    private void compare(Listing listing) {
+      if (!compared) {
+        compared = true;
+        Instant start = clock;
+        listing.entries().stream()
+            .map(Entry::time)
+            .filter(time -> time.isBefore(start))
+            .max(Comparator.naturalOrder())
+            .filter(last -> last.isBefore(start.minus(usual)))
+            .ifPresent(last -> clock = last);
+      }
+    }
+
+    /** Returns the clock's time, or the time by elapsed seconds if the clock is ahead of that. */
+    synchronized Instant now(Listing listing) {
+      compare(listing);
+      Instant shown = timing.instant();
+      Duration since = timing.elapsed();
+      Instant passed = clock.plus(since).minus(elapsed);
+      boolean isAhead = shown.isAfter(passed.plus(STEP));
+      if (isAhead && ahead.isEmpty()) {
+        ahead = Optional.of(since);
+        LOG.warn(
+            "the clock shows {}, which is later than expected by {}; for a day this clock is not"
+                + " used to delete old backups",
+            shown,
+            Duration.between(passed, shown));
+      }
+      if (isAhead && since.minus(ahead.orElseThrow()).compareTo(BELIEVED) < 0) {
+        return passed;
+      }
+      ahead = Optional.empty();
+      clock = shown;
+      elapsed = since;
+      return shown;
+    }
+  }
+}

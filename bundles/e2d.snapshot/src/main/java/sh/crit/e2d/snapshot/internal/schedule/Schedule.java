@@ -1,0 +1,186 @@
+package sh.crit.e2d.snapshot.internal.schedule;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.concurrent.Backoff;
+import sh.crit.e2d.spi.notice.Loop;
+
+/**
+ * Does some work at regular intervals on the leader's node, and again soon after a failure. The
+ * intervals vary a little, so that many clusters do not use a store at the same time. One run at a
+ * time.
+ */
+public final class Schedule implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Schedule.class);
+
+  /** How often a node checks whether it is the leader's. */
+  private static final Duration CHECK = Duration.ofSeconds(30);
+
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(15);
+
+  private static final double JITTER = 0.1;
+
+  private final Job job;
+  private final Timing timing;
+  private final DoubleSupplier random;
+  private final Loop loop;
+  private Optional<Instant> due = Optional.empty();
+  private Duration wait = Duration.ZERO;
+  private int failures;
+  private String lastFailure = "";
+  private final AtomicBoolean wanted = new AtomicBoolean();
+  private volatile boolean running;
+  private volatile Duration ended; // of the last run
+
+  public interface Work {
+    void run() throws E2dException;
+  }
+
+  /**
+   * What is done when.
+   *
+   * @param name for the log
+   * @param begin the delay of the first run after this node has become the leader's
+   * @param leads whether this node is the leader's; may block for seconds
+   * @param plan receives the time of the next run, empty on other nodes
+   */
+  public record Job(
+      String name,
+      Duration interval,
+      Duration begin,
+      BooleanSupplier leads,
+      Work work,
+      Consumer<Optional<Instant>> plan) {}
+
+  /**
+   * @param random random numbers from 0 to 1
+   */
+  public Schedule(Job job, Timing timing, DoubleSupplier random) {
+    this.job = job;
+    this.timing = timing;
+    this.random = random;
+    // A run takes as long as the database is large, and has its own limits for its progress.
+    this.loop = new Loop("the " + job.name(), Loop.UNLIMITED, LOG::error);
+    this.ended = timing.elapsed().minus(CHECK);
+  }
+
+  public void start() {
+    Duration first = varied(shorter(CHECK, job.interval()));
+    loop.repeatOn(this::after, first, this::runIfDue, shorter(FIRST_RETRY, job.interval()));
+  }
+
+  /** Makes it run now, or at the next check if it runs or has just run. Any thread. */
+  public void soon() {
+    if (!wanted.getAndSet(true)
+        && !running
+        && timing.elapsed().minus(ended).compareTo(CHECK) >= 0) {
+      after(Duration.ZERO, () -> loop.turn(this::runIfDue));
+    }
+  }
+
+  /** A wanted turn and a regular one may be due together, and must not overlap. */
+  private void after(Duration pause, Runnable turn) {
+    timing.after(pause, () -> runAlone(turn));
+  }
+
+  private synchronized void runAlone(Runnable turn) {
+    turn.run();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+
+  /** Returns the time until the next check. */
+  private Duration runIfDue() {
+    if (!job.leads().getAsBoolean()) {
+      failures = 0;
+      plan(Optional.empty());
+      return varied(shorter(CHECK, job.interval()));
+    }
+    Instant now = timing.instant();
+    // The clock was set back: a run that was due in an hour must not wait until the clock reaches
+    // that time again.
+    if (due.isEmpty() || due.get().isAfter(now.plus(wait))) {
+      planIn(due.isEmpty() ? job.begin() : wait);
+    }
+    if (wanted.getAndSet(false) || !due.get().isAfter(now)) {
+      run();
+    }
+    Duration left = Duration.between(timing.instant(), due.get());
+    return left.isNegative() ? Duration.ZERO : shorter(left, CHECK);
+  }
+
+  private void run() {
+    Optional<Duration> next = Optional.empty();
+    running = true;
+    try {
+      next = Optional.of(attempt());
+    } finally {
+      ended = timing.elapsed();
+      running = false;
+      // A run that has ended abruptly is reported by the loop, and repeated like any that failed.
+      planIn(next.orElseGet(this::countFailure));
+    }
+  }
+
+  private Duration attempt() {
+    try {
+      job.work().run();
+      if (failures > 0) {
+        LOG.info("{}: succeeded again", job.name());
+      }
+      failures = 0;
+      lastFailure = "";
+      return varied(job.interval());
+    } catch (E2dException e) {
+      Duration wait = countFailure();
+      logOnce(e, wait);
+      return wait;
+    }
+  }
+
+  /** Logs an error once for each reason, and after each interval. */
+  private void logOnce(E2dException e, Duration wait) {
+    if (!e.getMessage().equals(lastFailure) || wait.compareTo(job.interval().dividedBy(2)) > 0) {
+      LOG.error(
+          "{}: failed, next attempt in {} s: {}", job.name(), wait.toSeconds(), e.getMessage());
+    }
+    LOG.debug("{}: failed", job.name(), e);
+    lastFailure = e.getMessage();
+  }
+
+  /** Returns the time until the next attempt. */
+  private Duration countFailure() {
+    failures++;
+    return varied(new Backoff(FIRST_RETRY, job.interval()).after(failures));
+  }
+
+  private void planIn(Duration time) {
+    wait = time;
+    plan(Optional.of(timing.instant().plus(time)));
+  }
+
+  private void plan(Optional<Instant> time) {
+    due = time;
+    job.plan().accept(time);
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+
+  private Duration varied(Duration duration) {
+    double factor = 1 + JITTER * (2 * random.getAsDouble() - 1);
+    return Duration.ofNanos(Math.round(duration.toNanos() * factor));
+  }
+}

@@ -1,0 +1,287 @@
+package sh.crit.e2d.snapshot.internal.status;
+
+import static java.time.temporal.ChronoUnit.MINUTES;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.snapshot.internal.make.FullBackupRule;
+
+/** The state of backups, without reading the store. Safe for several threads. */
+public final class BackupStatus {
+  /** The age of an overdue backup, in intervals. */
+  private static final int LATE = 3;
+
+  /** How long an incident is reported. */
+  private static final Duration TOLD = Duration.ofDays(1);
+
+  private final String url;
+  private final Duration interval;
+  private final boolean auto;
+  private final InstantSource clock;
+  private BackupView newest;
+  private Optional<Instant> proven = Optional.empty();
+  private Optional<Instant> current = Optional.empty();
+  private List<String> broken = List.of();
+  private final Map<Topic, String> problems = new EnumMap<>(Topic.class);
+  private final Map<String, Instant> incidents = new LinkedHashMap<>();
+  private final Map<String, String> unusable = new ConcurrentHashMap<>();
+  private String reach = "";
+  private long changesRevision;
+  private boolean suspectChanges;
+  private String overdueChanges = "";
+  private Optional<Instant> nextTime = Optional.empty();
+
+  public BackupStatus(String url, Duration interval, boolean auto, InstantSource clock) {
+    this.url = url;
+    this.interval = interval;
+    this.auto = auto;
+    this.clock = clock;
+  }
+
+  /**
+   * Records what is in the store.
+   *
+   * @param provenTime when the newest verified backup was made
+   */
+  public synchronized void looked(
+      BackupView standing, Optional<Instant> provenTime, List<String> brokenOnes) {
+    newest = standing;
+    proven = provenTime;
+    broken = List.copyOf(brokenOnes);
+    tried(Topic.READING, "");
+  }
+
+  /** Work that can fail independently, and the beginning of its warning. */
+  public enum Topic {
+    BACKUP("the last backup failed: "),
+    FOLLOWER("the leader's node stores no backups here, and this node cannot either: "),
+    SURVIVOR("the latest writes of this member are not stored: "),
+    DISK(DiskReserve.WARNING),
+    PRUNING("old backups are not deleted: "),
+    MERGING("small chunks of changes pile up: "),
+    DRILL("the last restore test failed: "),
+    CHANGES("changes between backups are not stored: "),
+    LEASES("renewals of leases are not stored, so a restore may end living ones: "),
+    PUBLISHING(""),
+    WRONG_DATA(""),
+    READING("this node cannot read the backups: ");
+
+    private final String begins;
+
+    Topic(String begins) {
+      this.begins = begins;
+    }
+  }
+
+  /**
+   * Records the result of some work.
+   *
+   * @param problem why the last attempt failed, or empty
+   */
+  public synchronized void tried(Topic topic, String problem) {
+    problems.put(topic, problem);
+  }
+
+  private String problem(Topic topic) {
+    String problem = problems.getOrDefault(topic, "");
+    return problem.isEmpty() && topic == Topic.CHANGES ? overdueChanges : problem;
+  }
+
+  /** Records that the newest backup and its changes contain everything up to that time. */
+  public synchronized void confirmed(Instant then) {
+    Instant now = clock.instant();
+    current =
+        current
+            .filter(time -> time.isAfter(then) && !time.isAfter(now))
+            .or(() -> Optional.of(then));
+  }
+
+  /** Records a revision that the changes in the store were seen to reach; 0 for none. */
+  public synchronized void changesSeen(long revision) {
+    changesRevision = revision;
+  }
+
+  /** Changes that only an order restores do not count. */
+  public synchronized long changesRevision() {
+    return suspectChanges ? 0 : changesRevision;
+  }
+
+  /**
+   * Records what a member that differed has left behind.
+   *
+   * @param wrongData one line about the cluster or its best backup; or empty
+   * @param changes whether those after that backup may be wrong
+   */
+  public synchronized void doubted(String wrongData, boolean changes) {
+    tried(Topic.WRONG_DATA, wrongData);
+    suspectChanges = changes;
+  }
+
+  /** Reports an incident for a day. */
+  public synchronized void happened(String what) {
+    incidents.put(what, clock.instant());
+  }
+
+  /** Reports an incident in place of the earlier ones that name the same cause. */
+  public synchronized void happened(String what, String cause) {
+    over(cause);
+    happened(what);
+  }
+
+  /** Ends the incidents that name a cause. */
+  public synchronized void over(String cause) {
+    incidents.keySet().removeIf(earlier -> earlier.contains(cause));
+  }
+
+  /**
+   * Records up to which point changes are stored.
+   *
+   * @param how one line, empty if this node stores none
+   */
+  public synchronized void recorded(String how, String problem) {
+    reach = how;
+    tried(Topic.CHANGES, problem);
+  }
+
+  /**
+   * Records what the comparison of etcd with the store has found.
+   *
+   * @param why one line; empty if changes are stored in time
+   */
+  public synchronized void changesOverdue(String why) {
+    overdueChanges = why;
+  }
+
+  /**
+   * Sets the time of the next backup; empty on a node that is not the leader's, whose last failures
+   * no longer matter.
+   */
+  public synchronized void next(Optional<Instant> time) {
+    nextTime = time;
+    if (time.isEmpty()) {
+      List.of(Topic.BACKUP, Topic.PRUNING, Topic.PUBLISHING).forEach(topic -> tried(topic, ""));
+    }
+  }
+
+  /**
+   * Returns the state. An overdue backup without progress counts as failed, and so do changes that
+   * are not stored.
+   *
+   * @param progressing whether one is running and makes progress
+   */
+  public synchronized Snapshots.State state(Instant now, boolean progressing) {
+    String problem = problem(Topic.BACKUP);
+    String why = problem.isEmpty() && !progressing && late(now) ? overdue() : problem;
+    if (why.isEmpty() && !problem(Topic.CHANGES).isEmpty()) {
+      why = Topic.CHANGES.begins + problem(Topic.CHANGES);
+    }
+    return new Snapshots.State(
+        url,
+        newest,
+        why.isEmpty() ? problem(Topic.WRONG_DATA) : why,
+        written(nextTime.map(this::nextBackup)),
+        reach,
+        written(proven),
+        written(upToDate()),
+        warnings(now, progressing).size(),
+        overdueChanges.isEmpty() ? "" : Topic.CHANGES.begins + overdueChanges);
+  }
+
+  /** With {@code auto}, most turns only check the changes, and just the daily backup is certain. */
+  private Instant nextBackup(Instant turn) {
+    return proven
+        .filter(time -> auto && problem(Topic.BACKUP).isEmpty())
+        .map(time -> time.plus(FullBackupRule.lifetime(interval)))
+        .filter(turn::isBefore)
+        .orElse(turn);
+  }
+
+  /** Returns the time of the newest backup, which another node may have made. */
+  private Optional<Instant> upToDate() {
+    return Stream.of(current, proven).flatMap(Optional::stream).max(Comparator.naturalOrder());
+  }
+
+  private static String written(Optional<Instant> time) {
+    return time.map(Instant::toString).orElse("");
+  }
+
+  /** Returns the reasons why backups are no longer offered, by ID, for callers to change. */
+  public Map<String, String> unusable() {
+    return unusable;
+  }
+
+  /**
+   * Returns the warnings.
+   *
+   * @param progressing whether a backup is running and makes progress
+   */
+  public synchronized List<String> warnings(Instant now, boolean progressing) {
+    incidents.values().removeIf(time -> time.isBefore(now.minus(TOLD)));
+    List<String> warnings = new ArrayList<>();
+    for (Topic topic : Topic.values()) {
+      String problem = problem(topic);
+      // A new cluster makes its first backup by itself, and says so if that fails or is late.
+      boolean early = problem.equals(BackupState.FIRST_BACKUP_AWAITED) && overdueChanges.isEmpty();
+      if (!problem.isEmpty() && !isToldElsewhere(topic) && !early) {
+        warnings.add(topic.begins + problem + (topic == Topic.BACKUP ? age(now) : ""));
+      } else if (topic == Topic.BACKUP && !progressing && late(now)) {
+        warnings.add(overdue() + age(now));
+      }
+    }
+    warnings.addAll(incidents.keySet());
+    warnings.addAll(broken);
+    unusable.values().forEach(why -> warnings.add("a backup cannot be restored: " + why));
+    return warnings;
+  }
+
+  private boolean isToldElsewhere(Topic topic) {
+    return switch (topic) {
+      case READING -> !problem(Topic.BACKUP).isEmpty();
+      case LEASES ->
+          !problem(Topic.BACKUP).isEmpty()
+              || !problem(Topic.CHANGES).isEmpty()
+              || !problem(Topic.READING).isEmpty();
+      case DRILL -> incidents.keySet().stream().anyMatch(what -> what.endsWith(problem(topic)));
+      default -> false;
+    };
+  }
+
+  /**
+   * Whether the next backup is overdue. The age of the newest one does not tell, since an unchanged
+   * cluster gets no new ones.
+   */
+  private boolean late(Instant now) {
+    Instant latest = now.minus(interval.multipliedBy(LATE));
+    return nextTime.filter(due -> due.isBefore(latest)).isPresent();
+  }
+
+  private String overdue() {
+    return auto
+        ? url + ": the regular check of the backup and its changes is overdue"
+        : url + ": a backup has been overdue for more than " + LATE + " intervals";
+  }
+
+  private String age(Instant now) {
+    return newest == null
+        ? "; no backup is known"
+        : "; the newest is "
+            + HumanText.seconds(
+                60 * Math.max(0, MINUTES.between(Instant.parse(newest.time()), now)))
+            + " old";
+  }
+}

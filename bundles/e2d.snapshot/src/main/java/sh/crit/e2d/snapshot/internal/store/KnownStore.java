@@ -1,0 +1,41 @@
+package sh.crit.e2d.snapshot.internal.store;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
+
+/**
+ * A store, and what this node knows about it. Safe for several threads.
+ *
+ * @param encrypted whether its backups have to be encrypted
+ */
+public record KnownStore(
+    String url,
+    Stores stores,
+    CatalogCache cache,
+    UsedStores used,
+    BackupStatus status,
+    boolean encrypted,
+    InstantSource clock) {
+  public static KnownStore of(
+      String url, Stores stores, BackupSettings settings, InstantSource clock) {
+    UsedStores used = new UsedStores(settings.files().seenBackups(), url);
+    BackupStatus status = new BackupStatus(url, settings.interval(), settings.auto(), clock);
+    return new KnownStore(
+        url, stores, new CatalogCache(), used, status, settings.form().encrypted(), clock);
+  }
+
+  public Catalog open() throws E2dException {
+    return new Catalog(stores.open(url), cache);
+  }
+
+  /** Opens it and reports its progress, as {@link ProgressStore} does. */
+  public Catalog open(Consumer<Duration> sign) throws E2dException {
+    return new Catalog(new ProgressStore(stores.open(url), sign::accept), cache);
+  }
+}

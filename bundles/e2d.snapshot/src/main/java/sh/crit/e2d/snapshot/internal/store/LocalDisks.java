@@ -1,0 +1,97 @@
+package sh.crit.e2d.snapshot.internal.store;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.spi.storage.Store;
+
+/** Knows where etcd's data is and how large, and so what stays free where. Any thread. */
+public final class LocalDisks {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalDisks.class);
+
+  private final BackupSettings settings;
+  private final OwnMember member;
+  private volatile long database;
+  private volatile StoreFolder own;
+
+  public LocalDisks(BackupSettings settings, OwnMember member) {
+    this.settings = settings;
+    this.member = member;
+  }
+
+  /** The size of the member's database, as far as it is known without asking. */
+  public long database() {
+    return Math.max(database, settings.database().toFile().length());
+  }
+
+  /** Asks the member for the size of its database, and returns whether it has answered. */
+  public boolean askMember() {
+    try {
+      database = member.status().dbSize();
+      return true;
+    } catch (E2dException e) {
+      LOG.debug("the member does not tell the size of its database", e);
+      return false;
+    }
+  }
+
+  /**
+   * Whether an etcd may need this machine's disks now. A command that runs without a node has no
+   * member to ask, and a pod does not see the processes of its machine.
+   */
+  public boolean mayServe() {
+    return System.getenv("KUBERNETES_SERVICE_HOST") != null
+        || ProcessHandle.allProcesses().anyMatch(LocalDisks::isEtcd)
+        || askMember();
+  }
+
+  private static boolean isEtcd(ProcessHandle process) {
+    try {
+      return Files.readString(Path.of("/proc/" + process.pid() + "/comm"))
+          .strip()
+          .matches("etcd|k3s-server");
+    } catch (IOException e) {
+      // It has ended.
+      return false;
+    }
+  }
+
+  /** Empty for a disk that neither etcd nor a kubelet needs. */
+  public Optional<DiskReserve> reserve(Path directory, long databaseBytes) {
+    Path log = settings.database().resolveSibling("../wal").normalize();
+    boolean known = !settings.companion() || Files.exists(log);
+    return DiskReserve.of(directory, databaseBytes)
+        .unlessApart(known ? List.of(settings.database(), log) : List.of());
+  }
+
+  /** Makes a store leave the reserve if it is a directory. */
+  Store guarded(String url, Store store) {
+    if (!url.startsWith("file:")) {
+      return store;
+    }
+    Path newest = Path.of(URI.create(store.url(store.newest())));
+    boolean isOwn = url.equals(settings.url());
+    return new ReservedStore(store, isOwn ? ownAt(newest) : new StoreFolder(newest, this));
+  }
+
+  private synchronized StoreFolder ownAt(Path newest) {
+    if (own == null) {
+      own = new StoreFolder(newest, this);
+    }
+    return own;
+  }
+
+  /** The directory of this node's store, once that has been opened. */
+  public Optional<StoreFolder> own() {
+    return Optional.ofNullable(own);
+  }
+}

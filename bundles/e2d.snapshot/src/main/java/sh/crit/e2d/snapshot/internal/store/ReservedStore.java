@@ -1,0 +1,135 @@
+package sh.crit.e2d.snapshot.internal.store;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.DiskReserve.ReservedException;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.storage.Upload;
+
+/**
+ * A store in a directory, whose backups and changes leave the {@link DiskReserve}. The other
+ * objects are always written: they are small, and a restore goes wrong without their marks and
+ * leases.
+ */
+record ReservedStore(Store store, StoreFolder folder) implements Store {
+  /** It has no figures, so that it is logged once. */
+  private static final String REFUSAL =
+      "the rest of the disk is kept for etcd; free some space, or use a store on another disk";
+
+  @Override
+  public Upload write(String name) throws E2dException {
+    return write(name, 0);
+  }
+
+  @Override
+  public Upload write(String name, long expectedBytes) throws E2dException {
+    boolean backup = folder.names().idOfObject(name).isPresent();
+    // A barrier has the name of a chunk, but no revision.
+    boolean changes = folder.names().place(name).filter(at -> at.from() > 0).isPresent();
+    Optional<DiskReserve> reserve = backup || changes ? folder.reserve() : Optional.empty();
+    if (reserve.isEmpty()) {
+      return store.write(name, expectedBytes);
+    }
+    // This frees what a killed writer has left, so it comes before the measurement.
+    Upload upload = store.write(name, expectedBytes);
+    long held = folder.held();
+    long left = backup ? 0 : folder.leftByChanges();
+    // Any other form may be compressed.
+    long least = name.endsWith(".db") ? expectedBytes : 0;
+    DiskReserve.RoomCheck check =
+        (bytes, written) -> {
+          long rest = Math.max(bytes, least - written);
+          if (reserve.get().balance(held + written) < rest + left) {
+            if (backup) {
+              folder.backupExceeds(written + rest);
+            }
+            folder.noteRefusal();
+            throw new ReservedException(REFUSAL);
+          }
+        };
+    return checked(upload, DiskReserve.checked(upload.stream(), check), backup);
+  }
+
+  private Upload checked(Upload upload, OutputStream stream, boolean backup) {
+    return new Upload() {
+      @Override
+      public OutputStream stream() {
+        return stream;
+      }
+
+      @Override
+      public StoredObject complete(Condition condition) throws E2dException {
+        StoredObject stored = upload.complete(condition);
+        if (backup) {
+          folder.noteBackup();
+        }
+        return stored;
+      }
+
+      @Override
+      public void close() {
+        upload.close();
+      }
+    };
+  }
+
+  @Override
+  public StoredObject copy(String from, String to, Condition condition) throws E2dException {
+    long bytes = folder.path().resolve(from).toFile().length();
+    if (folder.reserve().filter(disk -> disk.balance(folder.held()) < bytes).isPresent()) {
+      ReservedException refusal = new ReservedException(REFUSAL);
+      throw Failures.ofStore("snapshot.store", url(to), "cannot be written", refusal);
+    }
+    return store.copy(from, to, condition);
+  }
+
+  @Override
+  public void delete(String name) throws E2dException {
+    store.delete(name);
+    if (folder.names().idOfObject(name).isPresent()) {
+      folder.changed();
+    }
+  }
+
+  @Override
+  public String newest() {
+    return store.newest();
+  }
+
+  @Override
+  public String url(String name) {
+    return store.url(name);
+  }
+
+  @Override
+  public Optional<StoredObject> find(String name) throws E2dException {
+    return store.find(name);
+  }
+
+  @Override
+  public List<StoredObject> list(String prefix) throws E2dException {
+    return store.list(prefix);
+  }
+
+  @Override
+  public InputStream read(String name, long offset) throws E2dException {
+    return store.read(name, offset);
+  }
+
+  @Override
+  public boolean wasUsed() {
+    return store.wasUsed();
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

@@ -1,0 +1,112 @@
+package sh.crit.e2d.snapshot.internal.store;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+
+/** What a store in a directory takes of its disk, and what it may still take. Any thread. */
+public final class StoreFolder {
+  /** For how long a measurement serves, because the store may have thousands of files. */
+  private static final long FRESH = Duration.ofSeconds(5).toNanos();
+
+  private final Path newest;
+  private final LocalDisks disks;
+  private final AtomicBoolean refused = new AtomicBoolean();
+  private volatile Optional<Size> size = Optional.empty();
+  private volatile long expected;
+  private volatile long tooLittle;
+  private volatile boolean shortest;
+
+  private record Size(long bytes, long nanos) {}
+
+  StoreFolder(Path newest, LocalDisks disks) {
+    this.newest = newest;
+    this.disks = disks;
+  }
+
+  public Path path() {
+    return newest.getParent();
+  }
+
+  /** The folder of the history may be a link to another disk. */
+  public Optional<DiskReserve> reserve() {
+    return disks.reserve(newest.resolveSibling(names().folder()), disks.database());
+  }
+
+  BackupObjectNames names() {
+    return new BackupObjectNames(newest.getFileName().toString());
+  }
+
+  /** The size of all backups and changes. */
+  public long held() {
+    long now = System.nanoTime();
+    Size known =
+        size.filter(last -> now - last.nanos() < FRESH).orElseGet(() -> new Size(measure(), now));
+    size = Optional.of(known);
+    return known.bytes();
+  }
+
+  private long measure() {
+    try {
+      return FileTree.size(newest)
+          + FileTree.size(newest.resolveSibling(names().folder() + "."))
+          + FileTree.size(newest.resolveSibling(names().changes() + "."));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Has the store measured anew, after much was added or deleted. */
+  public void changed() {
+    size = Optional.empty();
+  }
+
+  /** The likely size of the next backup. */
+  public long nextBackup() {
+    return Math.max(expected, tooLittle + tooLittle / 4);
+  }
+
+  public void expect(long bytes) {
+    expected = bytes;
+  }
+
+  /** Notes that a backup needs at least so many bytes. */
+  void backupExceeds(long bytes) {
+    tooLittle = bytes;
+  }
+
+  /**
+   * What changes leave to the next backup, without which they could never be deleted. A store that
+   * has little more than its newest backup and the copy of that would gain nothing by it.
+   */
+  long leftByChanges() {
+    long surplus = held() - newest.toFile().length() - nextBackup();
+    return shortest ? Math.max(0, Math.min(2 * nextBackup(), 4 * surplus)) : 0;
+  }
+
+  /** Notes whether room is missing that no old backup can make. */
+  public void noteShortest(boolean now) {
+    shortest = now;
+  }
+
+  void noteBackup() {
+    tooLittle = 0;
+    shortest = false;
+    changed();
+  }
+
+  void noteRefusal() {
+    refused.set(true);
+  }
+
+  /** Whether a write was refused since the last call. */
+  public boolean takeRefusal() {
+    return refused.getAndSet(false);
+  }
+}

@@ -1,0 +1,129 @@
+package sh.crit.e2d.snapshot.internal.store;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupOutlook;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
+import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
+import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
+import sh.crit.e2d.snapshot.internal.delta.Span;
+import sh.crit.e2d.snapshot.internal.delta.Spans;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.spi.notice.Loop;
+
+/**
+ * Finds out what can be restored, how fast, and at what cost, but only when somebody asks. The
+ * store and the other nodes are asked side by side, because either may hang. Safe for several
+ * threads.
+ */
+public final class StoreOutlook {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreOutlook.class);
+
+  private final Timing timing;
+  private final Answer<BackupOutlook.Restorable> restorable;
+  private final Answer<BackupOutlook.Traffic> traffic;
+
+  /** Lists the backups, and brings the rest of the status up to date with them. */
+  public interface Lister {
+    Listing list(Catalog catalog) throws E2dException;
+  }
+
+  public StoreOutlook(
+      KnownStore known, Lister lister, Spans spans, ClusterTraffic cluster, Timing timing) {
+    this.timing = timing;
+    this.restorable = new Answer<>(() -> read(known, lister, spans));
+    this.traffic = new Answer<>(() -> Optional.of(cluster.total()));
+  }
+
+  /** See {@link sh.crit.e2d.api.service.Snapshots#outlook}. */
+  public BackupOutlook get(Duration age, Duration patience) {
+    long end = System.nanoTime() + patience.toNanos();
+    restorable.refresh(age);
+    traffic.refresh(age);
+    return new BackupOutlook(restorable.await(end), traffic.await(end));
+  }
+
+  private static Optional<BackupOutlook.Restorable> read(
+      KnownStore known, Lister lister, Spans spans) {
+    try (Catalog catalog = known.open()) {
+      Listing listing = lister.list(catalog);
+      if (listing.newest().isEmpty()) {
+        return Optional.empty();
+      }
+      Entry newest = listing.newest().get();
+      Optional<Span> span =
+          spans
+              .latest(catalog, listing, known.clock().instant())
+              .filter(found -> found.lastRevision() > found.firstRevision());
+      RestoreSize size =
+          RestoreSize.of(
+              newest,
+              ChainFolder.list(catalog, newest.id()).widest(),
+              span.map(Span::lastRevision).orElse(0L));
+      Optional<RestorePace> pace = RestorePace.read(catalog);
+      return Optional.of(
+          new BackupOutlook.Restorable(
+              HumanText.time(known.clock().instant()),
+              // A backup or a change counts from the first whole second after it.
+              span.map(found -> HumanText.time(found.from().plusSeconds(1).minusNanos(1)))
+                  .orElse(""),
+              span.map(found -> HumanText.time(found.to().plusSeconds(1).minusNanos(1))).orElse(""),
+              size.changeBytes(),
+              pace.map(tested -> tested.untilServing(size).toMillis()).orElse(0L),
+              pace.map(RestorePace::time).orElse("")));
+    } catch (E2dException e) {
+      LOG.debug("the store does not tell what can be restored", e);
+      return Optional.empty();
+    }
+  }
+
+  /** The last answer to a question, of which only one is open at a time. */
+  private final class Answer<T> {
+    private final Supplier<Optional<T>> question;
+    private volatile Optional<T> last = Optional.empty();
+    private Optional<Duration> asked = Optional.empty();
+    private boolean open;
+
+    Answer(Supplier<Optional<T>> question) {
+      this.question = question;
+    }
+
+    synchronized void refresh(Duration age) {
+      Duration now = timing.elapsed();
+      if (!open && asked.filter(then -> now.minus(then).compareTo(age) < 0).isEmpty()) {
+        open = true;
+        asked = Optional.of(now);
+        timing.after(Duration.ZERO, this::ask);
+      }
+    }
+
+    private void ask() {
+      Loop.once(
+          "the outlook of the backups", Loop.UNLIMITED, LOG::error, () -> last = question.get());
+      synchronized (this) {
+        open = false;
+        notifyAll();
+      }
+    }
+
+    synchronized Optional<T> await(long endNanos) {
+      try {
+        while (open && endNanos - System.nanoTime() > 0) {
+          TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      return last;
+    }
+  }
+}

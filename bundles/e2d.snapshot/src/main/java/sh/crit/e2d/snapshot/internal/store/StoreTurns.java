@@ -1,0 +1,80 @@
+package sh.crit.e2d.snapshot.internal.store;
+
+import java.time.Duration;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+
+/**
+ * Repeated work on the store, which another thread can interrupt when it makes no progress. One
+ * turn at a time.
+ */
+public final class StoreTurns {
+  private final KnownStore known;
+  private final Timing timing;
+  private Optional<Thread> thread = Optional.empty();
+  private boolean interrupted;
+  private volatile Duration heard = Duration.ZERO;
+
+  public StoreTurns(KnownStore known, Timing timing) {
+    this.known = known;
+    this.timing = timing;
+  }
+
+  /** Opens the store, whose answers and transferred bytes then count as progress. */
+  public Catalog open() throws E2dException {
+    return known.open(this::heard);
+  }
+
+  /**
+   * Records progress.
+   *
+   * @param silence how much longer than usual the next progress may take
+   */
+  public void heard(Duration silence) {
+    heard = timing.elapsed().plus(silence);
+  }
+
+  public interface Turn<T, E extends Exception> {
+    T run() throws E;
+  }
+
+  public <T, E extends Exception> T turn(Turn<T, E> work) throws E {
+    heard(Duration.ZERO);
+    synchronized (this) {
+      thread = Optional.of(Thread.currentThread());
+    }
+    try {
+      return work.run();
+    } finally {
+      end();
+    }
+  }
+
+  /** The interrupt was meant for the turn, and must not reach what its thread does next. */
+  private synchronized void end() {
+    thread = Optional.empty();
+    if (interrupted) {
+      interrupted = false;
+      Thread.interrupted();
+    }
+  }
+
+  /** Whether the running turn was interrupted for its silence. */
+  public synchronized boolean wasInterrupted() {
+    return interrupted;
+  }
+
+  /** Whether a turn is running, and has made no progress for that long. */
+  public synchronized boolean isSilent(Duration time) {
+    return thread.isPresent() && timing.elapsed().minus(heard).compareTo(time) > 0;
+  }
+
+  public synchronized void interruptIfSilent(Duration time) {
+    if (isSilent(time)) {
+      interrupted = true;
+      thread.orElseThrow().interrupt();
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package sh.crit.e2d.snapshot.internal.store;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.storage.StorageProvider;
+import sh.crit.e2d.spi.storage.Store;
+
+/** The available storage plugins. Safe for several threads. */
+public final class Stores {
+  private final List<StorageProvider> providers;
+  private final BiFunction<String, Store, Store> wrapper;
+
+  public Stores() {
+    this(new CopyOnWriteArrayList<>(), (url, store) -> store);
+  }
+
+  private Stores(List<StorageProvider> providers, BiFunction<String, Store, Store> wrapper) {
+    this.providers = providers;
+    this.wrapper = wrapper;
+  }
+
+  /** Returns the same plugins, now and later, with their traffic counted. */
+  public Stores countedBy(StoreTraffic traffic) {
+    return new Stores(providers, traffic::counted);
+  }
+
+  /** Returns the same, with directories that leave room for etcd. */
+  public Stores sparing(LocalDisks disks) {
+    return new Stores(providers, (url, store) -> disks.guarded(url, wrapper.apply(url, store)));
+  }
+
+  public void add(StorageProvider provider) {
+    providers.add(provider);
+  }
+
+  public void remove(StorageProvider provider) {
+    providers.remove(provider);
+  }
+
+  public boolean serves(String url) {
+    return providers.stream().anyMatch(provider -> provider.accepts(url));
+  }
+
+  /**
+   * Opens the store of a {@code snapshot.file}; the caller closes it.
+   *
+   * @throws E2dException STORAGE_UNUSABLE without a plugin for it, else as {@link
+   *     StorageProvider#open}
+   */
+  public Store open(String url) throws E2dException {
+    try {
+      return openUrl(url);
+    } catch (E2dException e) {
+      throw new E2dException(
+          e.code(), "snapshot.store", e.subject(), "snapshot.file: " + e.getMessage(), e);
+    }
+  }
+
+  /** As {@link #open}, for a caller that says itself where the URL came from. */
+  public Store openUrl(String url) throws E2dException {
+    for (StorageProvider provider : providers) {
+      if (provider.accepts(url)) {
+        return wrapper.apply(url, provider.open(url));
+      }
+    }
+    throw new E2dException(
+        ErrorCode.STORAGE_UNUSABLE,
+        "snapshot.store",
+        url,
+        "no storage bundle serves '" + url + "'; waiting for a plugin in plugins/");
+  }
+}

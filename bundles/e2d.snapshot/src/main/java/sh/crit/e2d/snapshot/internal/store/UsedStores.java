@@ -1,0 +1,111 @@
+package sh.crit.e2d.snapshot.internal.store;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Remembers in a durable file which stores had backups. If such a store is empty later, it has lost
+ * them or is not mounted, and must not be treated as new. Safe for several threads.
+ */
+public final class UsedStores {
+  private static final Logger LOG = LoggerFactory.getLogger(UsedStores.class);
+
+  private final Path file;
+  private final String url;
+  private boolean remembered;
+
+  /**
+   * @param file with one URL per line
+   */
+  UsedStores(Path file, String url) {
+    this.file = file;
+    this.url = url;
+  }
+
+  /**
+   * Remembers a store with backups, and checks an empty one. A file at the published name may be
+   * none; {@link #remember} is called when it has proven to be one.
+   *
+   * @return a message for the operator about a store that has become empty
+   */
+  public synchronized Optional<String> detectLoss(Listing listing) {
+    if (!listing.entries().isEmpty()) {
+      remember();
+      return Optional.empty();
+    }
+    try {
+      return listing.nothing() && (remembered || read().contains(url)) ? lost() : Optional.empty();
+    } catch (E2dException e) {
+      // It is unknown whether the store had any.
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  private Optional<String> lost() {
+    return Optional.of(
+        url
+            + ": was found empty, but had backups: it is not mounted, or has lost them;"
+            + " mount it, or restore its files");
+  }
+
+  /** Refuses a store that has become empty, even if this node does not remember it. */
+  public void demand(Store store, Listing listing) throws E2dException {
+    Optional<String> lost = detectLoss(listing);
+    if (lost.isEmpty() && listing.nothing() && store.wasUsed()) {
+      lost = lost();
+    }
+    if (lost.isPresent()) {
+      throw new E2dException(ErrorCode.STORAGE_UNUSABLE, "snapshot.seen", url, lost.get());
+    }
+  }
+
+  /** Records that the store has backups. A failure is only logged. */
+  public synchronized void remember() {
+    if (remembered) {
+      return;
+    }
+    try {
+      List<String> urls = new ArrayList<>(read());
+      if (!urls.contains(url)) {
+        urls.add(url);
+        DurableFile.replace(file, String.join("\n", urls) + "\n");
+      }
+      remembered = true;
+    } catch (IOException e) {
+      LOG.warn("{} cannot be written: {}", file, Failures.firstLine(e));
+    } catch (E2dException e) {
+      LOG.warn("{}", e.getMessage());
+    }
+  }
+
+  private List<String> read() throws E2dException {
+    try {
+      return Files.readAllLines(file, StandardCharsets.UTF_8);
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "snapshot.seen",
+          file.toString(),
+          file
+              + " cannot be read, so it is unknown whether there were backups: "
+              + Failures.firstLine(e),
+          e);
+    }
+  }
+}

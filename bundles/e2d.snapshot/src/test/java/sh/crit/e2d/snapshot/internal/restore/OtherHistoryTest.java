@@ -1,0 +1,92 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.testing.Bench;
+
+class OtherHistoryTest {
+  @TempDir Path dir;
+
+  @Test
+  void dataThatIsBackAfterARestoreIsReportedForADay() throws Exception {
+    String words = "belong to different histories";
+    Bench bench = new Bench(dir);
+    String before = bench.backup(bench.node(), 100).id();
+    bench.etcd.clusterId = 0xc2;
+    bench.etcd.keys.put("/_e2d/snapshot", "{\"backup\":\"" + before + "\"}");
+    BackupNode restored = bench.node();
+    BackupView meanwhile = bench.backup(restored, 101);
+    assertFalse(warns(restored, words), restored.warnings()::toString);
+
+    bench.etcd.keys.clear();
+    bench.etcd.clusterId = 0xc1;
+    bench.interval = Duration.ZERO;
+    BackupNode back = bench.node();
+    back.start();
+    bench.timing.pass(Duration.ofSeconds(3));
+    assertTrue(warns(back, words), back.warnings()::toString);
+    assertEquals(meanwhile.id(), back.service().state().newest().id());
+
+    bench.backup(back, 102);
+    BackupNode restarted = bench.node();
+    restarted.service().list();
+    assertTrue(warns(restarted, "e2d restore " + meanwhile.id()), restarted.warnings()::toString);
+
+    bench.timing.pass(Duration.ofHours(25));
+    restarted.service().list();
+    assertFalse(warns(restarted, words), restarted.warnings()::toString);
+  }
+
+  @Test
+  void theStoreKnowsOfASuccessorFromTheBeginningOfItsRestoreUntilTheOriginalMakesABackup()
+      throws Exception {
+    Bench bench = new Bench(dir);
+    String before = bench.backup(bench.node(), 100).id();
+    BackupOffers offers = bench.node().offers();
+    assertEquals(RestoreTrace.NONE, offers.restoreTrace(0xc1, 150));
+
+    // The mark must be younger than the backup by the coarse clock of the file system.
+    AtomicLong revision = new AtomicLong(1_000_000_000);
+    await()
+        .until(
+            () -> {
+              offers.noteRevision(revision.incrementAndGet());
+              return offers.restoreTrace(0xc1, 150) == RestoreTrace.BEGUN;
+            });
+    assertEquals(
+        RestoreTrace.NONE,
+        offers.restoreTrace(0xc9, 150),
+        "a cluster that has never used the store");
+
+    bench.etcd.clusterId = 0xc2;
+    bench.etcd.keys.put("/_e2d/snapshot", "{\"backup\":\"" + before + "\"}");
+    bench.backup(bench.node(), 1_100_000_000);
+    assertEquals(
+        RestoreTrace.BACKED_UP,
+        offers.restoreTrace(0xc1, 2_000_000_000),
+        "without the help of the revision");
+    assertEquals(RestoreTrace.NONE, offers.restoreTrace(0xc2, 1_100_000_000));
+
+    bench.timing.pass(Duration.ofMinutes(1));
+    bench.etcd.keys.clear();
+    bench.etcd.clusterId = 0xc1;
+    bench.backup(bench.node(), 150);
+    assertEquals(
+        RestoreTrace.NONE, offers.restoreTrace(0xc1, 150), "the other one was only a test");
+  }
+
+  private static boolean warns(BackupNode node, String what) {
+    return node.warnings().stream().anyMatch(warning -> warning.contains(what));
+  }
+}
