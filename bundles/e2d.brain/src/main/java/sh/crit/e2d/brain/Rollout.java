@@ -42,7 +42,7 @@ public record Rollout(
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
   /** For a node that runs but does not serve, because it may be starting or catching up. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration SERVING_TIMEOUT = Duration.ofMinutes(2);
 
   /**
    * What a node says.
@@ -164,7 +164,7 @@ public record Rollout(
   }
 
   private Optional<String> whileItMayRecover(Pod pod) {
-    Duration time = nodes.containsKey(pod.name()) ? PATIENCE : SETTLING;
+    Duration time = nodes.containsKey(pod.name()) ? SERVING_TIMEOUT : SETTLING;
     return hasLasted(pod, time)
         ? Optional.empty()
         : Optional.of("it is not ready, and has " + HumanText.duration(time) + " to recover");

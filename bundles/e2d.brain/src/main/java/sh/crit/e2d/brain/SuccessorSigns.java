@@ -13,7 +13,9 @@ import sh.crit.e2d.api.model.RestoreTrace;
  */
 public record SuccessorSigns(
     Map<HostPort, Occupant> addresses, Fact<RestoreTrace> restored, long sinceNanos) {
-  /** The reason of a decision that depends on these signs. Nobody looks for them before it. */
+  /**
+   * Why a node waits for these signs. Core polls for them only while a decision has this reason.
+   */
   public static final String AWAITED =
       "this cluster may have been restored on other nodes while it was off";
 

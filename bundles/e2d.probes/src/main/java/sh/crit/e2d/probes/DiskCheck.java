@@ -34,7 +34,7 @@ import sh.crit.e2d.common.machine.SyncTime;
 public final class DiskCheck {
   private static final int SYNCS = 200;
   private static final Duration MEASURING = Duration.ofSeconds(2);
-  private static final long PATIENCE_SECONDS = 8;
+  private static final long TIMEOUT_SECONDS = 8;
 
   /** etcd's documentation asks for this as the 99th percentile. */
   private static final double ADVISED_MILLIS = 10;
@@ -55,7 +55,7 @@ public final class DiskCheck {
   /** Returns within seconds, also if the disk stands still. */
   public Finding run(String node) {
     try {
-      return measurement(node).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return measurement(node).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       return new Finding(
           node,

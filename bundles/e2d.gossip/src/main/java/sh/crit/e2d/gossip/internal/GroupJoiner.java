@@ -31,7 +31,7 @@ final class GroupJoiner {
   private static final Logger LOG = LoggerFactory.getLogger(GroupJoiner.class);
 
   /** Name servers that do not answer take many seconds for each peer. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
   /** Seeds usually arrive at once; waiting for them briefly avoids a merge of groups. */
   private static final Duration JOIN_DELAY = Duration.ofMillis(300);
@@ -47,8 +47,9 @@ final class GroupJoiner {
   private final Group.Listener listener;
   private final Supplier<List<HostPort>> knownPeers;
   private final MismatchedPeers mismatches;
-  private final Worker worker = new Worker("e2d-gossip-join", "the joining of gossip", PATIENCE);
-  private final Worker names = new Worker("e2d-gossip-names", "the lookup of peers", PATIENCE);
+  private final Worker worker =
+      new Worker("e2d-gossip-join", "the joining of gossip", STALL_TIMEOUT);
+  private final Worker names = new Worker("e2d-gossip-names", "the lookup of peers", STALL_TIMEOUT);
   private volatile List<HostPort> seeds = List.of();
 
   /** Addresses are needed at once, and resolving a name may take long. */

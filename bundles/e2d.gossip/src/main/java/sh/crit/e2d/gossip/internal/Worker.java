@@ -18,10 +18,10 @@ final class Worker {
   /**
    * @param name of the thread
    * @param work what it does, as the subject of a sentence
-   * @param patience after how long a task counts as standing still
+   * @param timeout after how long a task counts as standing still
    */
-  Worker(String name, String work, Duration patience) {
-    loop = new Loop(work, patience, LOG::error);
+  Worker(String name, String work, Duration timeout) {
+    loop = new Loop(work, timeout, LOG::error);
     executor = Loop.scheduler(name, 1);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }

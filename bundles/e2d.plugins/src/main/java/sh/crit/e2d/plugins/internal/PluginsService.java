@@ -28,7 +28,7 @@ public final class PluginsService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginsService.class);
 
   /** Each plugin of a run may take its time to start or to stop. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
   /** A plugin that takes longer must not delay the start of etcd. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
@@ -39,7 +39,7 @@ public final class PluginsService implements AutoCloseable {
   private final PluginReconciler reconciler;
   private final PluginReport report;
   private final CountDownLatch firstRun = new CountDownLatch(1);
-  private final Loop loop = new Loop("the check of the plugins", PATIENCE, LOG::error);
+  private final Loop loop = new Loop("the check of the plugins", STALL_TIMEOUT, LOG::error);
   private final ExitRecord.Watch exit;
   private volatile Optional<Path> signers;
 

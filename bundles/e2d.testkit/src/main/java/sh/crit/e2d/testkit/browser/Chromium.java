@@ -30,7 +30,7 @@ public final class Chromium implements AutoCloseable {
   public static final String MISSING =
       "there is no chromium and chromedriver on PATH; Debian's packages are chromium and chromium-driver";
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   public final ChromeDriver driver;
 
@@ -62,10 +62,10 @@ public final class Chromium implements AutoCloseable {
             new ChromeDriverService.Builder()
                 .usingDriverExecutable(find("chromedriver").orElseThrow())
                 .usingPort(FreePorts.next())
-                .withTimeout(PATIENCE)
+                .withTimeout(TIMEOUT)
                 .build(),
             options);
-    driver.manage().timeouts().scriptTimeout(PATIENCE);
+    driver.manage().timeouts().scriptTimeout(TIMEOUT);
     screen(1200, 900);
   }
 
@@ -122,7 +122,7 @@ public final class Chromium implements AutoCloseable {
   /** Waits until the visible text of an element contains a text, and returns all of it. */
   public String awaitText(String selector, String wanted) {
     return await(selector + " to show " + wanted)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .until(() -> text(selector), text -> text.contains(wanted));
   }

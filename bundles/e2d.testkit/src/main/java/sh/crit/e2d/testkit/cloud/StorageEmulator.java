@@ -36,7 +36,7 @@ public final class StorageEmulator implements AutoCloseable {
   public static final String KEY =
       Base64.getEncoder().encodeToString("the key of the account in tests".getBytes(UTF_8));
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Process process;
   private final String url;
@@ -55,7 +55,7 @@ public final class StorageEmulator implements AutoCloseable {
     try {
       HttpResponse<String> made =
           await("the emulator to listen")
-              .atMost(PATIENCE)
+              .atMost(TIMEOUT)
               .failFast(() -> !process.isAlive())
               .ignoreExceptionsInstanceOf(IOException.class)
               .until(

@@ -33,7 +33,7 @@ import org.osgi.service.cm.ConfigurationAdmin;
  * {@linkplain BundleOptions#shared shared}. The framework has only the bundles that the test names.
  */
 public final class BundleFramework implements AfterEachCallback {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private NativeTestContainer container;
 
@@ -75,7 +75,7 @@ public final class BundleFramework implements AfterEachCallback {
   public <T> T service(Class<T> type) {
     return await("the service " + type.getName())
         .pollDelay(Duration.ZERO)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> find(type), Objects::nonNull);
   }
 

@@ -26,7 +26,7 @@ import sh.crit.e2d.common.text.HumanText;
  * members are restarted one after the other.
  */
 final class HungEtcd {
-  private static final long PATIENCE_MILLIS = 30_000;
+  private static final long HANG_TIMEOUT_MILLIS = 30_000;
 
   /** How long a node waits for each hung member before it, whose node may never act. */
   private static final long TURN_MILLIS = 15_000;
@@ -72,14 +72,14 @@ final class HungEtcd {
     if (isNeeded(context)) {
       return "another voter to serve, because the quorum needs the vote of this member";
     }
-    long patience =
-        PATIENCE_MILLIS
+    long timeout =
+        HANG_TIMEOUT_MILLIS
             + TURN_MILLIS
                 * hung.stream()
                     .filter(n -> checkup.isHung(n) && TURNS.compare(n, self) < 0)
                     .count();
-    return self.vitals().progress().idleMillis() < patience
-        ? "etcd to have hung for " + HumanText.millis(patience)
+    return self.vitals().progress().idleMillis() < timeout
+        ? "etcd to have hung for " + HumanText.millis(timeout)
         : "";
   }
 

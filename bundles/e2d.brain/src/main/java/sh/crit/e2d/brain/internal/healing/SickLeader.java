@@ -28,10 +28,10 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
  * hours, and a quiet day or a restart of e2d resets it.
  */
 final class SickLeader {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** Every node must have probed a link again before one of its ends is blamed. */
-  private static final long LINK_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final long LINK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /** How long a successor waits for each one before it, which may be on probation. */
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -118,7 +118,7 @@ final class SickLeader {
         ailment.cause() == Cause.SLOW_LINKS || ailment.cause() == Cause.PEER_PORT_UNREACHABLE;
     long due =
         since
-            + (links ? LINK_PATIENCE_NANOS : PATIENCE_NANOS)
+            + (links ? LINK_TIMEOUT_NANOS : TIMEOUT_NANOS)
             + TURN_NANOS * successors(context).indexOf(checkup.self());
     Step step =
         new Step.TakeLeadership(leader.member().orElseThrow(), term, context.self().clientUrl());

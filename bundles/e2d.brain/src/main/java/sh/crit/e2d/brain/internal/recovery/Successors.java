@@ -190,12 +190,12 @@ public final class Successors {
   }
 
   /** The words for the limit of a wait; empty when it has passed. */
-  private static Optional<String> limit(RuleContext context, Duration patience) {
+  private static Optional<String> limit(RuleContext context, Duration timeout) {
     long since =
         Math.max(context.memory().startedNanos(), context.seen().peers().signs().sinceNanos());
-    return context.nowNanos() - since >= patience.toNanos()
+    return context.nowNanos() - since >= timeout.toNanos()
         ? Optional.empty()
-        : Optional.of(", for up to " + HumanText.duration(patience));
+        : Optional.of(", for up to " + HumanText.duration(timeout));
   }
 
   private static String nodes(List<HostPort> addresses) {

@@ -65,26 +65,26 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     call(name, BRIEF_CALL, work, then);
   }
 
-  <T> void call(String name, Duration patience, Callable<T> work, Consumer<Result<T>> then) {
+  <T> void call(String name, Duration timeout, Callable<T> work, Consumer<Result<T>> then) {
     try {
-      submit(answering(name, patience, work, then));
+      submit(answering(name, timeout, work, then));
     } catch (OutOfMemoryError e) {
       // No thread can be started. The work is tried again, because its caller waits for its result.
       LOG.error("no thread for {}; it will be tried again", name, e);
-      after(WITHOUT_THREAD, () -> call(name, patience, work, then));
+      after(WITHOUT_THREAD, () -> call(name, timeout, work, then));
     }
   }
 
   /** Makes beforehand all that it needs to answer, because the heap may be full by then. */
   private <T> Runnable answering(
-      String name, Duration patience, Callable<T> work, Consumer<Result<T>> then) {
+      String name, Duration timeout, Callable<T> work, Consumer<Result<T>> then) {
     AtomicReference<Result<T>> result = new AtomicReference<>(new Result<>(null, outOfMemory));
     Runnable answer = () -> execute(() -> then.accept(result.get()));
     return () -> {
       try {
         Loop.once(
             "a task of the decision loop (" + name + ")",
-            patience,
+            timeout,
             LOG::error,
             () -> result.set(perform(name, work)));
       } finally {
@@ -98,10 +98,10 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
    * keeps its thread, so that the decision thread is not woken before and after each turn.
    *
    * @param name as the subject of a sentence
-   * @param patience after how long a turn counts as standing still
+   * @param timeout after how long a turn counts as standing still
    */
-  public void repeat(String name, Duration pause, Duration patience, Runnable work) {
-    Loop loop = new Loop(name, patience, LOG::error);
+  public void repeat(String name, Duration pause, Duration timeout, Runnable work) {
+    Loop loop = new Loop(name, timeout, LOG::error);
     repeated.add(loop);
     submit(() -> loop.repeat(pause, pause, work));
   }

@@ -19,7 +19,7 @@ import sh.crit.e2d.api.service.MemberView;
  * revisions for a moment. Any thread.
  */
 public final class Stragglers {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration MAX_LAG = Duration.ofSeconds(10);
   private static final long RESOLUTION_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Revisions by the time at which some member was known to have them. */
@@ -54,7 +54,7 @@ public final class Stragglers {
       reached.put(now, revision);
     }
     // A question that is under way is judged by a revision from before it began.
-    Long needed = reached.floorKey(now - 2 * PATIENCE.toNanos());
+    Long needed = reached.floorKey(now - 2 * MAX_LAG.toNanos());
     if (needed != null) {
       reached.headMap(needed).clear();
     }
@@ -67,7 +67,7 @@ public final class Stragglers {
     // A recovered cluster keeps its ID, and may continue from an earlier revision.
     reached.values().removeIf(revision -> revision > best);
     note(reading.clusterId(), best, now);
-    Map.Entry<Long, Long> due = reached.floorEntry(asked - PATIENCE.toNanos());
+    Map.Entry<Long, Long> due = reached.floorEntry(asked - MAX_LAG.toNanos());
     found =
         members.stream()
             .filter(member -> due != null && member.answers() && member.revision() < due.getValue())
@@ -81,7 +81,7 @@ public final class Stragglers {
         Ailment.Cause.BEHIND,
         name
             + " is more than "
-            + PATIENCE.toSeconds()
+            + MAX_LAG.toSeconds()
             + " s behind the others, and lacks "
             + revisions
             + (revisions == 1 ? " revision" : " revisions"),

@@ -29,7 +29,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompanionRecords.class);
 
   /** A member that restarts is not worth the download of a backup. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
 
   /** An answer from the copy that is younger than this counts as current. */
   private static final Duration CURRENT = Duration.ofSeconds(10);
@@ -110,7 +110,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
             Optional.of(
                 "its database is at revision %s, and the cluster at %s"
                     .formatted(revision, reached));
-        lasting = kept.filter(time -> time.plus(PATIENCE).isAfter(clock.instant())).isEmpty();
+        lasting = kept.filter(time -> time.plus(GRACE_PERIOD).isAfter(clock.instant())).isEmpty();
       } else if (expected > 0) {
         kept = Optional.of(clock.instant());
       }

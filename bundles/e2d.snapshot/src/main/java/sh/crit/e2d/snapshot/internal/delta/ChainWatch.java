@@ -36,7 +36,7 @@ final class ChainWatch implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   /** How soon a request to store the changes is noticed. */
-  private static final Duration GLANCE = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private static final String NO_SHA256 = "0".repeat(64);
 
@@ -119,8 +119,8 @@ final class ChainWatch implements AutoCloseable {
         && left.compareTo(time) <= 0
         && !chain.isFull()
         && (provisional || !chain.isPending(wanted.getAsLong()))) {
-      boolean glances = !provisional && !chain.idle() && GLANCE.compareTo(left) < 0;
-      Optional<Revision> revision = feed.next(glances ? GLANCE : left);
+      boolean polls = !provisional && !chain.idle() && POLL_INTERVAL.compareTo(left) < 0;
+      Optional<Revision> revision = feed.next(polls ? POLL_INTERVAL : left);
       if (revision.isPresent() && chain.take(revision.get(), times)) {
         leases.take(revision.get(), chain);
       }

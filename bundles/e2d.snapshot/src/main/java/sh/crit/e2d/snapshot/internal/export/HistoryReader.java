@@ -52,13 +52,13 @@ public final class HistoryReader implements StoredHistory {
   public Reading own(long clusterId, long compacted) throws E2dException {
     Duration interval = recording.deltaInterval();
     long begun = System.nanoTime();
-    long patience =
+    long timeout =
         interval.isZero() ? 0 : Math.min(MAX_WAIT.toNanos(), interval.plus(UPLOAD).toNanos());
     while (true) {
       Opened opened = open(own.open(), listing -> listing.newestOf(clusterId), compacted);
       if (opened.backups.isEmpty()
           || opened.reaches(compacted)
-          || System.nanoTime() - begun >= patience) {
+          || System.nanoTime() - begun >= timeout) {
         return opened;
       }
       opened.close();

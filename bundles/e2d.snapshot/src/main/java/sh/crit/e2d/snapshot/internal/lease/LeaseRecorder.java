@@ -38,9 +38,9 @@ public final class LeaseRecorder {
   private static final Duration WHILE_TOO_MANY = Duration.ofMinutes(10);
 
   /** Between two looks, the keys of so few leases are checked this often while keys are written. */
-  private static final Duration GLANCE = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private static final int MAX_GLANCED = 50;
+  private static final int MAX_POLLED = 50;
 
   private final Catalog.Opening store;
   private final LeaseStore records;
@@ -50,7 +50,7 @@ public final class LeaseRecorder {
   private Optional<Term> term = Optional.empty();
   private Optional<LeaseRecord> stored = Optional.empty();
   private volatile boolean wanted;
-  private long glancesLeft;
+  private long pollsLeft;
 
   /** The leases whose keys were read at {@link #keysRevision}. */
   private List<Long> keysOf = List.of();
@@ -84,8 +84,8 @@ public final class LeaseRecorder {
 
   /** Looks at the leases, and returns the pause before the next turn. */
   public synchronized Duration turn() throws E2dException {
-    if (glancesLeft-- <= 0 || wanted) {
-      glancesLeft = 0;
+    if (pollsLeft-- <= 0 || wanted) {
+      pollsLeft = 0;
       return look();
     }
     MemberStatus status = member.status();
@@ -95,7 +95,7 @@ public final class LeaseRecorder {
         upload(record);
       }
     }
-    return GLANCE;
+    return POLL_INTERVAL;
   }
 
   private Duration look() throws E2dException {
@@ -121,9 +121,9 @@ public final class LeaseRecorder {
       wanted &= !forced;
       followsBackup = forced;
     }
-    boolean glances = !keysOf.isEmpty() && keysOf.size() <= MAX_GLANCED;
-    glancesLeft = glances ? record.period().dividedBy(GLANCE) - 1 : 0;
-    return glances ? GLANCE : record.period();
+    boolean polls = !keysOf.isEmpty() && keysOf.size() <= MAX_POLLED;
+    pollsLeft = polls ? record.period().dividedBy(POLL_INTERVAL) - 1 : 0;
+    return polls ? POLL_INTERVAL : record.period();
   }
 
   /** Adds the keys of the long leases that nobody renews yet. A lock of etcd shows a session. */

@@ -177,7 +177,8 @@ public final class BackupMaker {
       return NextTimeline.of(this::marker, before, now, wentBack, replacing, clock.instant());
     }
     OwnerRestores owner = new OwnerRestores(settings.files());
-    boolean restored = wentBack || (member.status().leaderId() != 0 && owner.keptId(before, now));
+    boolean restored =
+        wentBack || (member.status().leaderId() != 0 && owner.wasRestored(before, now));
     return NextTimeline.of(
         () -> owner.marker(before, now), before, now, restored, replacing, clock.instant());
   }

@@ -83,8 +83,8 @@ public final class FullBackupRule {
     if (!awaited.backup().equals(chain.base().id()) || chain.reach() >= awaited.revision()) {
       awaited = new Expected(chain.base().id(), now.revision(), clock.instant());
     }
-    Duration patience = settings.interval().dividedBy(2).plus(settings.deltaInterval());
-    return Duration.between(awaited.since(), clock.instant()).abs().compareTo(patience) > 0;
+    Duration timeout = settings.interval().dividedBy(2).plus(settings.deltaInterval());
+    return Duration.between(awaited.since(), clock.instant()).abs().compareTo(timeout) > 0;
   }
 
   private boolean isRecent(Entry backup) {

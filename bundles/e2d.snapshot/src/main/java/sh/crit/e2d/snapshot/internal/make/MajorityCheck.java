@@ -40,7 +40,7 @@ public record MajorityCheck(
   private static final Logger LOG = LoggerFactory.getLogger(MajorityCheck.class);
 
   /** Shorter than the time after which a silent backup counts as stuck. */
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   public boolean isContradicted() {
     return comparison.get().filter(DataComparison::isContradicted).isPresent();
@@ -100,7 +100,7 @@ public record MajorityCheck(
   /** Returns the result of a comparison; empty if it takes too long. */
   Set<Long> await(CompletableFuture<Set<Long>> result) throws E2dException {
     try {
-      return result.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the backup goes on without a comparison of the members: {}", e.toString());
       return Set.of();

@@ -53,7 +53,7 @@ public record OwnerRestores(NodeFiles files) {
   }
 
   /** Whether a cluster with a leader was restored since its last backup, which began a new log. */
-  boolean keptId(Listing listing, Origin now) {
+  boolean wasRestored(Listing listing, Origin now) {
     return listing
         .newestOf(now.clusterId())
         .map(Entry::origin)

@@ -20,7 +20,7 @@ public final class LeaseRounds implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
   /** So many turns may fail, as they do while etcd restarts. */
-  private static final int PATIENCE = 6;
+  private static final int FAILURE_THRESHOLD = 6;
 
   private final LeaseRecorder recorder;
   private final BooleanSupplier leads;
@@ -80,7 +80,7 @@ public final class LeaseRounds implements AutoCloseable {
       return pause;
     } catch (E2dException e) {
       LOG.debug("{} has failed", NAME, e);
-      if (++failures >= PATIENCE) {
+      if (++failures >= FAILURE_THRESHOLD) {
         status.tried(Topic.LEASES, e.getMessage());
       }
       return PAUSE;

@@ -15,7 +15,7 @@ public final class RecordingLoop implements AutoCloseable {
   private static final Duration AFTER_MISTAKE = Duration.ofSeconds(5);
 
   /** Shorter than the time for which a member that leaves still serves after it has led. */
-  private static final Duration GLANCE = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private final Recorder recorder;
   private final Duration interval;
@@ -47,7 +47,7 @@ public final class RecordingLoop implements AutoCloseable {
 
   public void start() {
     loop.repeatOn(timing::after, recorder.shortly(), () -> turns.turn(this::turn), AFTER_MISTAKE);
-    handover.repeatOn(timing::after, GLANCE, this::handOver, GLANCE);
+    handover.repeatOn(timing::after, POLL_INTERVAL, this::handOver, POLL_INTERVAL);
   }
 
   /**
@@ -59,7 +59,7 @@ public final class RecordingLoop implements AutoCloseable {
     if (stored > 0 && recorder.readsFollower() && !leads.getAsBoolean()) {
       recorder.flush(stored + 1);
     }
-    return GLANCE;
+    return POLL_INTERVAL;
   }
 
   private Duration turn() {

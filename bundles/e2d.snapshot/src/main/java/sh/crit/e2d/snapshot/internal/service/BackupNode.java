@@ -78,7 +78,7 @@ public final class BackupNode {
   /** By then a new leader has made its first backup, unless that fails. */
   private static final Duration BEFORE_FIRST_LOOK = Duration.ofMinutes(1);
 
-  private static final Duration GLANCE = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private static final Duration BEFORE_FIRST_DRILL = Duration.ofMinutes(5);
 
@@ -360,7 +360,7 @@ public final class BackupNode {
     if (settings.isFolder()) {
       disk.start(service::shorten, leader::soon);
     }
-    glanceSoon();
+    pollSoon();
     if (!settings.interval().isZero()) {
       leader.start(this::schedule, leads, status);
       recording.ifPresent(RecordingLoop::start);
@@ -386,15 +386,15 @@ public final class BackupNode {
     timing.after(delay, () -> Loop.once(name, Loop.UNLIMITED, LOG::error, work));
   }
 
-  private void glanceSoon() {
-    once(GLANCE, "the first reading of the backups", this::glance);
+  private void pollSoon() {
+    once(POLL_INTERVAL, "the first reading of the backups", this::poll);
   }
 
   /**
    * Reads the store as soon as the member answers, because people look at the status right after a
    * start. A failure is left to the regular check.
    */
-  private void glance() {
+  private void poll() {
     boolean answers = false;
     try {
       member.status();
@@ -403,7 +403,7 @@ public final class BackupNode {
     } catch (E2dException e) {
       LOG.debug("the status does not know the backups yet", e);
       if (!answers) {
-        glanceSoon();
+        pollSoon();
       }
     }
   }

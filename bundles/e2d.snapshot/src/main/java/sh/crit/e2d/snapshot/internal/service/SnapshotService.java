@@ -114,8 +114,8 @@ public final class SnapshotService implements Snapshots {
   }
 
   @Override
-  public BackupOutlook outlook(Duration age, Duration patience) {
-    return tools.outlook().get(age, patience);
+  public BackupOutlook outlook(Duration age, Duration timeout) {
+    return tools.outlook().get(age, timeout);
   }
 
   @Override

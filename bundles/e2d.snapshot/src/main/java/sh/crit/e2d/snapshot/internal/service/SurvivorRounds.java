@@ -22,7 +22,7 @@ final class SurvivorRounds implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(2);
 
   /** An election is over by then. */
-  private static final Duration PATIENCE = Duration.ofSeconds(6);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(6);
 
   /** For so long, a member that may only be busy is spared a full backup. */
   private static final Duration SILENCE = Duration.ofSeconds(30);
@@ -58,7 +58,7 @@ final class SurvivorRounds implements AutoCloseable {
   }
 
   void start() {
-    loop.repeatOn(timing::after, TICK, this::turn, PATIENCE);
+    loop.repeatOn(timing::after, TICK, this::turn, ELECTION_TIMEOUT);
   }
 
   private enum Answer {
@@ -79,14 +79,14 @@ final class SurvivorRounds implements AutoCloseable {
     Duration now = timing.elapsed();
     if (answer == Answer.NO_NEED) {
       since = now;
-      due = now.plus(PATIENCE);
+      due = now.plus(ELECTION_TIMEOUT);
       failures = 0;
       status.tried(BackupStatus.Topic.SURVIVOR, "");
     } else if (now.compareTo(due) >= 0) {
       store(answer == Answer.NO_LEADER || now.minus(since).compareTo(SILENCE) >= 0);
     }
     // Each question may cost a login, which makes a busy etcd slower still.
-    return answer == Answer.NONE ? PATIENCE : TICK;
+    return answer == Answer.NONE ? ELECTION_TIMEOUT : TICK;
   }
 
   private void store(boolean mayBackUp) {

@@ -28,7 +28,7 @@ final class ProgressStore implements Store {
   /** Follows the work of a store, on the threads that do it. */
   interface Listener {
     /** Receives how long the next progress may take, beyond the usual limit. */
-    void progressed(Duration patience);
+    void progressed(Duration timeout);
 
     /** An operation begins. */
     default void called() {}

@@ -45,8 +45,8 @@ public final class StoreOutlook {
   }
 
   /** See {@link sh.crit.e2d.api.service.Snapshots#outlook}. */
-  public BackupOutlook get(Duration age, Duration patience) {
-    long end = System.nanoTime() + patience.toNanos();
+  public BackupOutlook get(Duration age, Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
     restorable.refresh(age);
     traffic.refresh(age);
     return new BackupOutlook(restorable.await(end), traffic.await(end));

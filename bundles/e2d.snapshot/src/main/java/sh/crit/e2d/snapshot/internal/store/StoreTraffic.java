@@ -99,7 +99,7 @@ public final class StoreTraffic {
         store,
         new ProgressStore.Listener() {
           @Override
-          public void progressed(Duration patience) {}
+          public void progressed(Duration timeout) {}
 
           @Override
           public void called() {

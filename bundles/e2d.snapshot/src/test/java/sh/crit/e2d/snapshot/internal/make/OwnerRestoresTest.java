@@ -46,7 +46,7 @@ class OwnerRestoresTest {
     Listing listing = new Listing(Optional.empty(), List.of(last), List.of(), List.of());
     assertEquals(
         restored,
-        new OwnerRestores(new NodeFiles(dir)).keptId(listing, origin(revision, term, index)),
+        new OwnerRestores(new NodeFiles(dir)).wasRestored(listing, origin(revision, term, index)),
         what);
   }
 

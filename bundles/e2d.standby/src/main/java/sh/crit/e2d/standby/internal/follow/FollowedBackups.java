@@ -42,13 +42,13 @@ public final class FollowedBackups implements Backups {
    * The first call of a store loads its library, and the store's own client knows best when to give
    * up. A failure here makes the node advise an empty cluster.
    */
-  private static final Duration PATIENCE = Duration.ofMinutes(30);
+  private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
   private final StandbyParts parts;
   private final Backups own;
 
   public FollowedBackups(StandbyParts parts, Backups own) {
-    this.parts = parts.within(PATIENCE);
+    this.parts = parts.within(TIMEOUT);
     this.own = own;
   }
 

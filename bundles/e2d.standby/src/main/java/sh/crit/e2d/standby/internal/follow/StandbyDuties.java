@@ -248,9 +248,9 @@ public final class StandbyDuties {
   }
 
   private boolean isOverdue(boolean stopped) {
-    Duration patience = heartbeat.patience(HANDOVER);
-    return node.isOver(requestNanos, heartbeat.patience(MAX_HANDOVER))
-        || (node.isOver(requestNanos, patience) && (!stopped || node.isOver(movedNanos, patience)));
+    Duration timeout = heartbeat.timeout(HANDOVER);
+    return node.isOver(requestNanos, heartbeat.timeout(MAX_HANDOVER))
+        || (node.isOver(requestNanos, timeout) && (!stopped || node.isOver(movedNanos, timeout)));
   }
 
   private ChangeApplier applier(ClusterRole role) throws E2dException {
@@ -320,12 +320,12 @@ public final class StandbyDuties {
       return false;
     }
     if (failure.get().code() == ErrorCode.COMPACTED) {
-      return node.isOver(failureNanos, heartbeat.patience(GAP));
+      return node.isOver(failureNanos, heartbeat.timeout(GAP));
     }
     if (StandbySpace.obstacle(node.status()).isPresent()) {
       failures = 0;
     }
-    return failures >= ATTEMPTS && node.isOver(failureNanos, heartbeat.patience(HOPELESS));
+    return failures >= ATTEMPTS && node.isOver(failureNanos, heartbeat.timeout(HOPELESS));
   }
 
   /**

@@ -123,8 +123,8 @@ public final class StandbyLag {
 
   /** Whether this standby is behind, and has applied nothing for too long. */
   public synchronized boolean isStuck() {
-    Duration patience = watch.last().patience(blocked.isPresent() ? PASSING : STUCK);
-    return isBehind() && node.nanos() - levelNanos >= patience.toNanos();
+    Duration timeout = watch.last().timeout(blocked.isPresent() ? PASSING : STUCK);
+    return isBehind() && node.nanos() - levelNanos >= timeout.toNanos();
   }
 
   /**
@@ -169,7 +169,7 @@ public final class StandbyLag {
 
   private boolean isFailing() {
     return !failure.isEmpty()
-        && node.nanos() - failingNanos >= watch.last().patience(PASSING).toNanos();
+        && node.nanos() - failingNanos >= watch.last().timeout(PASSING).toNanos();
   }
 
   /** Notes why this node cannot apply the next changes; empty if it can, or does not try. */
@@ -237,14 +237,14 @@ public final class StandbyLag {
       return "this standby is far behind, and prepares to catch up by a restore";
     }
     Heartbeat heartbeat = watch.last();
-    boolean far = behind.compareTo(heartbeat.patience(TOO_FAR)) > 0;
+    boolean far = behind.compareTo(heartbeat.timeout(TOO_FAR)) > 0;
     if (isFailing() || (far && !failure.isEmpty())) {
       return "this standby may miss changes: " + failure;
     }
     if (heartbeat.exists() && heartbeat.deltaMillis() == 0) {
       return "the primary stores no changes between its backups: set snapshot.deltaInterval there";
     }
-    if (silence().compareTo(heartbeat.patience(TOO_FAR)) > 0) {
+    if (silence().compareTo(heartbeat.timeout(TOO_FAR)) > 0) {
       return "the primary has not been heard for more than a minute: it is down or cut from "
           + of.source()
           + "; e2d takeover shows what would be lost";

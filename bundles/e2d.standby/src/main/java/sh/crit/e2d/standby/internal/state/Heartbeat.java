@@ -25,7 +25,7 @@ public record Heartbeat(String cluster, long revision, long millis, long deltaMi
   }
 
   /** A time within which changes must arrive, plus what the primary takes to store them. */
-  public Duration patience(Duration least) {
+  public Duration timeout(Duration least) {
     return least.plusMillis(2 * deltaMillis);
   }
 }

@@ -58,10 +58,10 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
   /** Returns when the nodes have decided on a request, unless they have withdrawn it. */
   void await(long id) throws E2dException {
     long begun = parts.node().nanos();
-    Duration patience = lag.watch().last().patience(DECIDED);
+    Duration timeout = lag.watch().last().timeout(DECIDED);
     boolean stopped = false;
     for (int look = 1;
-        !parts.node().isOver(begun, patience) && parts.memory().get().standby();
+        !parts.node().isOver(begun, timeout) && parts.memory().get().standby();
         look++) {
       parts.node().pause(LOOK_MILLIS);
       stopped |= lag.watch().last().fence() == id;

@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.vitals.DataComparison.Listener;
 /** Tells listeners of members whose data the others contradict. Safe for several threads. */
 final class ComparisonListeners {
   private static final Logger LOG = LoggerFactory.getLogger(ComparisonListeners.class);
-  private static final Duration LISTENER_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(10);
 
   /** What each listener already knows. */
   private final Map<Listener, List<Contradiction>> told = new ConcurrentHashMap<>();
@@ -50,7 +50,7 @@ final class ComparisonListeners {
 
   private static void tell(Listener listener, Contradiction contradiction) {
     try {
-      listener.confirmed(contradiction).get(LISTENER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      listener.confirmed(contradiction).get(LISTENER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn(
           "the backups of member {} are not marked yet: {}", contradiction.name(), e.toString());

@@ -32,8 +32,8 @@ final class DatabaseScan {
   private static final int MAX_EXAMINED = 8;
 
   private static final Duration RETRY = Duration.ofMillis(100);
-  private static final Duration LAG_PATIENCE = Duration.ofSeconds(2);
-  private static final Duration COMPACTION_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration LAG_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration COMPACTION_TIMEOUT = Duration.ofSeconds(30);
 
   private final Witnesses witnesses;
   private final SliceQuestions questions;
@@ -112,15 +112,15 @@ final class DatabaseScan {
     long begin = System.nanoTime();
     while (true) {
       Slice file = read(Position.FIRST, Position.FIRST, 1);
-      if (file.revision() >= wanted || !file.damage().isEmpty() || !waits(begin, LAG_PATIENCE)) {
+      if (file.revision() >= wanted || !file.damage().isEmpty() || !waits(begin, LAG_TIMEOUT)) {
         return;
       }
     }
   }
 
-  private static boolean waits(long begin, Duration patience) throws InterruptedException {
+  private static boolean waits(long begin, Duration timeout) throws InterruptedException {
     long waited = System.nanoTime() - begin;
-    if (waited >= patience.toNanos()) {
+    if (waited >= timeout.toNanos()) {
       return false;
     }
     TimeUnit.NANOSECONDS.sleep(Math.max(RETRY.toNanos(), waited / 4));
@@ -158,8 +158,8 @@ final class DatabaseScan {
           }
           return;
         }
-        case BUSY, BEHIND -> peer.dropped = !waits(begin, LAG_PATIENCE);
-        case COMPACTING -> peer.dropped = !waits(begin, COMPACTION_PATIENCE);
+        case BUSY, BEHIND -> peer.dropped = !waits(begin, LAG_TIMEOUT);
+        case COMPACTING -> peer.dropped = !waits(begin, COMPACTION_TIMEOUT);
         case UNKNOWN -> peer.dropped = true;
         case DAMAGED -> {
           peer.dropped = true;

@@ -84,8 +84,8 @@ public final class DeletionAlerts {
       return;
     }
     dueSince = OptionalLong.of(dueSince.orElseGet(nanos));
-    Duration patience = HEARING.plus(TURN.multipliedBy(proven ? place : Math.min(place, 1)));
-    if (nanos.getAsLong() - dueSince.getAsLong() >= patience.toNanos()) {
+    Duration timeout = HEARING.plus(TURN.multipliedBy(proven ? place : Math.min(place, 1)));
+    if (nanos.getAsLong() - dueSince.getAsLong() >= timeout.toNanos()) {
       dueSince = OptionalLong.empty();
       Alert alert = alert(news, status);
       if (proven || place == 0) {

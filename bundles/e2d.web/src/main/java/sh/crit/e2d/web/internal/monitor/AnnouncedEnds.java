@@ -11,7 +11,7 @@ import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
  * announced. A new machine takes minutes to start, and nobody has to act meanwhile. One thread.
  */
 final class AnnouncedEnds {
-  private static final long PATIENCE = Duration.ofMinutes(10).toNanos();
+  private static final long GRACE_NANOS = Duration.ofMinutes(10).toNanos();
 
   /** When each node with a notice was last known to run, by its name. */
   private final Map<String, Long> ending = new HashMap<>();
@@ -31,10 +31,10 @@ final class AnnouncedEnds {
     troubled = !state.isFine();
     int serving = cluster.where(node -> node.isVoter() && node.answers()).size();
     // A platform that keeps launching and terminating machines must not hold it back for ever.
-    return now - troubledSince < PATIENCE
+    return now - troubledSince < GRACE_NANOS
         && serving >= cluster.status().requiredClusterSize() - 1
         && ending.entrySet().stream()
-            .anyMatch(end -> now - end.getValue() < PATIENCE && isCausedBy(end.getKey(), state));
+            .anyMatch(end -> now - end.getValue() < GRACE_NANOS && isCausedBy(end.getKey(), state));
   }
 
   private void note(List<Peer> peers, long now) {

@@ -37,7 +37,7 @@ final class PeerReports implements AutoCloseable {
   private static final long PRESENCE = Duration.ofSeconds(6).toNanos();
 
   /** How long a node may be silent after a question. */
-  private static final long PATIENCE = Duration.ofMillis(1100).toNanos();
+  private static final long SILENCE_TIMEOUT_NANOS = Duration.ofMillis(1100).toNanos();
 
   private static final int EVENTS_KEPT = 100;
   private static final int EVENTS_AT_ONCE = 4;
@@ -147,7 +147,9 @@ final class PeerReports implements AutoCloseable {
         unanswered = now;
         contact.unanswered = contact.asking ? OptionalLong.of(now) : OptionalLong.empty();
       }
-      peers.add(new Peer(each.info(), present && now - unanswered < PATIENCE, contact.report));
+      peers.add(
+          new Peer(
+              each.info(), present && now - unanswered < SILENCE_TIMEOUT_NANOS, contact.report));
       if (present && !contact.asking && (asks || contact.hasMore)) {
         served.ifPresent(questions -> ask(questions, each.info(), contact, now));
       }

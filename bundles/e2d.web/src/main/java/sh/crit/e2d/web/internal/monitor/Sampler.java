@@ -29,7 +29,7 @@ import sh.crit.e2d.web.internal.history.TimelineStore;
 final class Sampler {
   private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);
   private static final Duration DEADLINE = Duration.ofSeconds(2);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
   private static final long SOONEST = Duration.ofMillis(250).toNanos();
   private static final long UNSETTLED = Duration.ofSeconds(2).toNanos();
   private static final long BUSY = Duration.ofSeconds(15).toNanos();
@@ -52,7 +52,7 @@ final class Sampler {
   private final LatencyMeter meter = new LatencyMeter();
   private final LoadMeter loadMeter = new LoadMeter();
   private final Loop loop =
-      new Loop("the sampling for the page and the alerts", PATIENCE, LOG::error);
+      new Loop("the sampling for the page and the alerts", STALL_TIMEOUT, LOG::error);
   private volatile Optional<Sample> last = Optional.empty();
   private volatile Latency latency = Latency.UNKNOWN;
   private volatile ClientLoad load = ClientLoad.UNKNOWN;
