@@ -47,7 +47,7 @@ final class ClusterTracker {
   }
 
   /** Asks the endpoints, and waits some seconds for those that are silent. */
-  ClusterSight look() {
+  ClusterView look() {
     Map<String, E2dException> failures = new ConcurrentHashMap<>();
     Map<String, MemberStatus> answers = statuses(failures);
     if (rounds++ == 0 && !answers.keySet().containsAll(configured)) {
@@ -58,8 +58,7 @@ final class ClusterTracker {
     return judge(answers, failures);
   }
 
-  private ClusterSight judge(
-      Map<String, MemberStatus> answers, Map<String, E2dException> failures) {
+  private ClusterView judge(Map<String, MemberStatus> answers, Map<String, E2dException> failures) {
     List<String> answering = configured.stream().filter(answers::containsKey).toList();
     Optional<String> split = split(answering, answers);
     if (split.isPresent() && rounds <= FIRST_ROUNDS) {
@@ -67,7 +66,7 @@ final class ClusterTracker {
     }
     Optional<ClusterReading> reading = continued(answers, failures);
     if (reading.isEmpty() && split.isPresent()) {
-      return sight(NodeStatus.REFUSED, split.get(), "", answers, List.of());
+      return view(NodeStatus.REFUSED, split.get(), "", answers, List.of());
     }
     reading = reading.or(() -> read(answering.stream(), failures).findFirst());
     if (reading.isEmpty()) {
@@ -76,7 +75,7 @@ final class ClusterTracker {
     followed = reading.map(found -> reachable(found, answers));
     List<String> warnings = split.stream().toList();
     String reason = "looks after an etcd that somebody else runs";
-    return sight(NodeStatus.RUNNING, reason, reading.get().endpoint(), answers, warnings);
+    return view(NodeStatus.RUNNING, reason, reading.get().endpoint(), answers, warnings);
   }
 
   /** The configured endpoints come first, in their order. */
@@ -168,14 +167,14 @@ final class ClusterTracker {
   }
 
   /** A member without a quorum is still backed up, because it may have the last good data. */
-  private ClusterSight withoutQuorum(
+  private ClusterView withoutQuorum(
       Map<String, MemberStatus> answers, Map<String, E2dException> failures) {
     List<E2dException> causes =
         configured.stream().map(failures::get).filter(Objects::nonNull).toList();
     Optional<String> mistake =
         causes.stream().flatMap(e -> AccessMistakes.of(e).stream()).findFirst();
     if (mistake.isPresent()) {
-      return sight(NodeStatus.REFUSED, mistake.get(), "", answers, List.of());
+      return view(NodeStatus.REFUSED, mistake.get(), "", answers, List.of());
     }
     String source =
         followed
@@ -185,15 +184,15 @@ final class ClusterTracker {
             .orElse("");
     String why = causes.stream().map(e -> ": " + AccessMistakes.withHint(e)).findFirst().orElse("");
     String what = answers.isEmpty() ? "no member answers" : "the cluster has no quorum";
-    return sight(NodeStatus.DEGRADED, what + why, source, answers, List.of());
+    return view(NodeStatus.DEGRADED, what + why, source, answers, List.of());
   }
 
-  private ClusterSight sight(
+  private ClusterView view(
       NodeStatus state,
       String reason,
       String source,
       Map<String, MemberStatus> answers,
       List<String> warnings) {
-    return new ClusterSight(state, reason, followed, source, answers, warnings);
+    return new ClusterView(state, reason, followed, source, answers, warnings);
   }
 }

@@ -58,7 +58,7 @@ public final class CompanionAppliance implements Appliance {
   private final MemberReport memberReport;
   private final BackupReport backups;
   private final Confirmations confirmations;
-  private volatile Round round = new Round(ClusterSight.NONE, List.of(), List.of(), List.of());
+  private volatile Round round = new Round(ClusterView.NONE, List.of(), List.of(), List.of());
 
   /**
    * What a companion is made of.
@@ -79,7 +79,7 @@ public final class CompanionAppliance implements Appliance {
       LongSupplier nanos) {}
 
   private record Round(
-      ClusterSight sight,
+      ClusterView view,
       List<MemberView> members,
       List<Ailment> ailments,
       List<CertificateView> certificates) {}
@@ -94,17 +94,17 @@ public final class CompanionAppliance implements Appliance {
 
   /** Asks the cluster, which takes some seconds if a member is silent. */
   public synchronized void look() {
-    ClusterSight sight = tracker.look();
+    ClusterView view = tracker.look();
     List<MemberView> members =
-        sight.current().map(all -> memberReport.of(all, any -> Optional.empty())).orElse(List.of());
+        view.current().map(all -> memberReport.of(all, any -> Optional.empty())).orElse(List.of());
     // Every election leaves members without a leader for a moment.
     List<Ailment> lasting =
-        sight.leaderless().stream().filter(round.sight().leaderless()::contains).toList();
+        view.leaderless().stream().filter(round.view().leaderless()::contains).toList();
     List<Ailment> ailments = members.isEmpty() ? List.of() : stragglers.addTo(lasting);
     Instant now = setup.clock().instant();
     round =
         new Round(
-            sight,
+            view,
             MemberReport.withAilments(members, ailments),
             ailments,
             setup.cert().map(file -> CompanionCertificate.read(file, now)).stream().toList());
@@ -114,20 +114,20 @@ public final class CompanionAppliance implements Appliance {
   @Override
   public StatusView status() {
     Round last = round;
-    ClusterSight sight = last.sight();
+    ClusterView view = last.view();
     return new StatusView(
         setup.name(),
-        sight.state(),
-        sight.reason(),
-        clusterId(sight),
-        sight.last().map(all -> (int) all.voters()).orElse(0),
+        view.state(),
+        view.reason(),
+        clusterId(view),
+        view.last().map(all -> (int) all.voters()).orElse(0),
         last.members(),
-        sight.leader(),
-        sight.own().map(MemberStatus::version).orElse(""),
+        view.leader(),
+        view.own().map(MemberStatus::version).orElse(""),
         0,
         false,
-        sight.peerUrl(),
-        sight.source(),
+        view.peerUrl(),
+        view.source(),
         "",
         false,
         List.of(setup.name()),
@@ -136,7 +136,7 @@ public final class CompanionAppliance implements Appliance {
         last.certificates(),
         List.of(),
         warnings(last),
-        sight.alarms(),
+        view.alarms(),
         Optional.empty(),
         last.ailments(),
         restores(),
@@ -145,9 +145,8 @@ public final class CompanionAppliance implements Appliance {
   }
 
   /** After the loss of the cluster, the history of its backups tells what to restore. */
-  private String clusterId(ClusterSight sight) {
-    return sight
-        .clusterId()
+  private String clusterId(ClusterView view) {
+    return view.clusterId()
         .map(HexId::format)
         .or(
             () ->
@@ -157,9 +156,9 @@ public final class CompanionAppliance implements Appliance {
 
   private List<String> warnings(Round last) {
     return Stream.of(
-            last.sight().warnings().stream(),
+            last.view().warnings().stream(),
             MemberReport.unreachable(last.members(), false).stream(),
-            last.sight().alarms().stream(),
+            last.view().alarms().stream(),
             space().filter(SpaceView::nearlyFull).map(CompanionAppliance::nearlyFull).stream(),
             last.certificates().stream()
                 .filter(each -> !each.problem().isEmpty())
@@ -182,8 +181,8 @@ public final class CompanionAppliance implements Appliance {
 
   private synchronized Round withQuorum() throws E2dException {
     look();
-    if (round.sight().current().isEmpty()) {
-      throw new E2dException(ErrorCode.NO_QUORUM, "members", "", round.sight().reason());
+    if (round.view().current().isEmpty()) {
+      throw new E2dException(ErrorCode.NO_QUORUM, "members", "", round.view().reason());
     }
     return round;
   }
@@ -225,7 +224,7 @@ public final class CompanionAppliance implements Appliance {
   @Override
   public Optional<SpaceView> space() {
     return round
-        .sight()
+        .view()
         .own()
         .map(own -> new SpaceView(own.dbSize(), own.dbInUse(), own.dbQuota(), ""));
   }
@@ -250,7 +249,7 @@ public final class CompanionAppliance implements Appliance {
     if (order.kind() != Order.Kind.UNDELETE) {
       throw new E2dException(ErrorCode.PRECONDITION_FAILED, "order", "", CompanionView.REFUSAL);
     }
-    ClusterReading cluster = withQuorum().sight().current().orElseThrow();
+    ClusterReading cluster = withQuorum().view().current().orElseThrow();
     UndeleteTarget targets = new UndeleteTarget(setup.client(), setup.undeletions());
     // Only the source is known to continue the history that the plan is made from.
     Undeletions.Target target = targets.of(cluster, List.of(cluster.endpoint()));

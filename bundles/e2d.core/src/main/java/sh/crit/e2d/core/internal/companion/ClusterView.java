@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  * @param source the client URL of the member to read from; empty for none
  * @param answers the status of each endpoint that has answered, also of other clusters
  */
-record ClusterSight(
+record ClusterView(
     NodeStatus state,
     String reason,
     Optional<ClusterReading> last,
@@ -25,8 +25,8 @@ record ClusterSight(
     Map<String, MemberStatus> answers,
     List<String> warnings) {
 
-  static final ClusterSight NONE =
-      new ClusterSight(
+  static final ClusterView NONE =
+      new ClusterView(
           NodeStatus.STARTING, "asking the endpoints", Optional.empty(), "", Map.of(), List.of());
 
   Optional<ClusterReading> current() {
