@@ -88,6 +88,11 @@ public final class CommandCatalog {
     return Optional.ofNullable(ofProgram.get(name));
   }
 
+  /** Whether this is the catalog of the shell, and only the called program has the command. */
+  boolean isOutside(String name) {
+    return shell && ofProgram.containsKey(name) && !ofNode.containsKey(name);
+  }
+
   /** The commands of plugins that are left out, because their names are taken or not valid. */
   public List<Declaration> refused() {
     return List.copyOf(refused);

@@ -31,7 +31,10 @@ public record Completer(CommandCatalog catalog, Function<Call, List<String>> arg
   public Offers complete(List<String> before, String begun) {
     Offers all;
     try {
-      all = after(before, begun.startsWith("-"));
+      all =
+          begun.matches("--[^=]+=.*")
+              ? joined(before, begun)
+              : after(before, begun.startsWith("-"));
     } catch (E2dException e) {
       return new Offers(List.of(), false);
     }
@@ -48,6 +51,14 @@ public record Completer(CommandCatalog catalog, Function<Call, List<String>> arg
     }
   }
 
+  /** The offers for {@code --flag=value}, each with the flag in front. */
+  private Offers joined(List<String> before, String begun) {
+    String flag = begun.substring(0, begun.indexOf('='));
+    String value = catalog.anyFlag(flag, command(before)).map(Flag::value).orElse("");
+    List<String> words = Flag.choices(value).stream().map(choice -> flag + "=" + choice).toList();
+    return new Offers(plain(words), Flag.isPath(value));
+  }
+
   private Offers after(List<String> before, boolean flags) throws E2dException {
     if (!before.isEmpty() && before.get(before.size() - 1).startsWith("-")) {
       String name = command(before.subList(0, before.size() - 1));
@@ -60,6 +71,9 @@ public record Completer(CommandCatalog catalog, Function<Call, List<String>> arg
     Call call = CommandParser.partial(catalog, before);
     if (call.name().isEmpty() || (call.name().equals("help") && call.arguments().isEmpty())) {
       return new Offers(commands(), false);
+    } else if (call.name().equals("help") && !flags) {
+      String about = Help.withoutScope(String.join(" ", call.arguments()));
+      return new Offers(catalog.find(about).map(this::parts).orElse(List.of()), false);
     }
     Declaration command = catalog.find(call.name()).orElseThrow();
     List<Offer> offers = new ArrayList<>();
@@ -69,12 +83,16 @@ public record Completer(CommandCatalog catalog, Function<Call, List<String>> arg
           .filter(flag -> !flag.help().isEmpty())
           .forEach(flag -> offers.add(new Offer(flag.longName(), flag.help())));
     } else if (argument.isEmpty()) {
-      catalog.parts(command).forEach(p -> offers.add(new Offer(p.lastWord(), p.summary())));
+      offers.addAll(parts(command));
     } else {
       offers.addAll(plain(Flag.choices(argument)));
       offers.addAll(plain(arguments.apply(call)));
     }
     return new Offers(offers, !flags && Flag.isPath(argument));
+  }
+
+  private List<Offer> parts(Declaration command) {
+    return catalog.parts(command).stream().map(p -> new Offer(p.lastWord(), p.summary())).toList();
   }
 
   private List<Offer> commands() {

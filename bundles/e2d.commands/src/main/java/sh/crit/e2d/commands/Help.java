@@ -1,6 +1,7 @@
 package sh.crit.e2d.commands;
 
 import java.util.List;
+import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
@@ -24,6 +25,18 @@ public final class Help {
     return text.toString().stripLeading();
   }
 
+  /** Names and their descriptions under a heading, after an empty line; empty without names. */
+  public static String section(String heading, Map<String, String> rows) {
+    StringBuilder text = new StringBuilder(rows.isEmpty() ? "" : "\n" + heading + "\n");
+    rows.forEach((name, description) -> row(text, name, 15, description));
+    return text.toString();
+  }
+
+  /** The name of a command, which the user may have written as in the shell. */
+  public static String withoutScope(String name) {
+    return name.startsWith("e2d:") ? name.substring("e2d:".length()) : name;
+  }
+
   private static String heading(Section section) {
     return switch (section) {
       case NODE -> "Start and stop";
@@ -43,11 +56,15 @@ public final class Help {
    *
    * @throws E2dException BAD_USAGE if there is no such command
    */
-  public static String about(CommandCatalog catalog, String name) throws E2dException {
+  public static String about(CommandCatalog catalog, String typed) throws E2dException {
+    String name = withoutScope(typed);
     Declaration command = catalog.find(name).orElse(null);
     if (command == null) {
       List<String> names = catalog.listed().stream().map(Declaration::name).toList();
       throw CommandParser.usage("unknown command '" + name + "'" + NearMatch.hint(name, names));
+    }
+    if (catalog.isOutside(name)) {
+      return "e2d %s %s\nRun it outside of this shell.\n".formatted(name, catalog.summary(name));
     }
     StringBuilder text = new StringBuilder(usage(catalog, command)).append("\n\n");
     text.append(command.summary()).append(command.summary().isEmpty() ? "" : "\n\n");
@@ -78,7 +95,7 @@ public final class Help {
   }
 
   private static void row(StringBuilder text, String left, int width, String right) {
-    text.append("  ").append(left).append(" ".repeat(Math.max(0, width - left.length())));
-    text.append(' ').append(right).append('\n');
+    String gap = " ".repeat(Math.max(0, width - left.length()) + 1);
+    text.append("  ").append(left).append(right.isEmpty() ? "" : gap + right).append('\n');
   }
 }

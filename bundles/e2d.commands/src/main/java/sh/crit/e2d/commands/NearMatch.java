@@ -5,11 +5,11 @@ import java.util.Optional;
 import sh.crit.e2d.common.text.Spelling;
 
 /** Suggests the probably intended word. */
-final class NearMatch {
+public final class NearMatch {
   private NearMatch() {}
 
   /** The end of an error message: the most similar known word, or a reference to the help. */
-  static String hint(String written, List<String> known) {
+  public static String hint(String written, List<String> known) {
     return Spelling.nearest(written, known)
         .or(() -> longer(written, known))
         .map(word -> "; did you mean " + word + "?")

@@ -30,7 +30,7 @@ class CommandsPageTest {
   /** The first cells of the tables: {@code e2d}, the command, then flags and arguments. */
   private static final Pattern COMMAND = Pattern.compile("`e2d ([^`]+)`");
 
-  private static final Pattern FLAG = Pattern.compile("-n\\b|--[a-z-]+");
+  private static final Pattern FLAG = Pattern.compile("-[nf]\\b|--[a-z-]+");
 
   private static String page() throws IOException {
     return Files.readString(Path.of("../../docs/reference/commands.md"));

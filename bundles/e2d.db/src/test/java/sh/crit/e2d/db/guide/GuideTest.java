@@ -373,6 +373,16 @@ class GuideTest {
         .replaceAll("\\s+", "");
   }
 
+  /** The packages of e2db that these examples use. */
+  private static List<String> importedPackages(Path root) throws IOException {
+    return Files.readAllLines(root.resolve(EXAMPLES)).stream()
+        .filter(line -> line.startsWith("import sh.crit.e2d.db.") && !line.contains(".test"))
+        .map(line -> line.replaceAll("\\.[A-Z].*", ".*;"))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   @Test
   void theGuideShowsTheseExamples() throws IOException {
     Path root = root();
@@ -387,7 +397,11 @@ class GuideTest {
         block = new ArrayList<>();
       } else if (line.equals("```") && block != null) {
         String shown = words(block.stream());
-        assertTrue(source.contains(shown), String.join("\n", block));
+        if (shown.startsWith("import")) {
+          assertEquals(importedPackages(root), block);
+        } else {
+          assertTrue(source.contains(shown), String.join("\n", block));
+        }
         blocks++;
         block = null;
       } else if (block != null) {

@@ -33,14 +33,48 @@ record HelpCommands(ProgramContext context) implements ProgramCommand {
       """
       # bash completion for e2d
       _e2d() {
-        local IFS=$'\\n' word="${COMP_WORDS[COMP_CWORD]}"
-        COMPREPLY=($("${COMP_WORDS[0]}" complete e2d "${COMP_WORDS[@]:1:$((COMP_CWORD - 1))}" "$word" 2>/dev/null | cut -f 1))
-        if [ "${COMPREPLY[*]}" = / ]; then
-          compopt -o filenames 2>/dev/null
-          COMPREPLY=($(compgen -f -- "$word"))
-        fi
+        local line=${COMP_LINE:0:COMP_POINT} words=() word i
+        # bash splits words at = and :, so the parts without a space between them are joined again.
+        for ((i = 0; i <= COMP_CWORD; i++)); do
+          word=${COMP_WORDS[i]}
+          ((i < COMP_CWORD)) || word=${line#"${line%%[![:space:]]*}"}
+          if ((i > 0)) && [[ $line != [[:space:]]* ]]; then words[${#words[@]} - 1]+=$word; else words+=("$word"); fi
+          line=${line#*"$word"}
+        done
+        local program=${words[0]} kept=${words[${#words[@]} - 1]%"$2"}
+        [[ $program != '~/'* ]] || program=$HOME/${program:2}
+        COMPREPLY=()
+        while IFS=$'\\t' read -r word _; do
+          if [[ $word == / ]]; then compopt -o default; else COMPREPLY+=("${word#"$kept"}"); fi
+        done < <("$program" complete e2d "${words[@]:1}" 2>/dev/null)
       }
       complete -F _e2d e2d
+      """;
+
+  private static final String ZSH =
+      """
+      #compdef e2d
+      _e2d() {
+        local program=${(Q)words[1]}
+        local -a offers
+        [[ $program != '~/'* ]] || program=$HOME/${program:2}
+        offers=(${(f)"$($program complete "${(@Q)words[1,CURRENT-1]}" "${(Q)PREFIX}" 2>/dev/null)"})
+        if [[ $offers == / ]]; then
+          compset -P 1 '--*='
+          _files
+        else
+          offers=("${(@)offers//:/\\\\:}")
+          offers=("${(@)offers/$'\\t'/:}")
+          _describe e2d offers
+        fi
+      }
+      # zsh runs this file as the function if it finds it in fpath. Otherwise it was sourced.
+      if [[ $funcstack[1] == _e2d ]]; then
+        _e2d "$@"
+      else
+        (($+functions[compdef])) || { autoload -Uz compinit && compinit; }
+        compdef _e2d e2d
+      fi
       """;
 
   private static final String FISH =
@@ -49,9 +83,13 @@ record HelpCommands(ProgramContext context) implements ProgramCommand {
       function __e2d_complete
           set -l words (commandline -opc)
           set -l word (commandline -ct)
-          set -l offers ($words[1] complete $words "$word" 2>/dev/null)
+          set -l program $words[1]
+          string match -q '~/*' -- $program; and set program $HOME/(string sub -s 3 -- $program)
+          type -q $program; or return
+          set -l offers ($program complete $words "$word" 2>/dev/null)
           if test "$offers" = /
-              __fish_complete_path "$word"
+              # A command that has no completions of its own gets those of files.
+              complete -C "__e2d_files $word"
           else
               string join \\n -- $offers
           end
@@ -83,7 +121,7 @@ record HelpCommands(ProgramContext context) implements ProgramCommand {
   private static String script(String shell) {
     return switch (shell) {
       case "fish" -> FISH;
-      case "zsh" -> "autoload -Uz bashcompinit && bashcompinit\n" + BASH;
+      case "zsh" -> ZSH;
       default -> BASH;
     };
   }

@@ -1,6 +1,10 @@
 package sh.crit.e2d.launcher.internal;
 
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -71,8 +75,12 @@ final class RemoteCommands implements ProgramCommand {
 
   int ask(Call call, NodeFiles files) throws E2dException {
     try {
-      return client(call, files).call(words(call), call.json(), around.out(), around.err());
+      OutputStream out = call.has("--follow") ? untilUnread(around.out()) : around.out();
+      return client(call, files).call(words(call), call.json(), out, around.err());
     } catch (E2dException e) {
+      if (call.has("--follow") && around.out().checkError()) {
+        return ProgramContext.SUCCESS;
+      }
       Optional<Starter.Outcome> waiting =
           e.code() == ErrorCode.NOT_RUNNING
               ? new StartWait(files, context.disks(files)).status()
@@ -90,6 +98,19 @@ final class RemoteCommands implements ProgramCommand {
       around.out().println(call.json() ? waiting.get().json() : waiting.get().text());
       return ProgramContext.DEGRADED;
     }
+  }
+
+  /** Ends an endless answer when the next program of a pipe, such as head, has ended. */
+  private static OutputStream untilUnread(PrintStream out) {
+    return new FilterOutputStream(out) {
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        out.write(bytes, offset, length);
+        if (((PrintStream) out).checkError()) {
+          throw new IOException("nobody reads the answer");
+        }
+      }
+    };
   }
 
   /** This process writes the file, because the node has other rights and another directory. */

@@ -20,16 +20,20 @@ import sh.crit.e2d.plugins.internal.deploy.ShippedBundles;
 final class PluginReport {
   private static final int MAX_WARNINGS = 20;
 
+  private final BundleContext context;
   private final ShippedBundles shipped;
   private final UnsatisfiedComponents unsatisfied;
 
   PluginReport(BundleContext context) {
+    this.context = context;
     this.shipped = new ShippedBundles(context);
     this.unsatisfied = new UnsatisfiedComponents(context);
   }
 
   List<PluginView> views(List<Plugin> plugins) {
-    List<PluginView> views = new ArrayList<>(plugins.stream().map(this::view).toList());
+    DeclaredCommands commands = DeclaredCommands.of(context);
+    List<PluginView> views =
+        new ArrayList<>(plugins.stream().map(plugin -> view(plugin, commands)).toList());
     Set<Bundle> replaced =
         plugins.stream()
             .flatMap(plugin -> plugin.deployment().stream())
@@ -62,26 +66,34 @@ final class PluginReport {
         .formatted(plugin.file(), plugin.state().name().toLowerCase(Locale.ROOT), plugin.reason());
   }
 
-  private PluginView view(Plugin plugin) {
+  private PluginView view(Plugin plugin, DeclaredCommands commands) {
     Optional<Deployment> deployment = plugin.deployment();
     boolean stopped = plugin.isActive() && deployment.filter(Deployment::isActive).isEmpty();
+    List<String> provides =
+        new ArrayList<>(plugin.identity().map(BundleIdentity::provides).orElse(List.of()));
+    deployment.ifPresent(d -> provides.addAll(commands.provided(d.bundle())));
     return new PluginView(
         plugin.identity().map(BundleIdentity::symbolicName).orElse(plugin.file()),
         plugin.identity().map(i -> i.version().toString()).orElse(""),
         plugin.file(),
-        plugin.identity().map(BundleIdentity::provides).orElse(List.of()),
+        provides,
         stopped ? State.WAITING : plugin.state(),
         deployment.flatMap(Deployment::shipped).map(s -> s.version()).orElse(""),
         HumanText.time(plugin.since()),
-        stopped ? "is installed but not started yet" : reason(plugin));
+        stopped
+            ? "is installed but not started yet"
+            : reason(plugin, !provides.isEmpty(), commands));
   }
 
-  private String reason(Plugin plugin) {
+  private String reason(Plugin plugin, boolean offers, DeclaredCommands commands) {
     if (!plugin.isActive()) {
       return plugin.reason();
     }
-    boolean offers = plugin.identity().filter(i -> !i.provides().isEmpty()).isPresent();
-    return offers ? plugin.deployment().flatMap(d -> unsatisfied.of(d.bundle())).orElse("") : "";
+    Optional<Bundle> bundle = plugin.deployment().map(Deployment::bundle);
+    List<String> remarks = new ArrayList<>();
+    bundle.filter(any -> offers).flatMap(unsatisfied::of).ifPresent(remarks::add);
+    bundle.map(commands::leftOut).ifPresent(remarks::addAll);
+    return String.join("; it ", remarks);
   }
 
   private PluginView view(Bundle bundle) {

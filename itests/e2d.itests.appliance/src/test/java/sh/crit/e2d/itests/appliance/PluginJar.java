@@ -3,6 +3,8 @@ package sh.crit.e2d.itests.appliance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 /** Builds plugins like an author does, and copies of the appliance's own bundles. */
 final class PluginJar {
@@ -73,6 +76,17 @@ final class PluginJar {
         <implementation class="test.peers.Peers"/>
       </scr:component>
       """;
+  private static final String COMMAND_COMPONENT =
+      """
+      <?xml version="1.0" encoding="UTF-8"?>
+      <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="test.peers.Peers" init="1">
+        <service>
+          <provide interface="sh.crit.e2d.spi.command.Command"/>
+        </service>
+        <reference name="appliance" interface="sh.crit.e2d.api.service.Appliance" parameter="0"/>
+        <implementation class="test.peers.Peers"/>
+      </scr:component>
+      """;
 
   private PluginJar() {}
 
@@ -110,7 +124,29 @@ final class PluginJar {
             + spi
             + "\"");
     main.putValue("Require-Capability", "osgi.ee;filter:=\"(&(osgi.ee=JavaSE)(version=17))\"");
-    return pack(dir, manifest, classes);
+    return pack(dir, manifest, classes, COMPONENT);
+  }
+
+  /** Builds the command of the template for plugins under a name. */
+  static Path command(Path dir, String name) throws IOException, ReflectiveOperationException {
+    String template = "docs/plugins/template/command/src/main/java/com/example/plugin";
+    String code =
+        Files.readString(Distribution.sources().resolve(template).resolve("ExampleCommand.java"))
+            .replace("com.example.plugin", NAME)
+            .replace("ExampleCommand", "Peers")
+            .replace("\"example\"", "\"" + name + "\"")
+            .replaceAll("import org.osgi.*|@(Component|Activate|Reference)", "");
+    Path classes = compile(dir, code);
+    Manifest manifest = manifest("1.0.0");
+    Attributes main = manifest.getMainAttributes();
+    main.putValue("Service-Component", "OSGI-INF/peers.xml");
+    main.putValue(
+        "Import-Package", "sh.crit.e2d.api.error,sh.crit.e2d.api.service,sh.crit.e2d.spi.command");
+    try (URLClassLoader loader =
+        new URLClassLoader(new URL[] {classes.toUri().toURL()}, PluginJar.class.getClassLoader())) {
+      main.putValue("Provide-Capability", CommandHeaders.of(loader.loadClass(NAME + ".Peers")));
+    }
+    return pack(dir, manifest, classes, COMMAND_COMPONENT);
   }
 
   /** Builds a plugin that ends the process when it is started. */
@@ -119,7 +155,7 @@ final class PluginJar {
     Manifest manifest = manifest("6.6.6");
     manifest.getMainAttributes().putValue("Bundle-Activator", "test.peers.Peers");
     manifest.getMainAttributes().putValue("Import-Package", "org.osgi.framework");
-    return pack(dir, manifest, classes);
+    return pack(dir, manifest, classes, COMPONENT);
   }
 
   private static Manifest manifest(String version) {
@@ -132,11 +168,12 @@ final class PluginJar {
     return manifest;
   }
 
-  private static Path pack(Path dir, Manifest manifest, Path classes) throws IOException {
+  private static Path pack(Path dir, Manifest manifest, Path classes, String component)
+      throws IOException {
     Path jar = Files.createTempFile(dir, "peers", ".made");
     try (OutputStream out = Files.newOutputStream(jar);
         JarOutputStream to = new JarOutputStream(out, manifest)) {
-      add(to, "OSGI-INF/peers.xml", COMPONENT.getBytes(StandardCharsets.UTF_8));
+      add(to, "OSGI-INF/peers.xml", component.getBytes(StandardCharsets.UTF_8));
       Path type = classes.resolve("test/peers/Peers.class");
       add(to, "test/peers/Peers.class", Files.readAllBytes(type));
     }

@@ -2,6 +2,7 @@ package sh.crit.e2d.itests.appliance;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -139,6 +141,53 @@ class PluginsIT {
 
     assertEquals(etcd.pid(), node.etcd().orElseThrow().pid());
     assertEquals("running", node.status().orElseThrow().get("state").getAsString());
+  }
+
+  @Test
+  @Order(2)
+  void aCommandComesAndGoesWithItsJar() throws Exception {
+    serve();
+    drop(PluginJar.command(made, "endpoints"), "urls.jar");
+    node.awaitPlugin(
+        "urls.jar",
+        "active",
+        "1.0.0",
+        p -> p.get("provides").toString().contains("command endpoints"));
+
+    String urls = node.bin("e2d", "endpoints", "--healthy").orFail();
+    assertTrue(urls.startsWith("http://" + HOST + ":"), urls);
+    assertEquals(urls, shell("e2d:endpoints").orFail());
+    String listed = "From plugins\n  endpoints       prints the client URLs of the members\n";
+    assertTrue(node.bin("e2d", "help").orFail().contains(listed));
+    assertTrue(shell("help").orFail().contains(listed));
+    assertTrue(shell("help endpoints").orFail().contains("--healthy"));
+    assertTrue(offers("end").startsWith("endpoints\t"));
+    assertTrue(offers("endpoints", "--hea").startsWith("--healthy\t"));
+
+    Files.delete(node.plugins().resolve("urls.jar"));
+    node.awaitNoPlugin("urls.jar");
+    assertEquals(2, node.bin("e2d", "endpoints").exit());
+    assertEquals(2, shell("e2d:endpoints").exit());
+    assertFalse(node.bin("e2d", "help").orFail().contains("endpoints"));
+    assertFalse(shell("help").orFail().contains("endpoints"));
+    assertEquals("", offers("end").strip());
+
+    drop(PluginJar.command(made, "status"), "urls.jar");
+    assertReason(
+        "urls.jar", "active", "1.0.0", "'status', which is left out because its name is taken");
+    assertEquals("running", node.status().orElseThrow().get("state").getAsString());
+  }
+
+  private Commands.Result shell(String line) {
+    String program = node.plugins().resolveSibling("bin/shell").toString();
+    return Commands.run(List.of(program, "-c", node.config().toString(), line));
+  }
+
+  private String offers(String... words) {
+    List<String> line = new ArrayList<>(List.of("complete", "e2d"));
+    line.addAll(List.of(words));
+    line.add(0, node.plugins().resolveSibling("bin/e2d").toString());
+    return Commands.run(line).orFail();
   }
 
   /** A plugin that ends the process would otherwise prevent every later start of the node. */

@@ -46,7 +46,7 @@ final class LayerTable {
               Map.entry("snapshot", PROVIDER),
               Map.entry("recoverybundle", PROVIDER),
               Map.entry("config", PROVIDER_WITH_CLIENT),
-              Map.entry("plugins", PROVIDER_WITH_CLIENT),
+              Map.entry("plugins", Set.of("api", "spi", "common", "client", "commands")),
               Map.entry("shell", Set.of("api", "spi", "common", "commands")),
               Map.entry("web", PROVIDER_WITH_CLIENT),
               Map.entry("probes", PROVIDER),

@@ -51,6 +51,7 @@ class NewPluginTest {
         "made | discovery | a b | org.acme | Acme | 'a b' is no type",
         "made | discovery | acme/tags | Acme | Acme | 'Acme' is no package",
         "made | discovery | acme/tags | org.acme | acme | 'acme' is no name of a class",
+        "made | command | Do:it | org.acme | Acme | 'Do:it' is no command",
         "made | gossip | acme | org.acme | Acme | usage: new-plugin",
         ". | discovery | acme/tags | org.acme | Acme | is there already",
       })

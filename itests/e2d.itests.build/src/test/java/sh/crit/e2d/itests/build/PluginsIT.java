@@ -8,6 +8,7 @@ import static sh.crit.e2d.testkit.osgi.BundleOptions.declarativeServices;
 import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,13 +67,14 @@ class PluginsIT {
     Path projects = directory.resolve("projects");
     make(projects, "from-template-1", "discovery", "acme/tags", "org.acme.tags", "AcmeTags");
     make(projects, "from-template-2", "storage", "acme", "org.acme.store", "AcmeStorage");
+    make(projects, "from-template-3", "command", "endpoints", "org.acme.urls", "UrlsCommand");
     copy(PLUGINS.resolve("examples/google-storage"), projects.resolve("google-storage"));
     Files.writeString(
         projects.resolve("pom.xml"),
         "<project><modelVersion>4.0.0</modelVersion><groupId>all</groupId>"
             + "<artifactId>all</artifactId><version>1</version><packaging>pom</packaging><modules>"
             + "<module>from-template-1</module><module>from-template-2</module>"
-            + "<module>google-storage</module>"
+            + "<module>from-template-3</module><module>google-storage</module>"
             + "</modules></project>");
     try (PluginAuthor kit = new PluginAuthor(directory.resolve("kit"))) {
       outcome = kit.verify(projects);
@@ -120,6 +123,7 @@ class PluginsIT {
   @CsvSource({
     "from-template-1, AcmeTagsTest, 7",
     "from-template-2, AcmeStorageTest, 17",
+    "from-template-3, UrlsCommandTest, 1",
     "google-storage, GcsStorageTest, 16"
   })
   void runsTheContractTests(String project, String test, int least) throws Exception {
@@ -152,6 +156,41 @@ class PluginsIT {
       assertTrue(!imports.contains("java."), imports);
       assertTrue(jar.stream().noneMatch(entry -> entry.getName().startsWith("sh/")));
     }
+  }
+
+  @Test
+  void theManifestDeclaresTheCommand() throws Exception {
+    try (JarFile jar = new JarFile(jar("from-template-3").toFile())) {
+      String declared = jar.getManifest().getMainAttributes().getValue("Provide-Capability");
+      for (String part :
+          List.of(
+              "e2d.command;class=\"org.acme.urls.UrlsCommand\"", "name=endpoints", "--healthy: ")) {
+        assertTrue(declared.contains(part), declared);
+      }
+    }
+  }
+
+  /** The command of the guide, which names a directory in the author's home. */
+  @Test
+  void theGuideGivesTheJavadoc() throws Exception {
+    String guide = Files.readString(PLUGINS.resolve("README.md"));
+    Matcher command = Pattern.compile("\\$ (javadoc (.*\\\\\n)*.*)").matcher(guide);
+    assertTrue(command.find());
+    Path home = Files.createDirectories(directory.resolve("author/.m2")).getParent();
+    Path repository = home.resolve(".m2/repository");
+    Files.createSymbolicLink(repository, Path.of(System.getProperty("e2d.test.localRepository")));
+    ProcessBuilder shell = new ProcessBuilder("sh", "-c", command.group(1));
+    shell.environment().put("HOME", home.toString());
+    shell
+        .environment()
+        .merge("PATH", System.getProperty("java.home") + "/bin", (a, b) -> b + ":" + a);
+    Process javadoc = shell.directory(Script.root().toFile()).redirectErrorStream(true).start();
+    String said = new String(javadoc.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    Files.delete(repository);
+
+    assertEquals(0, javadoc.waitFor(), said);
+    Path page = home.resolve(".e2d/javadoc/sh/crit/e2d/spi/discovery/DiscoveryProvider.html");
+    assertTrue(Files.readString(page).contains("Cancellation"));
   }
 
   @ParameterizedTest

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -70,6 +69,10 @@ class CompletionTest {
     "restore --to o,/",
     "status -c o,/",
     "bundle o,/",
+    "status --output=j,--output=json",
+    "status --config=o,/",
+    "help e2d:snapshot pr,prune",
+    "log set d,debug default",
     "nonsense -,''",
   })
   void offersWhatMayComeNext(String typed, String expected) {
@@ -86,23 +89,42 @@ class CompletionTest {
   }
 
   @Test
-  void bashPassesTheLineOnAndCompletesFiles() throws Exception {
-    Files.createDirectory(home.resolve("old one"));
+  void bashJoinsWhatItHasSplitAndReplacesOnlyTheLastPart() throws Exception {
+    String echo = "IFS='|'; printf '%s\\thelp\\n' \"$*\"";
 
     assertEquals(
-        "complete|e2d|snapshot|a b|v", bash("printf '%s\\thelp\\n' \"$@\"", "snapshot 'a b' v"));
-    assertEquals(home + "/old one", bash("echo /", "restore --to " + home + "/o"));
+        "complete|e2d|copy|--url=s3://b|v",
+        bash(echo, "copy --url=s3://b v", "copy --url = s3 : //b v", "v"));
+    assertEquals(
+        "json", bash("echo --output=json", "status --output=j", "status --output = j", "j"));
+    assertEquals("json", bash("echo --output=json", "status --output=", "status --output =", ""));
+    assertEquals("-o default", bash("echo /", "restore --to o", "restore --to o", "o"));
   }
 
-  /** Makes a real bash complete the last of the words, with a function in place of the program. */
-  private String bash(String program, String words) throws IOException, InterruptedException {
-    String script =
+  /** Makes a real bash complete a line, which it has split into words. */
+  private String bash(String program, String line, String words, String last) throws Exception {
+    return run(
+        "bash",
+        program,
         e2d(List.of("completion", "bash"))
-            + "e2d() { %s; }; COMP_WORDS=(e2d %s); COMP_CWORD=$((${#COMP_WORDS[@]}-1)); _e2d; IFS='|'; echo \"${COMPREPLY[*]}\""
-                .formatted(program, words);
-    Process bash = new ProcessBuilder("bash", "-c", script).redirectErrorStream(true).start();
-    String printed = new String(bash.getInputStream().readAllBytes(), UTF_8).strip();
-    assertEquals(0, bash.waitFor(), printed);
+            + """
+            compopt() { echo "$@"; }
+            COMP_LINE='~/e2d %s'; COMP_POINT=${#COMP_LINE}
+            COMP_WORDS=('~/e2d' %s); COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+            _e2d '~/e2d' '%s'; echo "${COMPREPLY[*]}"
+            """
+                .formatted(line, words, last));
+  }
+
+  /** Runs a script for a user who has a program of these lines in {@code ~/e2d}. */
+  private String run(String shell, String program, String script) throws Exception {
+    Path file = Files.writeString(home.resolve("e2d"), "#!/bin/sh\n" + program + "\n");
+    assertTrue(file.toFile().setExecutable(true));
+    ProcessBuilder builder = new ProcessBuilder(shell, "-c", script).redirectErrorStream(true);
+    builder.environment().put("HOME", home.toString());
+    Process process = builder.start();
+    String printed = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    assertEquals(0, process.waitFor(), printed);
     return printed;
   }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,7 @@ import sh.crit.e2d.shell.internal.control.Client;
 import sh.crit.e2d.shell.internal.control.ControlServer;
 import sh.crit.e2d.shell.internal.control.Limits;
 import sh.crit.e2d.shell.internal.terminal.RealGogo;
+import sh.crit.e2d.spi.notice.NodeLog;
 
 /** Lines and interactive shells through the real socket into the real Gogo. */
 @Timeout(120)
@@ -47,6 +49,7 @@ class GogoModesTest {
   private final FakeSnapshots snapshots = new FakeSnapshots();
   private final FakeCommands ref = new FakeCommands();
   private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
+  private final FakeLog log = new FakeLog();
   private int seen;
   private NodeFiles files;
   private RealGogo gogo;
@@ -55,6 +58,7 @@ class GogoModesTest {
   @BeforeEach
   void open() throws E2dException {
     ref.add(Appliance.class, appliance);
+    ref.add(NodeLog.class, log);
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(ref);
     server =
@@ -101,7 +105,7 @@ class GogoModesTest {
     assertEquals(new Client.Reply(0, "a\n", ""), line(false, "echo a\nexit\necho b"));
     Client.Reply wrong = line(false, "no:such\necho a");
     assertEquals("a\n", wrong.out());
-    assertEquals(0, wrong.exitCode());
+    assertEquals(2, wrong.exitCode());
     assertEquals(2, line(false, "echo a\nno:such").exitCode());
     assertEquals(2, line(false, "echo a\necho (").exitCode());
   }
@@ -128,6 +132,140 @@ class GogoModesTest {
     assertEquals(0, appliance.shutdowns.get());
     assertEquals(0, line(false, "e2d:shutdown --yes").exitCode());
     assertEquals(1, appliance.shutdowns.get());
+  }
+
+  @Test
+  void aScriptRunsAllLinesAndFailsIfOneFailed() throws IOException {
+    appliance.quorum = false;
+    for (String failing :
+        List.of("members", "members | cat", "members > " + dataDir.resolve("f"))) {
+      Client.Reply reply = line(false, failing + "\necho after\n\n");
+      assertEquals(List.of(1, "after\n"), List.of(reply.exitCode(), reply.out()), failing);
+    }
+    appliance.status = SampleViews.waiting();
+    assertEquals(1, line(false, "status; echo after").exitCode());
+    assertEquals(new Client.Reply(0, "waiting\n", ""), line(false, "(status) state"));
+    assertEquals(0, line(false, "try { members } catch { echo caught }").exitCode());
+  }
+
+  @Test
+  void anAnswerGoesToTheFile() throws IOException {
+    Path file = dataDir.resolve("answer");
+    String text = line(false, "members").out();
+    String json = line(true, "members").out();
+    Client.Reply silent = new Client.Reply(0, "", "");
+
+    assertEquals(silent, line(false, "e2d:members > " + file));
+    assertEquals(silent, line(false, "members -o json >> " + file + "; members >> " + file));
+    assertEquals(silent, line(true, "members >> " + file));
+    assertEquals(silent, line(false, "(status) state >> " + file));
+    assertEquals(silent, line(false, "echo ((status) node) >> " + file));
+    assertEquals(text + json + text + json + "running\nalpha\n", Files.readString(file));
+
+    assertEquals(text, line(false, "members 2> " + file).out());
+    assertEquals(1, line(false, "members > /dev/full").exitCode());
+  }
+
+  @Test
+  void partsOfAnAnswerAreReadable() throws IOException {
+    assertEquals("running\n", line(false, "(e2d:status) state").out());
+    assertEquals("active\n", line(false, "((e2d:members) get 0) stance").out());
+    assertEquals(line(false, "members").out(), line(false, "(e2d:members) get 0").out());
+    assertEquals("alpha\n", line(false, "each (members) { echo ($it name) }").out());
+    String record = line(false, "((status) members) get 0").out();
+    assertTrue(record.matches("(?s)name +alpha\n.*\nrole +leader\n.*"), record);
+    String list = line(false, "(status) members").out();
+    assertTrue(list.startsWith("{name=alpha, id=8e9e05c52164694d, "), list);
+  }
+
+  @Test
+  void helpExplainsEachKindOfCommand() throws IOException {
+    String all = line(false, "help").out();
+    assertTrue(all.contains("Back up and restore\n"), all);
+    assertTrue(all.contains("\n  acme:greet      greets somebody\n"), all);
+    assertTrue(line(false, "help e2d:members").out().startsWith("usage: e2d:members [FLAGS]\n"));
+    assertEquals(line(false, "members --help"), line(false, "help members"));
+    assertEquals(line(false, "snapshot prune --help"), line(false, "help snapshot prune"));
+    Client.Reply grep = line(false, "help grep");
+    assertTrue((grep.out() + grep.err()).contains("Usage: grep"), grep.toString());
+    assertTrue(line(false, "help start").out().endsWith("Run it outside of this shell.\n"));
+    assertEquals(
+        new Client.Reply(2, "", "e2d: unknown command 'membrs'; did you mean members?\n"),
+        line(false, "help membrs"));
+  }
+
+  @Test
+  void theLogIsShownWithoutControlCharacters() throws IOException {
+    assertEquals("first\nsecond?[2J\n at here\n", line(false, "log").out());
+    assertEquals("second?[2J\n at here\n", line(false, "log -n 1").out());
+    assertEquals("first\n", line(false, "log -n 1 --grep fir").out());
+  }
+
+  @Test
+  void librariesNeverLogDetails() throws IOException {
+    for (String logger : List.of("ROOT", "io.netty", "sh.crit")) {
+      assertEquals(2, line(false, "log set debug " + logger).exitCode(), logger);
+    }
+    assertTrue(
+        line(false, "log set info s.c.e.c.Loop")
+            .err()
+            .endsWith("did you mean sh.crit.e2d.core.Loop?\n"));
+    assertEquals(Map.of(), log.changed);
+
+    assertTrue(line(false, "log set debug").out().contains("until e2d restarts"));
+    line(false, "log set warn io.netty");
+    assertEquals(Map.of("sh.crit.e2d", "debug", "io.netty", "warn"), log.changed);
+    assertTrue(line(false, "log get io.netty").out().contains("io.netty  warn"));
+    line(false, "log set default");
+    assertEquals(Map.of(), log.changed);
+  }
+
+  @Test
+  void theCommandLineFollowsTheLogUntilItDisconnects() throws Exception {
+    try (Client client = new Client(files.controlSocket())) {
+      client.command("dumb", 0, false, "log", "--follow");
+      CompletableFuture<Integer> exit = watch(client);
+      log.coming.add(FakeLog.line(7, "seventh"));
+      awaitShown("at here\n4 entries are left out");
+      awaitShown("seventh\n");
+      assertFalse(exit.isDone());
+    }
+    assertTrue(log.interrupted.await(30, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void theShellFollowsTheLogUntilControlC() throws Exception {
+    try (Client client = shell()) {
+      CompletableFuture<Integer> exit = watch(client);
+      awaitShown(PROMPT);
+      client.keys("log -f --grep thi\r");
+      log.coming.add(FakeLog.line(3, "third"));
+      awaitShown("third");
+      client.keys("\u0003");
+      assertTrue(log.interrupted.await(30, TimeUnit.SECONDS));
+      awaitShown(PROMPT);
+      client.keys("exit\r");
+      assertEquals(0, exit.get(30, TimeUnit.SECONDS));
+    }
+  }
+
+  @Test
+  void tabDescribesSubcommandsAndAFileGetsNoColours() throws Exception {
+    Path file = dataDir.resolve("answer");
+    try (Client client = shell()) {
+      CompletableFuture<Integer> exit = watch(client);
+      awaitShown(PROMPT);
+      client.keys("e2d:snapshot \t");
+      awaitShown("prune");
+      awaitShown("(deletes ");
+      client.keys("\u0015help snapshot dr\t");
+      awaitShown("ill");
+      client.keys("\u0015log set debug io.n\t");
+      awaitShown("etty");
+      client.keys("\u0015members > " + file + "\rexit\r");
+      assertEquals(0, exit.get(30, TimeUnit.SECONDS));
+    }
+    assertEquals(line(false, "members").out(), Files.readString(file));
   }
 
   private String shown() {

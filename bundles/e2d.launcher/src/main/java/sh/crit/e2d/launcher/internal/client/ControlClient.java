@@ -75,7 +75,7 @@ public final class ControlClient {
   /**
    * Runs lines of the shell's language and copies their output, without a time limit.
    *
-   * @return the last line's exit code
+   * @return the exit code of the last line that failed, or 0
    * @throws E2dException as {@link #call}
    */
   public int line(String line, boolean json, OutputStream out, OutputStream err)

@@ -16,6 +16,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.spi.notice.NodeLog;
 import sh.crit.e2d.spi.notice.RecentLog;
 
 /**
@@ -65,6 +66,10 @@ public final class LaunchLogging {
 
   static RecentLog recent() {
     return OfAppliance.MEMORY;
+  }
+
+  static NodeLog control() {
+    return new LogbackLog((LoggerContext) LoggerFactory.getILoggerFactory(), OfAppliance.MEMORY);
   }
 
   /** Ends the process without its shutdown hooks, but with the last lines of the log. */

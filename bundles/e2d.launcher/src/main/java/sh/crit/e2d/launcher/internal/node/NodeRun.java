@@ -17,6 +17,7 @@ import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 import sh.crit.e2d.launcher.internal.framework.PluginLoader;
+import sh.crit.e2d.spi.notice.NodeLog;
 import sh.crit.e2d.spi.notice.RecentLog;
 import sh.crit.e2d.spi.notice.WarningSource;
 
@@ -130,6 +131,7 @@ public final class NodeRun {
       host.start(assembly);
       host.register(WarningSource.class, LaunchLogging::warnings);
       host.register(RecentLog.class, LaunchLogging.recent());
+      host.register(NodeLog.class, LaunchLogging.control());
       etcd.await(stop::ending);
       if (!stop.ending()) {
         host.startLater(assembly);

@@ -10,6 +10,7 @@ import com.google.gson.JsonPrimitive;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -71,17 +72,22 @@ public final class Json {
   }
 
   private static JsonObject object(Record view) {
-    JsonObject object = new JsonObject();
+    return tree(fields(view)).getAsJsonObject();
+  }
+
+  /** The components of a record by their names, in the order of their declaration. */
+  public static Map<String, Object> fields(Record view) {
+    Map<String, Object> fields = new LinkedHashMap<>();
     for (RecordComponent component : view.getClass().getRecordComponents()) {
       try {
         Method accessor = component.getAccessor();
         // The record of a plugin need not be public.
         accessor.setAccessible(true);
-        object.add(component.getName(), tree(accessor.invoke(view)));
+        fields.put(component.getName(), accessor.invoke(view));
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot read " + component, e);
       }
     }
-    return object;
+    return fields;
   }
 }

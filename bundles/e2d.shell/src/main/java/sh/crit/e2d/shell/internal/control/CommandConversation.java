@@ -19,6 +19,7 @@ import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.Feed;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /** Runs one command of the appliance, by its name. */
@@ -36,7 +37,7 @@ public final class CommandConversation implements Conversation {
   }
 
   @Override
-  public int run() throws IOException {
+  public int run() throws IOException, InterruptedException {
     try {
       return answer();
     } catch (E2dException e) {
@@ -52,7 +53,7 @@ public final class CommandConversation implements Conversation {
     }
   }
 
-  private int answer() throws E2dException, IOException {
+  private int answer() throws E2dException, IOException, InterruptedException {
     Call call = CommandParser.parse(commands.catalog(), request.words());
     if (call.name().isEmpty() || call.has("--help")) {
       write(Frame.OUTPUT, Help.about(commands.catalog(), call.name()).stripTrailing());
@@ -65,10 +66,17 @@ public final class CommandConversation implements Conversation {
         TextLayout.of(request.terminal().type(), request.terminal().columns())
             .withConfig(call.value("--config"))
             .at(Instant.now());
-    write(
-        Frame.OUTPUT,
-        request.json() || call.json() ? Json.of(answer.value()) : answer.text(screen));
+    boolean json = request.json() || call.json();
+    // A feed ends when the client disconnects, which interrupts this thread or fails the write.
+    while (answer.value() instanceof Feed feed) {
+      print(feed.next(), json, screen);
+    }
+    print(answer, json, screen);
     return answer.exitCode();
+  }
+
+  private void print(CommandResult<?> answer, boolean json, TextLayout screen) throws IOException {
+    write(Frame.OUTPUT, json ? Json.of(answer.value()) : answer.text(screen));
   }
 
   /** The thread that reads from the client detects that it has disconnected, and ends the work. */

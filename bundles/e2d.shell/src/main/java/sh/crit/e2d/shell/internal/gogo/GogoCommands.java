@@ -5,29 +5,36 @@ import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import org.apache.felix.service.command.Process;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleListener;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Help;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
+import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.Feed;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
@@ -39,6 +46,12 @@ import sh.crit.e2d.spi.command.TextLayout;
 public final class GogoCommands {
   /** The scope of the commands. */
   public static final String SCOPE = "e2d";
+
+  /** A command of Gogo that is easily taken for {@code e2d:log}. */
+  public static final String FRAMEWORK_LOG = "felix:log";
+
+  public static final String ABOUT_FRAMEWORK_LOG =
+      "felix:log shows only the messages of the OSGi framework. For e2d's log, use e2d:log.";
 
   /** The variable that only a session with a terminal has. */
   private static final String LINE_READER = ".reader";
@@ -59,7 +72,7 @@ public final class GogoCommands {
   }
 
   private synchronized void register() {
-    Map<String, Function> wanted = closed ? Map.of() : functions(source);
+    Map<String, Function> wanted = closed ? Map.of() : functions(source, this::plainCommands);
     for (String name : List.copyOf(registrations.keySet())) {
       if (!wanted.containsKey(name)) {
         registrations.remove(name).unregister();
@@ -69,8 +82,13 @@ public final class GogoCommands {
         (name, function) -> registrations.computeIfAbsent(name, any -> register(name, function)));
   }
 
-  /** The commands by their names. */
-  public static Map<String, Function> functions(CommandSource source) {
+  /**
+   * The commands by their names.
+   *
+   * @param plain gives the other commands that the help lists, with their descriptions
+   */
+  public static Map<String, Function> functions(
+      CommandSource source, Supplier<Map<String, String>> plain) {
     Map<String, Function> functions = new HashMap<>();
     for (String name : source.catalog().ofNodeByFirstWord()) {
       functions.put(name, (session, arguments) -> run(source, session, name, arguments));
@@ -83,7 +101,7 @@ public final class GogoCommands {
                 meansTypedLines(arguments) && session.get(LINE_READER) != null
                     ? ((Function) session.get("gogo:history")).execute(session, arguments)
                     : ofKeys.execute(session, arguments));
-    functions.put("help", (session, arguments) -> help(source.catalog()));
+    functions.put("help", new ShellHelp(source, plain));
     return functions;
   }
 
@@ -102,6 +120,8 @@ public final class GogoCommands {
   private static Object run(
       CommandSource source, CommandSession session, String name, List<Object> arguments)
       throws CommandFailure {
+    // Gogo names the thread after the typed line, which would bring secrets into the log.
+    Thread.currentThread().setName("e2d-shell-" + name);
     List<String> words = new ArrayList<>(List.of(name));
     arguments.forEach(word -> words.add(String.valueOf(word)));
     try {
@@ -113,9 +133,34 @@ public final class GogoCommands {
       CommandResult<?> result =
           new CommandRunner(source)
               .run(call, line -> beside.println(TextLayout.clean(line)), Optional.empty());
+      if (result.value() instanceof Feed feed) {
+        follow(feed, session, call.json());
+        return null;
+      } else if (Destination.current() != Destination.SCRIPT) {
+        SessionResults.of(session).ended(result.exitCode());
+      }
       return SessionResults.of(session).keep(result, call.json());
     } catch (E2dException e) {
-      throw new CommandFailure(e);
+      CommandFailure failure = new CommandFailure(e);
+      if (Destination.current() == Destination.PIPE) {
+        // Gogo only prints what fails before the end of a pipe.
+        SessionResults.of(session).ended(failure.exitCode());
+      }
+      throw failure;
+    }
+  }
+
+  /** Prints the parts until Ctrl-C, or until nobody reads them. */
+  private static void follow(Feed feed, CommandSession session, boolean json) {
+    PrintStream out = Process.Utils.current().out();
+    boolean asJson = json || SessionResults.of(session).wantsJson();
+    try {
+      while (!out.checkError() && !Thread.currentThread().isInterrupted()) {
+        CommandResult<?> part = feed.next();
+        out.println(asJson ? Json.of(part.value()) : part.text(ViewConverter.screen(session)));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -127,9 +172,27 @@ public final class GogoCommands {
     return process == null ? session.getConsole() : process.err();
   }
 
-  private static String help(CommandCatalog catalog) {
-    return Help.overview(catalog)
-        + "\nOptions of a command: COMMAND --help. All available commands: gogo:help";
+  /** The commands that are registered with Gogo directly, except for those of Felix and these. */
+  private Map<String, String> plainCommands() {
+    Map<String, String> found = new HashMap<>();
+    for (Bundle bundle : context.getBundles()) {
+      boolean felix = String.valueOf(bundle.getSymbolicName()).startsWith("org.apache.felix.");
+      ServiceReference<?>[] services = bundle.getRegisteredServices();
+      if (felix || services == null || bundle.equals(context.getBundle())) {
+        continue;
+      }
+      for (ServiceReference<?> service : services) {
+        Object scope = service.getProperty(CommandProcessor.COMMAND_SCOPE);
+        Object names = service.getProperty(CommandProcessor.COMMAND_FUNCTION);
+        String about = Objects.toString(service.getProperty(Constants.SERVICE_DESCRIPTION), "");
+        if (scope != null && names != null) {
+          for (Object name : names instanceof Object[] many ? many : new Object[] {names}) {
+            found.put((scope + ":" + name).toLowerCase(Locale.ROOT), about);
+          }
+        }
+      }
+    }
+    return found;
   }
 
   @Deactivate

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.Converter;
 import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.CommandResult;
 
@@ -21,7 +23,9 @@ public final class SessionResults {
   /** The last result for each type of record, or list of records. */
   private final Map<Class<?>, CommandResult<?>> byType = new ConcurrentHashMap<>();
 
+  private final AtomicInteger failure = new AtomicInteger();
   private volatile Given last;
+  private volatile boolean json;
 
   /** A result, and what Gogo got for it. */
   private record Given(Object value, CommandResult<?> result) {}
@@ -35,11 +39,40 @@ public final class SessionResults {
     return results;
   }
 
+  /** Makes {@link #text} give JSON for the answers of all commands. */
+  public void preferJson() {
+    json = true;
+  }
+
+  boolean wantsJson() {
+    return json;
+  }
+
+  /** What is printed for a value. */
+  public CharSequence text(CommandSession session, Object value) {
+    return find(value)
+        .filter(any -> json)
+        .<CharSequence>map(result -> Json.of(result.value()))
+        .orElseGet(() -> session.format(value, Converter.INSPECT));
+  }
+
+  /** Notes the exit code of a command or a line. */
+  public void ended(int exitCode) {
+    if (exitCode != 0) {
+      failure.set(exitCode);
+    }
+  }
+
+  /** The exit code of the last command or line that has failed; 0 if none has. */
+  public int exitCode() {
+    return failure.get();
+  }
+
   /** Keeps a result, and returns the value for Gogo. */
-  Object keep(CommandResult<?> result, boolean json) {
+  Object keep(CommandResult<?> result, boolean asJson) {
     // A copy, because all empty lists may be the same object.
     Object plain = result.value() instanceof List<?> list ? new ArrayList<>(list) : result.value();
-    Object value = json ? Json.of(plain) : plain;
+    Object value = asJson ? Json.of(plain) : plain;
     type(plain).ifPresent(type -> byType.put(type, result));
     last = new Given(value, result);
     return value;

@@ -1,10 +1,17 @@
 package sh.crit.e2d.shell.internal.gogo;
 
 import java.time.Instant;
+import java.time.temporal.Temporal;
+import java.time.temporal.TemporalAmount;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Process;
 import org.osgi.service.component.annotations.Component;
+import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /** Formats the views of the appliance in a Gogo session, for the width of its terminal. */
@@ -18,21 +25,49 @@ public final class ViewConverter implements Converter {
     return null;
   }
 
-  /**
-   * The text of a view in full. Null for other values and shorter forms, which Gogo formats itself.
-   */
+  /** The text of a view or of a part of one. Null for other values, which Gogo formats itself. */
   @Override
   public CharSequence format(Object target, int level, Converter escape) {
-    if (level != INSPECT || !(escape instanceof CommandSession session)) {
+    if (!(escape instanceof CommandSession session)) {
       return null;
     }
     SessionResults results = SessionResults.of(session);
-    return results.isJson(target)
-        ? null
-        : results.find(target).map(result -> result.text(screen(session))).orElse(null);
+    return results
+        .find(target)
+        .filter(any -> level == INSPECT && !results.isJson(target))
+        .<CharSequence>map(result -> result.text(screen(session)))
+        .orElseGet(() -> part(target, level, session));
   }
 
-  private static TextLayout screen(CommandSession session) {
+  /** Gogo would list the getters of these values, such as the declaring class of a constant. */
+  private static CharSequence part(Object value, int level, CommandSession session) {
+    if (value instanceof Enum<?> constant) {
+      return constant.name().toLowerCase(Locale.ROOT);
+    } else if (value instanceof Optional<?> optional) {
+      return optional.map(content -> session.format(content, level)).orElse("");
+    } else if (value instanceof Temporal || value instanceof TemporalAmount) {
+      return value.toString();
+    } else if (value instanceof Record view) {
+      return fields(view, level, session);
+    }
+    return null;
+  }
+
+  /** A line for each field, or one line for all where the record is part of something else. */
+  private static String fields(Record view, int level, CommandSession session) {
+    Map<String, Object> fields = Json.fields(view);
+    int width = fields.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;
+    StringJoiner text =
+        level == INSPECT ? new StringJoiner("\n") : new StringJoiner(", ", "{", "}");
+    fields.forEach(
+        (name, value) -> {
+          String gap = level == INSPECT ? " ".repeat(width - name.length()) : "=";
+          text.add((name + gap + TextLayout.clean(session.format(value, LINE).toString())).strip());
+        });
+    return text.toString();
+  }
+
+  static TextLayout screen(CommandSession session) {
     Process process = Process.Utils.current();
     boolean piped = process != null && !process.isTty(1);
     if (piped) {

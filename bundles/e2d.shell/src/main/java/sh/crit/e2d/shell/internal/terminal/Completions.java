@@ -59,6 +59,11 @@ final class Completions {
                   data.add(
                       new CompletionData(List.of(flag.longName()), flag.help(), null, condition)));
     }
+    all.put(
+        GogoCommands.SCOPE + ":help",
+        List.of(
+            new CompletionData(null, "lists the commands, or explains one", null, null),
+            new CompletionData(null, null, OFFERS, null)));
     return all;
   }
 

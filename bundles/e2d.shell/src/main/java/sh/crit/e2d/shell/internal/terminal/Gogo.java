@@ -4,7 +4,9 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.Function;
 import org.apache.felix.service.threadio.ThreadIO;
+import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 
 /**
  * Gogo, which installs its own commands when the first session needs them.
@@ -29,6 +31,17 @@ public record Gogo(CommandProcessorImpl processor, ThreadIO threadIo, Builtins b
     builtins.install();
     CommandSession session = new LastingSession(processor, in, out, err);
     session.put("SCOPE", SCOPES);
+    if (session.get(GogoCommands.FRAMEWORK_LOG) instanceof Function log) {
+      Function withHint =
+          (s, arguments) -> {
+            try {
+              return log.execute(s, arguments);
+            } finally {
+              err.println(GogoCommands.ABOUT_FRAMEWORK_LOG);
+            }
+          };
+      session.put(GogoCommands.FRAMEWORK_LOG, withHint);
+    }
     return session;
   }
 }

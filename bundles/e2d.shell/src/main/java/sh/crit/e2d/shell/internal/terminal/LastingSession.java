@@ -8,8 +8,14 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.CommandSessionImpl;
+import org.apache.felix.service.command.Function;
 
 /**
  * A Gogo session that survives Ctrl-C. Gogo wraps the streams of a session in channels of the
@@ -22,6 +28,33 @@ final class LastingSession extends CommandSessionImpl {
     super(processor, in, out, err);
     WritableByteChannel output = new Output(out);
     channels = new Channel[] {new Input(in), output, out == err ? output : new Output(err)};
+  }
+
+  @Override
+  public Object get(String name) {
+    Object found = super.get(name);
+    return name != null && name.contains(":") && found instanceof Function command
+        ? Redirections.of(command)
+        : found;
+  }
+
+  @Override
+  public Object invoke(Object target, String name, List<Object> arguments) throws Exception {
+    return Redirections.ofMethod(this, () -> super.invoke(callable(target), name, arguments));
+  }
+
+  /** Java does not let Gogo call the methods of its immutable collections, so it gets a copy. */
+  private static Object callable(Object target) {
+    if (!target
+        .getClass()
+        .getName()
+        .matches(
+            "java\\.util\\.(ImmutableCollections\\$|Collections\\$(Unmodifiable|Empty|Singleton)).*")) {
+      return target;
+    } else if (target instanceof Map<?, ?> map) {
+      return new LinkedHashMap<>(map);
+    }
+    return target instanceof Collection<?> items ? new ArrayList<>(items) : target;
   }
 
   private record Input(InputStream in) implements ReadableByteChannel {

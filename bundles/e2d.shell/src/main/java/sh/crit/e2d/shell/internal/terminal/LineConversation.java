@@ -6,18 +6,15 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
-import java.util.Optional;
 import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.gogo.runtime.EOFError;
 import org.apache.felix.gogo.runtime.Parser;
 import org.apache.felix.gogo.runtime.SyntaxError;
 import org.apache.felix.service.command.CommandSession;
-import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Function;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
-import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
 import sh.crit.e2d.shell.internal.gogo.SessionResults;
@@ -25,8 +22,8 @@ import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * Runs lines for Gogo in their own session, one after the other like a shell: the exit code is that
- * of the last line.
+ * Runs lines for Gogo in their own session, one after the other. All lines run, and the exit code
+ * is that of the last one that failed.
  */
 public final class LineConversation implements Conversation {
   private static final int WRONG_USAGE = 2;
@@ -72,7 +69,10 @@ public final class LineConversation implements Conversation {
 
   private int execute(CommandSession session, PrintStream out, PrintStream err)
       throws InterruptedException {
-    int exitCode = 0;
+    SessionResults results = SessionResults.of(session);
+    if (request.json()) {
+      results.preferJson();
+    }
     StringBuilder statement = new StringBuilder();
     Iterator<String> lines = request.words().get(0).lines().iterator();
     while (lines.hasNext() && !ended) {
@@ -80,11 +80,11 @@ public final class LineConversation implements Conversation {
       if (lines.hasNext() && isUnfinished(statement)) {
         statement.append('\n');
       } else {
-        exitCode = execute(session, statement.toString(), out, err);
+        results.ended(execute(session, statement.toString(), out, err));
         statement.setLength(0);
       }
     }
-    return exitCode;
+    return results.exitCode();
   }
 
   private static boolean isUnfinished(CharSequence statement) {
@@ -102,13 +102,11 @@ public final class LineConversation implements Conversation {
       throws InterruptedException {
     try {
       Object result = session.execute(line);
-      Optional<CommandResult<?>> answer = SessionResults.of(session).find(result);
-      if (request.json() && answer.isPresent()) {
-        out.println(Json.of(answer.get().value()));
-      } else if (result != null) {
-        out.println(session.format(result, Converter.INSPECT));
+      SessionResults results = SessionResults.of(session);
+      if (result != null) {
+        out.println(results.text(session, result));
       }
-      return answer.map(CommandResult::exitCode).orElse(0);
+      return results.find(result).map(CommandResult::exitCode).orElse(0);
     } catch (InterruptedException e) {
       throw e;
     } catch (CommandFailure e) {

@@ -2,6 +2,7 @@ package sh.crit.e2d.shell.internal.terminal;
 
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.Map;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.threadio.ThreadIOImpl;
 import sh.crit.e2d.shell.internal.FakeCommands;
@@ -21,7 +22,7 @@ public final class RealGogo implements AutoCloseable {
     restoreStreams();
     threadIo.start();
     processor.addConverter(new ViewConverter());
-    GogoCommands.functions(services)
+    GogoCommands.functions(services, () -> Map.of("acme:greet", "greets somebody"))
         .forEach((name, command) -> processor.addCommand(GogoCommands.SCOPE, command, name));
   }
 

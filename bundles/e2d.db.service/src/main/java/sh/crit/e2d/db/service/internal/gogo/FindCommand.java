@@ -17,7 +17,11 @@ import sh.crit.e2d.db.service.internal.osgi.DbConfig;
     service = Function.class,
     configurationPid = "sh.crit.e2d.db",
     configurationPolicy = ConfigurationPolicy.REQUIRE,
-    property = {"osgi.command.scope=e2db", "osgi.command.function=find"})
+    property = {
+      "osgi.command.scope=e2db",
+      "osgi.command.function=find",
+      "service.description=prints the rows of a table that have some values"
+    })
 public final class FindCommand extends DbCommand {
   @Activate
   public FindCommand(DbConfig config) {

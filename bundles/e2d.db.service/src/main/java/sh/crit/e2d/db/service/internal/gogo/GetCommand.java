@@ -15,7 +15,11 @@ import sh.crit.e2d.db.service.internal.osgi.DbConfig;
     service = Function.class,
     configurationPid = "sh.crit.e2d.db",
     configurationPolicy = ConfigurationPolicy.REQUIRE,
-    property = {"osgi.command.scope=e2db", "osgi.command.function=get"})
+    property = {
+      "osgi.command.scope=e2db",
+      "osgi.command.function=get",
+      "service.description=prints one row of a table"
+    })
 public final class GetCommand extends DbCommand {
   @Activate
   public GetCommand(DbConfig config) {

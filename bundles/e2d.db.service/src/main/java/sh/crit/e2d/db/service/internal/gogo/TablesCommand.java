@@ -20,7 +20,11 @@ import sh.crit.e2d.db.service.internal.osgi.DbConfig;
     service = Function.class,
     configurationPid = "sh.crit.e2d.db",
     configurationPolicy = ConfigurationPolicy.REQUIRE,
-    property = {"osgi.command.scope=e2db", "osgi.command.function=tables"})
+    property = {
+      "osgi.command.scope=e2db",
+      "osgi.command.function=tables",
+      "service.description=lists the tables of e2db"
+    })
 public final class TablesCommand extends DbCommand {
   private static final List<String> TITLES =
       List.of("TABLE", "ROWS", "KEY", "INDEXES", "ENCRYPTED");

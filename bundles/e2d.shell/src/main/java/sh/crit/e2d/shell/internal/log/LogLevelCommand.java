@@ -1,0 +1,157 @@
+package sh.crit.e2d.shell.internal.log;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.PluginView;
+import sh.crit.e2d.api.service.Plugins;
+import sh.crit.e2d.commands.NearMatch;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.TextBuilder;
+import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.spi.command.TextStyle;
+import sh.crit.e2d.spi.command.TextTable;
+import sh.crit.e2d.spi.notice.NodeLog;
+import sh.crit.e2d.spi.notice.NodeLog.LoggerLevel;
+
+/**
+ * Shows and sets the levels of the log. Only e2d and its plugins may log below INFO, because
+ * libraries then write whole requests and configurations, with their passwords and tokens.
+ */
+@Component
+@CommandSpec(
+    name = "log get",
+    summary = "shows the levels of the log, or that of one logger",
+    section = Section.STATE,
+    arguments = "[LOGGER]")
+@CommandSpec(
+    name = "log set",
+    summary = "sets the level of e2d's loggers, or of one, until e2d restarts",
+    section = Section.STATE,
+    arguments = "error|warn|info|debug|trace|default [LOGGER]")
+public final class LogLevelCommand implements Command {
+  private static final String OWN = "sh.crit.e2d";
+
+  private final NodeLog log;
+  private final Optional<Plugins> plugins;
+
+  @Activate
+  public LogLevelCommand(
+      @Reference NodeLog log,
+      @Reference(policyOption = ReferencePolicyOption.GREEDY) Optional<Plugins> plugins) {
+    this.log = log;
+    this.plugins = plugins;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    if (call.name().equals("log set")) {
+      return set(call, call.argument(), call.arguments().stream().skip(1).findFirst());
+    } else if (call.arguments().isEmpty()) {
+      return answer(log.levels().stream().filter(l -> l.logger().equals(l.from())).toList());
+    }
+    requireKnown(call, call.argument());
+    return answer(List.of(level(call.argument())));
+  }
+
+  private CommandResult<?> set(Call call, String level, Optional<String> named)
+      throws E2dException {
+    String logger = named.orElse(OWN);
+    if (named.isPresent()) {
+      requireKnown(call, logger);
+    } else if (level.equals(NodeLog.DEFAULT)) {
+      log.levels().forEach(each -> log.setLevel(each.logger(), level));
+    }
+    boolean detailed = level.equals("debug") || level.equals("trace");
+    if (detailed && owners().noneMatch(owner -> (logger + ".").startsWith(owner + "."))) {
+      throw call.wrong(
+          "libraries write passwords and tokens at the level "
+              + level
+              + ", so it is only for "
+              + String.join(", ", owners().toList())
+              + " and the loggers below");
+    }
+    log.setLevel(logger, level);
+    return answer(List.of(level(logger)));
+  }
+
+  /** The loggers of e2d and of its plugins, whose packages are named like their bundles. */
+  private Stream<String> owners() {
+    return Stream.concat(
+        Stream.of(OWN),
+        plugins.stream()
+            .flatMap(all -> all.plugins().stream())
+            .filter(plugin -> !plugin.file().isEmpty() && !plugin.provides().isEmpty())
+            .map(PluginView::name)
+            .filter(name -> name.contains(".")));
+  }
+
+  private List<String> names() {
+    return Stream.concat(owners(), log.levels().stream().map(LoggerLevel::logger))
+        .distinct()
+        .toList();
+  }
+
+  /** The log abbreviates the names, so the last part may be all that the user knows. */
+  private void requireKnown(Call call, String logger) throws E2dException {
+    List<String> names = names();
+    if (!names.contains(logger)) {
+      String end = "." + logger.substring(logger.lastIndexOf('.') + 1);
+      String hint =
+          names.stream()
+              .filter(name -> name.endsWith(end))
+              .findFirst()
+              .map(name -> "; did you mean " + name + "?")
+              .orElseGet(() -> NearMatch.hint(logger, names));
+      throw new E2dException(
+          ErrorCode.BAD_USAGE,
+          "log",
+          logger,
+          "no logger '" + logger + "' has been used on this node" + hint);
+    }
+  }
+
+  /** A logger that has not been used yet has the level of the nearest one above it. */
+  private LoggerLevel level(String logger) {
+    LoggerLevel nearest = null;
+    for (LoggerLevel each : log.levels()) {
+      if ((logger + ".").startsWith(each.logger() + ".")
+          || (nearest == null && each.logger().equals("ROOT"))) {
+        nearest = each;
+      }
+    }
+    return new LoggerLevel(logger, nearest.level(), nearest.from(), nearest.changed());
+  }
+
+  private static CommandResult<?> answer(List<LoggerLevel> levels) {
+    return new CommandResult<>(levels, LogLevelCommand::text);
+  }
+
+  private static String text(List<LoggerLevel> levels, TextLayout screen) {
+    TextTable table = new TextTable(List.of("LOGGER", "LEVEL", "FROM", "LASTS"));
+    for (LoggerLevel each : levels) {
+      table.row(
+          each.changed() ? TextStyle.WARN : TextStyle.PLAIN,
+          each.logger(),
+          each.level(),
+          each.from().equals(each.logger()) ? "" : each.from(),
+          each.changed() ? "until e2d restarts, or " + screen.caller() + "log set default" : "");
+    }
+    return new TextBuilder(screen).table(table).text();
+  }
+
+  @Override
+  public List<String> complete(Call call) {
+    return call.name().equals("log set") && call.arguments().isEmpty() ? List.of() : names();
+  }
+}

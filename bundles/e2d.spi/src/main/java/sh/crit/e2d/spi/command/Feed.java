@@ -1,0 +1,20 @@
+package sh.crit.e2d.spi.command;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * An answer that goes on until the user presses Ctrl-C. Each part is printed when it comes, as text
+ * or as one JSON value. The next part is asked for only when the user has got the last one.
+ */
+@ConsumerType
+@FunctionalInterface
+public interface Feed {
+
+  /** Waits for the next part. */
+  CommandResult<?> next() throws InterruptedException;
+
+  /** What the command returns. */
+  default CommandResult<Feed> result() {
+    return new CommandResult<>(this, (feed, screen) -> "");
+  }
+}
