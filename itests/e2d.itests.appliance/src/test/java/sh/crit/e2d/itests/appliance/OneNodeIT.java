@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.testkit.net.FreePorts;
 
@@ -85,6 +87,40 @@ class OneNodeIT {
     assertTrue(one.orFail().contains("solo") && one.out().contains("leader"), one.out());
     assertFalse((piped.out() + piped.err() + one.out()).contains("\u001b"), piped.out());
     assertFalse(piped.out().contains("echo"), piped.out());
+  }
+
+  /** The program {@code script} gives the shell a real terminal. */
+  @Test
+  @Order(2)
+  @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void controlCInATerminalEndsTheCommandAndNotTheShell() throws Exception {
+    String shell =
+        "stty cols 200 rows 50; exec '%s' -c '%s'"
+            .formatted(Distribution.bin("shell"), node.config());
+    ProcessBuilder builder = new ProcessBuilder("script", "-qec", shell, "/dev/null");
+    builder.environment().put("TERM", "xterm");
+    Process terminal = builder.redirectErrorStream(true).start();
+    try {
+      type(terminal, "", "> ");
+      type(terminal, "log -f\r", " INFO ");
+      type(terminal, "\u0003", "> ");
+      type(terminal, "e2d:members\r", "leader");
+      type(terminal, "exit\r", "");
+      assertEquals(0, terminal.waitFor());
+    } finally {
+      terminal.destroy();
+    }
+  }
+
+  private static void type(Process terminal, String keys, String expected) throws IOException {
+    terminal.getOutputStream().write(keys.getBytes(StandardCharsets.UTF_8));
+    terminal.getOutputStream().flush();
+    StringBuilder shown = new StringBuilder();
+    while (shown.indexOf(expected) < 0) {
+      int next = terminal.getInputStream().read();
+      assertTrue(next >= 0, () -> "the shell has ended without showing " + expected + ": " + shown);
+      shown.append((char) next);
+    }
   }
 
   @Test

@@ -62,6 +62,7 @@ public final class ShellClient {
     try (Terminal terminal = terminal()) {
       Attributes before = terminal.enterRawMode();
       try {
+        passOnControlC(terminal);
         TerminalInfo screen =
             new TerminalInfo(ControlClient.terminal(), terminal.getWidth(), terminal.getHeight());
         connection.send(new Request(Request.Mode.SHELL, screen, false, List.of()));
@@ -76,6 +77,13 @@ public final class ShellClient {
     } catch (IOException e) {
       throw connection.failed(e);
     }
+  }
+
+  /** Even in raw mode, the key would end this program instead of the command that runs. */
+  private static void passOnControlC(Terminal terminal) {
+    Attributes attributes = terminal.getAttributes();
+    attributes.setControlChar(Attributes.ControlChar.VINTR, 0);
+    terminal.setAttributes(attributes);
   }
 
   /** Uses stty, because unpacking a native library would cost too much for one session. */
