@@ -19,7 +19,7 @@ import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandResult;
-import sh.crit.e2d.spi.command.Feed;
+import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /** Runs one command of the appliance, by its name. */
@@ -67,8 +67,8 @@ public final class CommandConversation implements Conversation {
             .withConfig(call.value("--config"))
             .at(Instant.now());
     boolean json = request.json() || call.json();
-    // A feed ends when the client disconnects, which interrupts this thread or fails the write.
-    while (answer.value() instanceof Feed feed) {
+    // It ends when the client disconnects, which interrupts this thread or fails the write.
+    while (answer.value() instanceof EndlessAnswer feed) {
       print(feed.next(), json, screen);
     }
     print(answer, json, screen);

@@ -34,7 +34,7 @@ import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandResult;
-import sh.crit.e2d.spi.command.Feed;
+import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
@@ -133,7 +133,7 @@ public final class GogoCommands {
       CommandResult<?> result =
           new CommandRunner(source)
               .run(call, line -> beside.println(TextLayout.clean(line)), Optional.empty());
-      if (result.value() instanceof Feed feed) {
+      if (result.value() instanceof EndlessAnswer feed) {
         follow(feed, session, call.json());
         return null;
       } else if (Destination.current() != Destination.SCRIPT) {
@@ -151,7 +151,7 @@ public final class GogoCommands {
   }
 
   /** Prints the parts until Ctrl-C, or until nobody reads them. */
-  private static void follow(Feed feed, CommandSession session, boolean json) {
+  private static void follow(EndlessAnswer feed, CommandSession session, boolean json) {
     PrintStream out = Process.Utils.current().out();
     boolean asJson = json || SessionResults.of(session).wantsJson();
     try {

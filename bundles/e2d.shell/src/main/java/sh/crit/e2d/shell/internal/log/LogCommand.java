@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
-import sh.crit.e2d.spi.command.Feed;
+import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.notice.NodeLog;
@@ -74,7 +74,7 @@ public final class LogCommand implements Command {
   }
 
   /** Reads at the pace of its user, and tells how many entries were gone before it came to them. */
-  private static final class Follower implements Feed {
+  private static final class Follower implements EndlessAnswer {
     private final NodeLog log;
     private final Predicate<LogLine> wanted;
     private final Deque<LogLine> unread;

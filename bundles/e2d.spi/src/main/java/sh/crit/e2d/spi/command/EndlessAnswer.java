@@ -8,13 +8,13 @@ import org.osgi.annotation.versioning.ConsumerType;
  */
 @ConsumerType
 @FunctionalInterface
-public interface Feed {
+public interface EndlessAnswer {
 
   /** Waits for the next part. */
   CommandResult<?> next() throws InterruptedException;
 
   /** What the command returns. */
-  default CommandResult<Feed> result() {
+  default CommandResult<EndlessAnswer> result() {
     return new CommandResult<>(this, (feed, screen) -> "");
   }
 }
