@@ -19,6 +19,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.component.version>1.5.1</osgi.component.version>
+    <osgi.metatype.version>1.4.1</osgi.metatype.version>
     <junit.version>5.13.4</junit.version>
     <logback.version>1.6.10</logback.version>
     <bnd.version>7.3.0</bnd.version>
@@ -43,6 +44,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><version>${osgi.annotation.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId><version>${osgi.component.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype.annotations</artifactId><version>${osgi.metatype.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.contracts</artifactId><version>${e2d.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version><scope>test</scope></dependency>

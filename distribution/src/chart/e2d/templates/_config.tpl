@@ -1,10 +1,10 @@
 {{/*
 The name of the secret that holds the configuration in place of the ConfigMap. This is empty unless a key in the value config may
-hold a secret. It goes by the names of keys, so it also covers flags of etcd and the matches of a plugin.
+hold a secret. It goes by the names of keys, so it also covers flags of etcd and the matches of a plugin. Any setting of a plugin may be a secret.
 */}}
 {{- define "e2d.configSecret" -}}
 {{- $withoutFiles := regexReplaceAll `"\w+(File|Key)":"/[^"]*"` (toJson .Values.config) "" -}}
-{{- if regexMatch `(?i)(token|pass|secret|credential|key|webhook|command)[^"]*":("[^"]|\d)|://[^"]*[@?]` $withoutFiles -}}
+{{- if regexMatch `(?i)"settings":\{"|(token|pass|secret|credential|key|webhook|command)[^"]*":("[^"]|\d)|://[^"]*[@?]` $withoutFiles -}}
 {{ include "e2d.name" . }}-config
 {{- end -}}
 {{- end -}}

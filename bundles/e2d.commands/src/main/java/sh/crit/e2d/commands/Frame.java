@@ -5,6 +5,8 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * The message that both sides of the control socket send after the {@link Request}: a byte for the
@@ -29,6 +31,12 @@ public final class Frame {
   /** A part of a file that the client writes. Only the answer to {@code report} has these. */
   public static final int FILE = 5;
 
+  /**
+   * From the node, the words of a change in the configuration file. The client answers with no
+   * words if it has made the change, and otherwise with an error's code and message.
+   */
+  public static final int EDIT = 6;
+
   private final int kind;
   private final byte[] content;
 
@@ -50,6 +58,18 @@ public final class Frame {
   public static Frame window(int columns, int rows) {
     return new Frame(
         WINDOW, ByteBuffer.allocate(2 * Integer.BYTES).putInt(columns).putInt(rows).array());
+  }
+
+  /** A frame of kind {@link #EDIT}. No word may contain a zero. */
+  public static Frame edit(List<String> words) {
+    return new Frame(EDIT, String.join("\0", words).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The words in a frame of kind {@link #EDIT}. */
+  public List<String> words() {
+    return content.length == 0
+        ? List.of()
+        : List.of(new String(content, StandardCharsets.UTF_8).split("\0", -1));
   }
 
   public int kind() {

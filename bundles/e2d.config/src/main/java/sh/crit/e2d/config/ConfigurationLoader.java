@@ -2,6 +2,7 @@ package sh.crit.e2d.config;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.yaml.snakeyaml.nodes.MappingNode;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.internal.EnvironmentReader;
 import sh.crit.e2d.config.internal.SourceReader;
+import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
@@ -33,6 +35,9 @@ import sh.crit.e2d.config.internal.yaml.YamlReader;
  * the machine's addresses once and keeps the answers.
  */
 public final class ConfigurationLoader {
+  static final String READ_BY_ALL =
+      "can be read by every user of this machine; give the file to the group of the user that e2d runs as and chmod 640 it";
+
   private static final Pattern PLAIN_LINE =
       Pattern.compile(
           "(?m)^dataDir:[ \\t]+([\"']?)(/[^\"'#\\p{Cntrl}]*[^\"'#\\p{Cntrl} ])\\1[ \\t]*(#.*)?$");
@@ -95,28 +100,48 @@ public final class ConfigurationLoader {
     Draft draft = new Draft();
     boolean understood = readSource(source, draft, problems);
     new EnvironmentReader(environment, draft, problems).read();
-    if (understood) {
-      Interpreter interpreter = new Interpreter(draft, problems, hosts, environment, provided);
-      Configuration configuration = interpreter.interpret();
-      if (source instanceof ConfigurationSource.File file) {
-        warnOfReaders(file.path(), configuration, interpreter.origins(), problems);
-      }
-      if (problems.errors().isEmpty()) {
-        return new LoadResult.Loaded(
-            configuration,
-            problems.version(),
-            interpreter.origins(),
-            draft.values(),
-            source.label(),
-            problems.warnings());
-      }
+    if (!understood) {
+      return new LoadResult.Rejected(problems.errors(), problems.warnings());
     }
-    return new LoadResult.Rejected(problems.errors(), problems.warnings());
+    return interpret(draft, problems, source.label(), environment);
+  }
+
+  /**
+   * Makes changes in a configuration that was read, and checks the result like any other.
+   *
+   * @param source the name of the changes' source in messages
+   */
+  public LoadResult change(
+      LoadResult.Loaded base,
+      List<SettingChange> changes,
+      String source,
+      Map<String, String> environment) {
+    Draft draft = new Draft();
+    base.given().forEach(draft::set);
+    changes.forEach(change -> change.applyTo(draft, new ValueOrigin(source, 0, change.name())));
+    return interpret(draft, new Problems(base.version()), base.label(), environment);
+  }
+
+  private LoadResult interpret(
+      Draft draft, Problems problems, String label, Map<String, String> environment) {
+    Interpreter interpreter = new Interpreter(draft, problems, hosts, environment, provided);
+    Configuration configuration = interpreter.interpret();
+    warnOfReaders(configuration, interpreter.origins(), problems);
+    if (!problems.errors().isEmpty()) {
+      return new LoadResult.Rejected(problems.errors(), problems.warnings());
+    }
+    return new LoadResult.Loaded(
+        configuration,
+        problems.version(),
+        interpreter.origins(),
+        draft.values(),
+        label,
+        problems.warnings());
   }
 
   /** A secret in a file that every user of the machine can read is known to all of them. */
   private static void warnOfReaders(
-      Path file, Configuration read, Map<Key<?>, ValueOrigin> origins, Problems problems) {
+      Configuration read, Map<Key<?>, ValueOrigin> origins, Problems problems) {
     List<Key<?>> secrets = new ArrayList<>(List.of(Keys.ETCD_PASSWORD));
     if (!read.get(Keys.ALERTS_WEBHOOK).isEmpty()) {
       secrets.add(Keys.ALERTS_WEBHOOK);
@@ -127,20 +152,19 @@ public final class ConfigurationLoader {
     }
     for (Key<?> key : secrets) {
       ValueOrigin origin = origins.get(key);
-      if (origin != null && origin.source().equals(file.toString()) && isOpen(file)) {
-        problems.warn(
-            origin,
-            "can be read by every user of this machine; give the file to the group of the"
-                + " user that e2d runs as and chmod 640 it, or set "
-                + key.variables().get(0));
+      if (origin != null && isReadByAll(origin)) {
+        problems.warn(origin, READ_BY_ALL + ", or set " + key.variables().get(0));
       }
     }
   }
 
-  private static boolean isOpen(Path file) {
+  /** Whether a value stands in a file that every user can read. */
+  static boolean isReadByAll(ValueOrigin origin) {
     try {
-      return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
-    } catch (IOException | UnsupportedOperationException e) {
+      return origin.line() > 0
+          && Files.getPosixFilePermissions(Path.of(origin.source()))
+              .contains(PosixFilePermission.OTHERS_READ);
+    } catch (IOException | InvalidPathException | UnsupportedOperationException e) {
       return false;
     }
   }
@@ -198,7 +222,7 @@ public final class ConfigurationLoader {
   }
 
   /** Whether the source could be read. Otherwise further checks would be misleading. */
-  static boolean readSource(ConfigurationSource source, Draft draft, Problems problems) {
+  public static boolean readSource(ConfigurationSource source, Draft draft, Problems problems) {
     Optional<MappingNode> document =
         new SourceReader(problems)
             .read(source)

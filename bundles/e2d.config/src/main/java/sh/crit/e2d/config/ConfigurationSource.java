@@ -1,5 +1,7 @@
 package sh.crit.e2d.config;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
@@ -18,6 +20,23 @@ public sealed interface ConfigurationSource {
       Objects.requireNonNull(path, "path");
     }
 
+    @Override
+    public String label() {
+      return path.toString();
+    }
+
+    /** Whether another path leads to this file. */
+    public boolean is(Path other) {
+      try {
+        return Files.isSameFile(path, other);
+      } catch (IOException e) {
+        return false;
+      }
+    }
+  }
+
+  /** A content that a file does not have yet. */
+  record Edited(Path path, String yaml) implements ConfigurationSource {
     @Override
     public String label() {
       return path.toString();

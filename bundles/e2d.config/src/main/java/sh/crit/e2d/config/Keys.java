@@ -26,6 +26,7 @@ import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.ValueTypes.Recovery;
 import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.schema.Pid;
+import sh.crit.e2d.config.internal.schema.ValueShape;
 import sh.crit.e2d.config.internal.values.ClusterValues;
 import sh.crit.e2d.config.internal.values.Syntax;
 
@@ -640,6 +641,15 @@ public final class Keys {
           .means(
               "If this is set, the node accepts only [plugins that are"
                   + " signed](../operate/plugins.md#signatures) by the owner of a certificate in this file.");
+
+  public static final Key<Map<String, String>> PLUGIN_SETTINGS =
+      key(
+              "plugins.settings",
+              "E2D_PLUGINS_SETTINGS",
+              Syntax.<Map<String, String>>dependent(ValueShape.SETTINGS))
+          .hidden()
+          .means(
+              "These are the [settings that plugins declare](../operate/shell.md#settings), for example `{consul.token: SECRET}`.");
 
   private Keys() {}
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.internal.model.GivenValue;
@@ -24,6 +25,21 @@ public sealed interface LoadResult {
    * @throws E2dException BAD_CONFIGURATION with one line for each problem
    */
   Configuration configuration() throws E2dException;
+
+  /** This result with the findings of a further check. */
+  default LoadResult with(List<ConfigurationProblem> mistakes, List<ConfigurationProblem> notes) {
+    List<ConfigurationProblem> warnings =
+        Stream.concat(warnings().stream(), notes.stream()).toList();
+    return this instanceof Loaded loaded && mistakes.isEmpty()
+        ? new Loaded(
+            loaded.configuration(),
+            loaded.version(),
+            loaded.origins(),
+            loaded.given(),
+            loaded.label(),
+            warnings)
+        : new Rejected(Stream.concat(problems().stream(), mistakes.stream()).toList(), warnings);
+  }
 
   /**
    * A valid configuration.
@@ -53,6 +69,11 @@ public sealed interface LoadResult {
     @Override
     public List<ConfigurationProblem> problems() {
       return List.of();
+    }
+
+    /** The same sources with the values in force, which differ from theirs until a restart. */
+    public Loaded with(Configuration inForce) {
+      return new Loaded(inForce, version, origins, given, label, warnings);
     }
 
     /** Whether the address that others are told was found on this machine, not written. */

@@ -18,6 +18,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.machine.AddressCheck;
 import sh.crit.e2d.config.internal.machine.BackupFolderCheck;
 import sh.crit.e2d.config.internal.machine.CertificateCheck;
@@ -102,6 +103,29 @@ public final class Preflight {
   private static void quota(LoadResult.Loaded loaded, Problems problems) {
     DatabaseQuota.problem(loaded.configuration())
         .ifPresent(problem -> problems.warn(loaded.origin(Keys.ETCD_FLAGS), problem));
+  }
+
+  /**
+   * Checks what some changes name, so that neither etcd nor the next start fails because of them.
+   */
+  public Report checkChange(LoadResult.Loaded loaded, List<SettingChange> changes) {
+    List<Key<?>> keys = changes.stream().<Key<?>>map(SettingChange::key).toList();
+    Problems problems = new Problems(loaded.version());
+    Configuration configuration = loaded.configuration();
+    if (keys.contains(Keys.ETCD_BINARY) && chosenByOthers(loaded).isEmpty()) {
+      new EtcdBinaryCheck(e2dHome, environment)
+          .check(configuration.get(Keys.ETCD_BINARY), loaded.origin(Keys.ETCD_BINARY), problems);
+    }
+    if (keys.contains(Keys.SNAPSHOT_FILE)) {
+      new BackupFolderCheck(problems).check(configuration, loaded.origin(Keys.SNAPSHOT_FILE));
+    }
+    if (keys.stream()
+        .anyMatch(key -> key.fullName().matches("(tls|companion)\\..*|etcd\\.(binary|flags)"))) {
+      Report files = checkFiles(loaded);
+      files.problems().forEach(each -> problems.error(each.origin(), each.message()));
+      files.warnings().forEach(each -> problems.warn(each.origin(), each.message()));
+    }
+    return new Report(problems.errors(), problems.warnings());
   }
 
   /** Checks the configured files and flags, whatever runs on this machine. */

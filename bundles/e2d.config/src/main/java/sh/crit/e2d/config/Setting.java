@@ -10,8 +10,8 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.ValueTypes.BackupInterval;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.ValueTypes.WebAddresses;
-import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.values.GoDuration;
+import sh.crit.e2d.spi.command.TextLayout;
 
 /**
  * The value of a key as {@code e2d config show} prints it.
@@ -22,24 +22,25 @@ import sh.crit.e2d.config.internal.values.GoDuration;
  *     default}
  */
 public record Setting(String key, String value, String origin) {
+  /** Stands for a secret. */
+  public static final String NOT_SHOWN = "(not shown)";
+
   /** All settings, in the order of the documentation, without hidden values. */
   public static List<Setting> of(LoadResult.Loaded loaded) {
-    return Keys.all().stream()
-        .map(
-            key ->
-                new Setting(
-                    loaded.version().nameOf(key),
-                    MessageText.printable(value(key, loaded)),
-                    origin(loaded.origins().get(key))))
-        .toList();
+    return Keys.all().stream().map(key -> of(loaded, key)).toList();
   }
 
-  private static String value(Key<?> key, LoadResult.Loaded loaded) {
+  /** One setting, without a hidden value. */
+  public static Setting of(LoadResult.Loaded loaded, Key<?> key) {
     String text = text(loaded.configuration().get(key));
-    return !key.hidden() || text.equals(key.fallback()) ? text : "(not shown)";
+    return new Setting(
+        loaded.version().nameOf(key),
+        !key.hidden() || text.equals(key.fallback()) ? TextLayout.clean(text) : NOT_SHOWN,
+        origin(loaded.origins().get(key)));
   }
 
-  private static String text(Object value) {
+  /** A value as it is written in a file. */
+  public static String text(Object value) {
     if (value instanceof Optional<?> maybe) {
       return maybe.map(Setting::text).orElse("");
     } else if (value instanceof Duration duration) {
@@ -60,9 +61,12 @@ public record Setting(String key, String value, String origin) {
     return value.toString();
   }
 
-  private static String origin(ValueOrigin given) {
+  /** The words for where a value was set; null stands for its default. */
+  public static String origin(ValueOrigin given) {
     if (given == null) {
       return "default";
+    } else if (given.source().equals(ValueOrigin.CONFIG_ADMIN)) {
+      return given.source();
     }
     return given.line() > 0
         ? given.source() + ":" + given.line()

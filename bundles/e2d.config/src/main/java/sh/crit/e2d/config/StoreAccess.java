@@ -1,6 +1,7 @@
 package sh.crit.e2d.config;
 
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public record StoreAccess(ConfigurationSource source, Optional<String> url, Opti
 
   private static final Pattern NEEDED =
       Pattern.compile(
-          "snapshot\\.(file|encryption|s3\\..*)|tls\\.caKey|plugins\\.signers|etcd\\.(binary|flags)");
+          "snapshot\\.(file|encryption|s3\\..*)|tls\\.caKey|plugins\\..*|etcd\\.(binary|flags)");
 
   /**
    * Returns the properties for Config Admin, by PID.
@@ -36,8 +37,8 @@ public record StoreAccess(ConfigurationSource source, Optional<String> url, Opti
    * @param dataDir for temporary files
    * @throws E2dException BAD_CONFIGURATION with one line for each problem
    */
-  public Map<String, Map<String, Object>> properties(Path dataDir, Map<String, String> environment)
-      throws E2dException {
+  public Map<String, Map<String, Object>> properties(
+      Path dataDir, Map<String, String> environment, PluginSettings plugins) throws E2dException {
     Problems problems = new Problems();
     Draft draft = new Draft();
     ConfigurationLoader.readSource(source, draft, problems);
@@ -62,7 +63,9 @@ public record StoreAccess(ConfigurationSource source, Optional<String> url, Opti
     if (!problems.errors().isEmpty()) {
       throw new LoadResult.Rejected(problems.errors(), List.of()).error();
     }
-    return ConfigAdminProperties.ofStore(read);
+    Map<String, Map<String, Object>> all = new LinkedHashMap<>(plugins.properties(read));
+    all.putAll(ConfigAdminProperties.ofStore(read));
+    return all;
   }
 
   private static void set(Draft draft, Key<?> key, String flag, String text) {

@@ -11,6 +11,9 @@ import java.util.Objects;
  *     for the whole document
  */
 public record ValueOrigin(String source, int line, String key) {
+  /** The source of a value that was changed in a running node, and not in its file. */
+  public static final String CONFIG_ADMIN = "Config Admin";
+
   public ValueOrigin {
     Objects.requireNonNull(source, "source");
     Objects.requireNonNull(key, "key");

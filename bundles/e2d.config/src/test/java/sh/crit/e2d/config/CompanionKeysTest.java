@@ -121,7 +121,7 @@ class CompanionKeysTest {
     Map<String, Object> snapshot =
         new StoreAccess(
                 new ConfigurationSource.StandardInput(yaml), Optional.empty(), Optional.of(key))
-            .properties(dir, Map.of())
+            .properties(dir, Map.of(), new PluginSettings(List.of()))
             .get("sh.crit.e2d.snapshot");
     assertEquals("file:///backups/etcd.snapshot", snapshot.get("url"));
     assertEquals(key.toString(), snapshot.get("caKey"));

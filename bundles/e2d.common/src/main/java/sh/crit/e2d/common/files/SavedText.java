@@ -21,6 +21,13 @@ public final class SavedText {
     return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
   }
 
+  /** The bytes of a text in the encoding of a former content, and with its byte order mark. */
+  public static byte[] encodeLike(byte[] former, String text) {
+    Charset charset = charset(former);
+    boolean marked = new String(former, charset).startsWith(BYTE_ORDER_MARK);
+    return (marked ? BYTE_ORDER_MARK + text : text).getBytes(charset);
+  }
+
   /** The files that people write for a program begin with an ASCII character, or with a mark. */
   private static Charset charset(byte[] bytes) {
     int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);

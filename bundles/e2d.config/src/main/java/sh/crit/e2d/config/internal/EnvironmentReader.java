@@ -104,8 +104,8 @@ public final class EnvironmentReader {
               key,
               GivenValue.Items.of(
                   List.of(new GivenValue.Scalar(text, at(variable))), at(variable)));
-      case PAIRS, OPTIONS ->
-          pairs(variable, text, key.shape() == ValueShape.OPTIONS)
+      case PAIRS, OPTIONS, SETTINGS ->
+          pairs(variable, text, key.shape() != ValueShape.PAIRS)
               .ifPresent(pairs -> draft.offer(key, pairs));
       case SECRET ->
           draft.offer(key, new GivenValue.Scalar(secret(environment.get(variable)), at(variable)));

@@ -29,15 +29,15 @@ public final class SourceReader {
   /** The text; empty if there is none, or if it cannot be read, which was reported. */
   public Optional<String> read(ConfigurationSource source) {
     if (source instanceof ConfigurationSource.StandardInput input) {
-      return bounded(input);
+      return bounded(input, input.yaml());
+    } else if (source instanceof ConfigurationSource.Edited edited) {
+      return bounded(edited, edited.yaml());
     }
     return source instanceof ConfigurationSource.File file ? file(file) : Optional.empty();
   }
 
-  private Optional<String> bounded(ConfigurationSource.StandardInput input) {
-    return input.yaml().length() > YamlReader.MAX
-        ? refuse(input, tooLong())
-        : Optional.of(input.yaml());
+  private Optional<String> bounded(ConfigurationSource source, String yaml) {
+    return yaml.length() > YamlReader.MAX ? refuse(source, tooLong()) : Optional.of(yaml);
   }
 
   private Optional<String> file(ConfigurationSource.File source) {

@@ -5,14 +5,12 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
-import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Value;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
-import sh.crit.e2d.spi.http.Proxies;
 
-/** The commands that check and print the configuration of a node, which need not run. */
+/** The commands that check and convert the configuration of a node, which need not run. */
 @CommandSpec(
     name = "config validate",
     summary = "checks the configuration and its files",
@@ -21,17 +19,11 @@ import sh.crit.e2d.spi.http.Proxies;
     name = "config convert",
     summary = "prints the configuration in its newest version, v1beta1, without its comments",
     section = Section.SETTINGS)
-@CommandSpec(
-    name = "config show",
-    summary = "shows every value, including defaults, and its source",
-    section = Section.SETTINGS)
 final class ConfigurationCommands implements ProgramCommand {
-  private final ProcessEnvironment around;
   private final ConfigurationChecker checker;
   private final ProgramContext context;
 
   ConfigurationCommands(ProgramContext context) {
-    this.around = context.around();
     this.checker = context.checker();
     this.context = context;
   }
@@ -41,7 +33,6 @@ final class ConfigurationCommands implements ProgramCommand {
     return switch (call.name()) {
       case "config validate" -> validate(call);
       case "config convert" -> convertConfiguration(call);
-      case "config show" -> showConfiguration(call);
       default -> throw new IllegalArgumentException(call.name());
     };
   }
@@ -62,13 +53,5 @@ final class ConfigurationCommands implements ProgramCommand {
     ConfigurationChecker.Converted converted = checker.convert(context.choice(call));
     converted.warnings().forEach(context::warn);
     return context.print(ConfigurationReport.converted(converted.document(), call.json()));
-  }
-
-  private int showConfiguration(Call call) throws E2dException {
-    List<Value> values = new ArrayList<>(checker.check(context.choice(call)).values());
-    Proxies.ofEnvironment()
-        .shown()
-        .forEach((name, value) -> values.add(new Value(name, value, "environment")));
-    return context.print(ConfigurationReport.values(values, call.json()));
   }
 }

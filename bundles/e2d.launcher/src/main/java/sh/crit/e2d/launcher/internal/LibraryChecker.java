@@ -21,13 +21,15 @@ import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.Conversion;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.Preflight;
-import sh.crit.e2d.config.Setting;
+import sh.crit.e2d.config.StoredSettings;
 import sh.crit.e2d.config.ValueTypes;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+import sh.crit.e2d.spi.command.Command;
 
 /** Checks configurations with the library that the configuration bundle also contains. */
 final class LibraryChecker implements ConfigurationChecker {
@@ -45,14 +47,25 @@ final class LibraryChecker implements ConfigurationChecker {
 
   @Override
   public Checked check(ConfigurationChoice choice) throws E2dException {
-    Read read = load(choice);
+    Read read = load(source(choice));
     LoadResult result = read.result();
     NodeFiles files = new NodeFiles(result.configuration().dataDir());
     if (!(result instanceof LoadResult.Loaded loaded)) {
       throw new IllegalStateException("a configuration without problems that was not loaded");
     }
     return new CheckedNode(
-        files, loaded, new Preflight(Optional.of(layout.home()), environment), read.missing());
+        files,
+        loaded,
+        new Preflight(Optional.of(layout.home()), environment),
+        read.missing(),
+        plugins(loaded));
+  }
+
+  /** Opens the plugins only if the configuration has settings for them. */
+  private PluginSettings plugins(LoadResult.Loaded loaded) {
+    return loaded.configuration().get(Keys.PLUGIN_SETTINGS).isEmpty()
+        ? new PluginSettings(List.of())
+        : PluginSettings.in(layout.plugins());
   }
 
   @Override
@@ -111,7 +124,7 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   /** Reads the bundles only for names other than the built-in ones. */
-  private Read load(ConfigurationChoice choice) throws E2dException {
+  private Read load(ConfigurationSource source) throws E2dException {
     Set<String> rareSchemes = new TreeSet<>();
     ConfigurationLoader loader =
         new ConfigurationLoader(
@@ -120,7 +133,10 @@ final class LibraryChecker implements ConfigurationChecker {
               rareSchemes.add(scheme);
               return true;
             });
-    LoadResult any = loader.load(source(choice), environment);
+    LoadResult any = loader.load(source, environment);
+    if (any instanceof LoadResult.Rejected) {
+      return new Read(any, List.of());
+    }
     Configuration named = any.configuration();
     String type = named.get(Keys.DISCOVERY_TYPE);
     if (type.equals("static") && rareSchemes.isEmpty()) {
@@ -129,12 +145,35 @@ final class LibraryChecker implements ConfigurationChecker {
     AvailableTypes offered = AvailableTypes.by(layout);
     if (hasData(named.dataDir())) {
       List<ConfigurationProblem> missing = offered.missing(type, rareSchemes, any);
-      missing.addAll(
-          AvailableTypes.tolerated(offered.and(type, loader).load(source(choice), environment)));
+      missing.addAll(AvailableTypes.tolerated(offered.and(type, loader).load(source, environment)));
       ConfigurationLoader names = loader.with(Set.of(), scheme -> true, "");
-      return new Read(names.load(source(choice), environment), missing);
+      return new Read(names.load(source, environment), missing);
     }
-    return new Read(offered.only(loader).load(source(choice), environment), List.of());
+    return new Read(offered.only(loader).load(source, environment), List.of());
+  }
+
+  /** The commands about settings, for a configuration that no node uses. */
+  Command settings(ConfigurationSource source) {
+    StoredSettings.Loader loader =
+        new StoredSettings.Loader() {
+          @Override
+          public LoadResult load(ConfigurationSource content) throws E2dException {
+            Read read = LibraryChecker.this.load(content);
+            return read.result().with(List.of(), read.missing());
+          }
+
+          @Override
+          public Set<String> discoveryTypes() {
+            try {
+              return AvailableTypes.by(layout).types();
+            } catch (E2dException e) {
+              return Set.of();
+            }
+          }
+        };
+    return new StoredSettings(
+            source, loader, PluginSettings.in(layout.plugins()), layout.home(), environment)
+        .command();
   }
 
   /** Problems of discovery must not prevent a node with data from serving. */
@@ -157,7 +196,8 @@ final class LibraryChecker implements ConfigurationChecker {
       NodeFiles files,
       LoadResult.Loaded loaded,
       Preflight machine,
-      List<ConfigurationProblem> missing)
+      List<ConfigurationProblem> missing,
+      PluginSettings plugins)
       implements Checked {
     @Override
     public Configuration configuration() {
@@ -195,14 +235,8 @@ final class LibraryChecker implements ConfigurationChecker {
     }
 
     @Override
-    public List<Value> values() {
-      return Setting.of(loaded).stream()
-          .map(setting -> new Value(setting.key(), setting.value(), setting.origin()))
-          .toList();
-    }
-
-    @Override
     public List<String> warnings() throws E2dException {
+      new Preflight.Report(plugins.problems(loaded), List.of()).require();
       List<String> all = new ArrayList<>(require(machine.checkFiles(loaded)));
       all.addAll(lines(Conversion.deprecated(loaded)));
       all.addAll(lines(machine.checkMachine(loaded).warnings()));
@@ -218,6 +252,8 @@ final class LibraryChecker implements ConfigurationChecker {
       report.require();
       List<ConfigurationProblem> warnings = new ArrayList<>(loaded.warnings());
       warnings.addAll(missing);
+      warnings.addAll(plugins.problems(loaded));
+      warnings.addAll(plugins.warnings(loaded));
       warnings.addAll(report.warnings());
       return lines(warnings);
     }

@@ -5,6 +5,9 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,10 +22,12 @@ import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.commands.ReportFile;
+import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.client.ShellClient;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.StartWait;
 import sh.crit.e2d.launcher.internal.node.Starter;
 import sh.crit.e2d.spi.command.Call;
@@ -60,13 +65,38 @@ final class RemoteCommands implements ProgramCommand {
   }
 
   private int shell(Call call) throws E2dException {
-    NodeFiles files = checker.files(context.choice(call));
+    ConfigurationChoice choice = context.choice(call);
+    NodeFiles files = checker.files(choice);
+    Call.Editor editor =
+        ConfigurationFile.forShell(
+            LibraryChecker.source(choice), around.environment(), isOwn(files));
+    ClientTimeouts timeout = timeout(call, context.catalog());
     boolean typed = call.arguments().isEmpty();
     if (typed && around.keyboard() && around.screen()) {
-      return new ShellClient(files, timeout(call, context.catalog())).run();
+      return new ShellClient(files, timeout, editor).run();
     }
     String lines = typed ? context.standardInput() : String.join(" ", call.arguments());
-    return client(call, files).line(lines, call.json(), around.out(), around.err());
+    return new ControlClient(files, timeout, around.screen(), editor)
+        .line(lines, call.json(), around.out(), around.err());
+  }
+
+  /**
+   * Whether only this user can run the node. A link is not followed, because another user may have
+   * made it.
+   */
+  private static boolean isOwn(NodeFiles files) {
+    try {
+      for (Path path : List.of(files.dataDir(), files.home(), files.controlSocket())) {
+        if (!Files.getOwner(path, LinkOption.NOFOLLOW_LINKS)
+            .getName()
+            .equals(System.getProperty("user.name"))) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   int ask(Call call) throws E2dException {

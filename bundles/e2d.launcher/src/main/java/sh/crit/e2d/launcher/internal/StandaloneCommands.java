@@ -3,6 +3,7 @@ package sh.crit.e2d.launcher.internal;
 import java.nio.file.Path;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.StoreAccess;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
@@ -38,7 +39,11 @@ record StandaloneCommands(ProgramContext context) implements ProgramCommand {
                 LibraryChecker.source(context.choice(call)),
                 call.flag("--url"),
                 call.flag("--key").map(around::resolve));
-        run.start(store.properties(dataDir, around.environment()), component, Versions.own());
+        run.start(
+            store.properties(
+                dataDir, around.environment(), PluginSettings.in(around.layout().plugins())),
+            component,
+            Versions.own());
       } else {
         Map<String, Object> shell = Map.of("dataDir", dataDir.toString());
         run.start(Map.of("sh.crit.e2d.shell", shell), component, Versions.own());

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
@@ -20,13 +21,15 @@ import sh.crit.e2d.api.error.ErrorCode;
  * @param progress takes lines that the user sees while the command works, and never blocks
  * @param download leads to a file that the command line writes with the rights of its user; empty
  *     in the shell
+ * @param editor leads to the program of the user, which can change the configuration file
  */
 public record Call(
     String name,
     List<String> arguments,
     Map<String, String> flags,
     Consumer<String> progress,
-    Optional<OutputStream> download) {
+    Optional<OutputStream> download,
+    Editor editor) {
 
   /** Begins an argument that holds a file's content in Base64, because the node cannot read it. */
   public static final String CONTENT = "data:;base64,";
@@ -34,6 +37,42 @@ public record Call(
   public Call {
     arguments = List.copyOf(arguments);
     flags = Collections.unmodifiableMap(new LinkedHashMap<>(flags));
+  }
+
+  /** Changes the configuration file with the rights of the user. Meant for e2d's own commands. */
+  @ProviderType
+  public interface Editor {
+    /** For a caller that writes no files. */
+    Editor NONE =
+        request -> {
+          throw new E2dException(
+              ErrorCode.FAILED,
+              "config.change",
+              "configuration",
+              "this caller cannot write the configuration file; use e2d config or e2d shell");
+        };
+
+    /**
+     * Returns when the file has the changes.
+     *
+     * @throws E2dException if the program refuses them, or cannot write
+     */
+    void apply(List<String> request) throws E2dException;
+  }
+
+  /** A call of somebody who writes no configuration. */
+  public Call(
+      String name,
+      List<String> arguments,
+      Map<String, String> flags,
+      Consumer<String> progress,
+      Optional<OutputStream> download) {
+    this(name, arguments, flags, progress, download, Editor.NONE);
+  }
+
+  /** The same call of a user whose program writes the configuration. */
+  public Call with(Editor program) {
+    return new Call(name, arguments, flags, progress, download, program);
   }
 
   /** A call whose progress nobody reads. */

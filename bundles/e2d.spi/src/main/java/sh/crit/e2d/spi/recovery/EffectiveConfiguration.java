@@ -12,6 +12,9 @@ public interface EffectiveConfiguration {
   /** The folder of the files that a document names, relative to the document. */
   String FOLDER = "pki";
 
+  /** Begins the warning about settings that are in force, but are not in the file. */
+  String UNSAVED = "changed in Config Admin, but not in the file: ";
+
   /**
    * A configuration with its files.
    *

@@ -2,13 +2,17 @@ package sh.crit.e2d.itests.osgi;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.ops4j.pax.exam.CoreOptions.composite;
 import static org.ops4j.pax.exam.CoreOptions.frameworkProperty;
 import static org.ops4j.pax.exam.CoreOptions.systemPackage;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,11 +31,18 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Plugins;
+import sh.crit.e2d.config.ConfigurationFile;
+import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
+import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.SystemPackages;
+import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.etcd.DataDirectory;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -43,20 +54,23 @@ import sh.crit.e2d.testkit.osgi.BundleOptions;
 
 /** Runs all bundles of the distribution in a real Felix with a real etcd. */
 class BundlesOSGiTest {
+  private static final String SNAPSHOT = "sh.crit.e2d.snapshot";
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @RegisterExtension final BundleFramework framework = new BundleFramework();
   @TempDir Path directory;
+  private Path file;
 
   @BeforeEach
   void start() throws IOException {
     Path home = Path.of(System.getProperty("e2d.distribution.dir"));
+    file = Files.writeString(directory.resolve("e2d.yaml"), yaml());
     framework.start(
         directory.resolve("cache"),
         systemPackage(SystemPackages.export(BundlesOSGiTest.class.getClassLoader())),
         frameworkProperty("e2d.home").value(home.toString()),
         frameworkProperty("e2d.version").value("test"),
-        frameworkProperty("e2d.config.text").value(yaml()),
+        frameworkProperty("e2d.config.file").value(file.toString()),
         frameworkProperty("e2d.dataDir").value(directory.resolve("data").toString()),
         bundles(home.resolve("bundles")));
   }
@@ -67,9 +81,9 @@ class BundlesOSGiTest {
         "\n",
         "dataDir: " + dataDir,
         "host: 127.0.0.1",
-        "clientAddr: 127.0.0.1:" + FreePorts.next(),
-        "peerAddr: 127.0.0.1:" + FreePorts.next(),
-        "gossipAddr: 127.0.0.1:" + FreePorts.next());
+        "listen.client: 127.0.0.1:" + FreePorts.next(),
+        "listen.peer: 127.0.0.1:" + FreePorts.next(),
+        "listen.gossip: 127.0.0.1:" + FreePorts.next());
   }
 
   private static Option bundles(Path folder) throws IOException {
@@ -125,6 +139,58 @@ class BundlesOSGiTest {
         .until(() -> appliance.status().state() == NodeStatus.RUNNING);
     aConfigurationUpdateReachesTheRunningProvider(appliance);
     aConfigurationUpdateReachesTheRunningCore(appliance);
+  }
+
+  @Test
+  void aChangeInConfigAdminIsKeptOrTakenBack() throws Exception {
+    Appliance appliance = framework.service(Appliance.class);
+    await().atMost(PATIENCE).until(() -> appliance.status().state() == NodeStatus.RUNNING);
+    Path other = directory.resolve("other/etcd.snapshot");
+    e2d("config", "set", "snapshot.file", directory.resolve("former/etcd.snapshot").toString());
+
+    update(SNAPSHOT, "url", other.toUri().toString());
+    update(SNAPSHOT, "intervalMillis", "5m");
+
+    await("a backup in the other store").atMost(PATIENCE).until(() -> Files.exists(other));
+    assertTrue(
+        e2d("config", "show")
+            .matches("(?s).*snapshot.file +" + other.toUri() + " +Config Admin.*"));
+    String keep = "keep it with: e2d config set snapshot.file " + other.toUri();
+    assertTrue(appliance.status().warnings().toString().contains(keep));
+    assertTrue(appliance.health().checks().toString().contains(keep));
+    assertTrue(
+        appliance.status().warnings().toString().contains("5m is not a number of milliseconds"));
+
+    e2d("config", "set", "snapshot.file", other.toUri().toString());
+
+    assertTrue(Files.readString(file).contains(other.toString()));
+    assertFalse(appliance.status().warnings().toString().contains("Config Admin"));
+  }
+
+  @Test
+  void aPluginHasASettingAndACommand() throws Exception {
+    framework.context().installBundle("greeter", GreeterJar.open()).start();
+    assertEquals("hello\n", e2d("greet"));
+
+    String answer = e2d("config", "set", "plugins.settings.greeter.times", "2");
+    assertTrue(answer.contains("is 2. This is in force."), answer);
+    assertEquals("hellohello\n", e2d("greet"));
+
+    String refusal = e2d("config", "set", "plugins.settings.greeter.times", "4");
+    assertTrue(refusal.contains("4 is out of range; write a number up to 3"), refusal);
+    assertEquals("hellohello\n", e2d("greet"));
+  }
+
+  /** Runs a command through the control socket, and returns all that it prints. */
+  private String e2d(String... words) throws E2dException {
+    NodeFiles files = new NodeFiles(directory.resolve("data"));
+    await("the socket").atMost(PATIENCE).until(() -> Files.exists(files.controlSocket()));
+    Call.Editor editor =
+        ConfigurationFile.forShell(new ConfigurationSource.File(file), Map.of(), true);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new ControlClient(files, ClientTimeouts.WORK, false, editor)
+        .call(List.of(words), false, out, out);
+    return out.toString(StandardCharsets.UTF_8);
   }
 
   private void aConfigurationUpdateReachesTheRunningProvider(Appliance appliance) throws Exception {

@@ -173,7 +173,7 @@ public final class ConfigAdminProperties {
   }
 
   /** Converts a value to a type that Config Admin can store. */
-  private static Object property(Object value) {
+  public static Object property(Object value) {
     if (value instanceof Optional<?> maybe) {
       return maybe.map(ConfigAdminProperties::property).orElse("");
     } else if (value instanceof Duration duration) {

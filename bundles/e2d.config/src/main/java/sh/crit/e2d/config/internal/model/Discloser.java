@@ -1,5 +1,6 @@
 package sh.crit.e2d.config.internal.model;
 
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ public final class Discloser {
       Pattern.compile(
           "[^=]*=(true|false)|(auto-compaction-mode|log-level|metrics|tls-m..-version)=[\\w.]+"
               + "|[^=]*-(bytes|megabytes|count|interval|timeout|time|duration|retention|limit|ops"
-              + "|streams|entries|snapshots|wals|learners|ttl|cost)=-?\\d[\\d.hmsun]*");
+              + "|streams|entries|snapshots|wals|learners|ttl|cost)=-?\\d[\\d.hmsun]*([KMGT]i?B)?");
 
   private static final Pattern URL = Pattern.compile("([\\w+.-]+://[\\w.:\\[\\]-]*)(/[^@]*)?");
 
@@ -61,16 +62,7 @@ public final class Discloser {
 
   /** Divides the values in force, which differ from the loaded ones until a restart. */
   public static Disclosure disclose(LoadResult.Loaded loaded, Configuration inForce) {
-    Iterator<Setting> settings =
-        Setting.of(
-                new LoadResult.Loaded(
-                    inForce,
-                    loaded.version(),
-                    loaded.origins(),
-                    loaded.given(),
-                    loaded.label(),
-                    List.of()))
-            .iterator();
+    Iterator<Setting> settings = Setting.of(loaded.with(inForce)).iterator();
     Discloser all = new Discloser();
     for (Key<?> key : Keys.all()) {
       Object value = inForce.get(key);
@@ -98,11 +90,15 @@ public final class Discloser {
     }
   }
 
+  /** Whether a flag of etcd is a switch, an amount or a choice, and so names no file or secret. */
+  public static boolean isPlainFlag(String name, String value) {
+    return OPEN_FLAG.matcher(name + "=" + value).matches();
+  }
+
   private void addPair(Key<?> key, String part, String value, String origin) {
     String name = key.fullName() + "." + part;
     boolean open =
-        key.equals(Keys.CLIENTS)
-            || (key.equals(Keys.ETCD_FLAGS) && OPEN_FLAG.matcher(part + "=" + value).matches());
+        key.equals(Keys.CLIENTS) || (key.equals(Keys.ETCD_FLAGS) && isPlainFlag(part, value));
     shown.add(new Disclosure.Shown(name, open ? value : KeyNames.HIDDEN, origin));
     if (!open) {
       withheld.put(name, value);

@@ -1,13 +1,32 @@
 package sh.crit.e2d.config.internal.model;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import sh.crit.e2d.config.ValueOrigin;
 
 /** A value as written in its source, which is not interpreted yet. */
 public sealed interface GivenValue {
   /** Where it was written. */
   ValueOrigin origin();
+
+  /** What was written, without its place, for comparisons. */
+  default Object content() {
+    if (this instanceof Items list) {
+      return list.items().stream().map(Scalar::text).toList();
+    }
+    return this instanceof Scalar one ? one.text() : entries();
+  }
+
+  /** Its named values; none unless it is {@link Pairs}. */
+  default Map<String, String> entries() {
+    Map<String, String> entries = new LinkedHashMap<>();
+    if (this instanceof Pairs named) {
+      named.pairs().forEach(pair -> entries.put(pair.name(), pair.value().text()));
+    }
+    return entries;
+  }
 
   /**
    * One value.

@@ -3,14 +3,24 @@ package sh.crit.e2d.config.internal.osgi;
 import java.io.IOException;
 import java.util.Dictionary;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.PluginSettings;
+import sh.crit.e2d.config.internal.edit.SettingChange;
+import sh.crit.e2d.config.internal.schema.Pid;
+import sh.crit.e2d.config.internal.schema.PluginSetting;
 
 /** Writes the differences between the configuration and Config Admin. */
 final class ConfigAdminWriter {
@@ -19,6 +29,9 @@ final class ConfigAdminWriter {
       Set.of(Constants.SERVICE_PID, "service.factoryPid", "service.bundleLocation");
 
   private final ConfigurationAdmin admin;
+
+  /** The declared properties that the PIDs of plugins were last given. */
+  private Map<String, Map<String, Object>> ofPlugins = Map.of();
 
   ConfigAdminWriter(ConfigurationAdmin admin) {
     this.admin = admin;
@@ -48,6 +61,84 @@ final class ConfigAdminWriter {
       }
     }
     return written;
+  }
+
+  /** Writes the declared settings of plugins, and leaves their other properties alone. */
+  Set<String> writePlugins(sh.crit.e2d.config.Configuration from, Supplier<PluginSettings> declared)
+      throws IOException {
+    Map<String, Map<String, Object>> wanted =
+        from.get(Keys.PLUGIN_SETTINGS).isEmpty() ? Map.of() : declared.get().properties(from);
+    Set<String> pids = new TreeSet<>(wanted.keySet());
+    pids.addAll(ofPlugins.keySet());
+    Map<String, Map<String, Object>> all = new TreeMap<>();
+    for (String pid : pids) {
+      Map<String, Object> properties = read(pid).orElseGet(TreeMap::new);
+      Map<String, Object> own = wanted.getOrDefault(pid, Map.of());
+      ofPlugins.getOrDefault(pid, Map.of()).keySet().stream()
+          .filter(id -> !own.containsKey(id))
+          .forEach(properties::remove);
+      own.forEach(
+          (id, value) -> {
+            // A plugin that has written a value itself may rely on its type.
+            if (!PropertyChanges.text(properties.get(id)).equals(PropertyChanges.text(value))) {
+              properties.put(id, value);
+            }
+          });
+      if (!properties.isEmpty()) {
+        all.put(pid, properties);
+      }
+    }
+    Set<String> written = write(all, pids);
+    ofPlugins = wanted;
+    return written;
+  }
+
+  /**
+   * Returns what somebody else has changed in a PID. The next writing restores what is not
+   * accepted.
+   *
+   * @throws IllegalArgumentException with the reason why no key can express a change
+   */
+  List<SettingChange> changes(
+      String pid, sh.crit.e2d.config.Configuration inForce, Supplier<PluginSettings> declared)
+      throws IOException {
+    for (Pid own : Pid.values()) {
+      if (own.id().equals(pid)) {
+        return PropertyChanges.of(own, read(pid), inForce);
+      }
+    }
+    PluginSettings plugins = declared.get();
+    Map<String, Object> expected = plugins.properties(inForce).getOrDefault(pid, Map.of());
+    Map<String, Object> actual = read(pid).orElseGet(TreeMap::new);
+    actual
+        .keySet()
+        .retainAll(
+            plugins.all().stream()
+                .filter(each -> each.pid().equals(pid))
+                .map(PluginSetting::id)
+                .toList());
+    if (!actual.isEmpty()) {
+      ofPlugins = new TreeMap<>(ofPlugins);
+      ofPlugins.put(pid, actual);
+    }
+    return PropertyChanges.of(pid, actual, expected, plugins);
+  }
+
+  /** Asks for the list, because getting a configuration by its PID would create it. */
+  private Optional<Map<String, Object>> read(String pid) throws IOException {
+    try {
+      String filter =
+          "(" + Constants.SERVICE_PID + "=" + pid.replaceAll("[\\\\*()]", "\\\\$0") + ")";
+      Configuration[] found = admin.listConfigurations(filter);
+      if (found == null) {
+        return Optional.empty();
+      }
+      Map<String, Object> properties = new TreeMap<>(FrameworkUtil.asMap(found[0].getProperties()));
+      properties.keySet().removeAll(AUTOMATIC);
+      return Optional.of(properties);
+    } catch (InvalidSyntaxException e) {
+      throw new IOException(pid + " is not a PID", e);
+    }
   }
 
   private boolean deleted(String pid) throws IOException {

@@ -9,32 +9,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.annotation.bundle.Export;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationEvent;
+import org.osgi.service.cm.SynchronousConfigurationListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
-import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
-import sh.crit.e2d.config.StorageOffers;
-import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+import sh.crit.e2d.config.PluginSettings;
+import sh.crit.e2d.config.Preflight;
+import sh.crit.e2d.config.internal.command.Settings;
+import sh.crit.e2d.config.internal.edit.Refusals;
+import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.Discloser;
 import sh.crit.e2d.config.internal.model.Exporter;
-import sh.crit.e2d.config.internal.model.LiveUpdate;
 import sh.crit.e2d.config.internal.values.CompanionDefaults;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
@@ -43,37 +50,38 @@ import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
  * Publishes the configuration to Config Admin and follows the file while the node runs. Activation
  * overwrites everything that Config Admin has stored in an earlier run, before it returns.
  *
+ * <p>It also reviews what others write to Config Admin, on their thread and so before any component
+ * sees it.
+ *
  * <p>Warns as long as the file and the active configuration differ.
  */
 @Component(
     immediate = true,
-    service = {WarningSource.class, EffectiveConfiguration.class})
-public final class ConfigurationPublisher implements WarningSource, EffectiveConfiguration {
+    service = {WarningSource.class, EffectiveConfiguration.class, Settings.class})
+public final class ConfigurationPublisher
+    implements WarningSource, EffectiveConfiguration, Settings {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationPublisher.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  private static final String PLUGIN =
-      "; if a plugin provides it, copy that to plugins/, and the file is checked again";
+  private static final Duration DELIVERY = Duration.ofSeconds(45);
+  private static final int MAY_DECLARE =
+      BundleEvent.INSTALLED | BundleEvent.UPDATED | BundleEvent.UNINSTALLED;
   private static final int MAY_PROVIDE =
       BundleEvent.INSTALLED | BundleEvent.UPDATED | BundleEvent.RESOLVED | BundleEvent.STARTED;
 
   private final ConfigurationSource source;
   private final Map<String, String> environment;
-  private volatile ConfigurationLoader loader;
-  private final Providers providers;
-  private final ConfigAdminWriter writer;
-  private final HandoverState successor;
+  private final DeclaredSettings declared;
+  private final ActiveConfiguration active;
   private final Optional<ConfigFilePoller> watch;
   private final AddressMonitor address = new AddressMonitor(this::readdress);
   private final Poller poller;
   private final BundleContext context;
   private final BundleListener bundles = this::changed;
-
+  private final SynchronousBundleListener plugins = this::declaring;
+  private final ServiceRegistration<SynchronousConfigurationListener> writes;
   private volatile Optional<ConfigFilePoller> manifest = Optional.empty();
-  private Configuration inForce;
-  private LoadResult.Loaded applied;
   private volatile boolean rejected;
-  private volatile List<String> notices = List.of();
 
   /** Reads the framework properties, publishes the configuration, and starts to watch the file. */
   @Activate
@@ -89,19 +97,17 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
     this.context = context;
     this.source = source(context);
     this.environment = Map.copyOf(environment);
-    // The launcher has checked the configuration already. A plugin that fails to install must
-    // not take the configuration away from a node that has data.
-    this.loader = loader();
-    this.providers = new Providers(context);
-    this.writer = new ConfigAdminWriter(admin);
-    this.successor = new HandoverState(context, admin);
-    this.inForce = inherited();
+    this.declared = new DeclaredSettings(context);
+    this.active = new ActiveConfiguration(context, admin, this.environment, declared, loader());
     this.watch =
         source instanceof ConfigurationSource.File file
             ? Optional.of(new ConfigFilePoller(file.path(), this::reload))
             : Optional.empty();
     reload();
     context.addBundleListener(bundles);
+    context.addBundleListener(plugins);
+    this.writes =
+        context.registerService(SynchronousConfigurationListener.class, this::written, null);
     List<Runnable> checks = new ArrayList<>(List.of(address::poll));
     watch.ifPresent(file -> checks.add(file::poll));
     checks.add(() -> manifest.ifPresent(ConfigFilePoller::poll));
@@ -109,24 +115,36 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
   }
 
   private ConfigurationLoader loader() {
-    return new ConfigurationLoader(discoveryTypes(context), scheme -> true);
+    return new ConfigurationLoader(knownTypes(context), scheme -> true);
   }
 
   /** A loader keeps what it has found out about this machine, so a new one is needed. */
-  private void readdress() {
-    loader = loader();
+  private synchronized void readdress() {
+    active.use(loader());
     reload();
   }
 
-  /**
-   * The configuration that the previous version of this bundle has applied in this node; null at
-   * the node's start.
-   */
-  private Configuration inherited() {
-    try {
-      return successor.find(loader).orElse(null);
-    } catch (IOException | E2dException e) {
-      throw new IllegalStateException("cannot read the active configuration from Config Admin", e);
+  /** A plugin gets its settings before it starts, so that it never runs with its defaults. */
+  private void declaring(BundleEvent event) {
+    if ((event.getType() & MAY_DECLARE) != 0 && DeclaredSettings.mayDeclare(event.getBundle())) {
+      declared.forget();
+      if (active.inForce().filter(all -> !all.get(Keys.PLUGIN_SETTINGS).isEmpty()).isPresent()) {
+        reload();
+      }
+    }
+  }
+
+  /** This bundle's own writes arrive here too, while it holds its lock. */
+  private void written(ConfigurationEvent event) {
+    if (Thread.holdsLock(this) || event.getType() == ConfigurationEvent.CM_LOCATION_CHANGED) {
+      return;
+    }
+    synchronized (this) {
+      try {
+        active.review(event.getPid());
+      } catch (IOException e) {
+        LOG.error("cannot check the change of {} in Config Admin", event.getPid(), e);
+      }
     }
   }
 
@@ -144,89 +162,119 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
   @Deactivate
   public void deactivate() {
     context.removeBundleListener(bundles);
+    context.removeBundleListener(plugins);
+    writes.unregister();
     poller.close();
   }
 
-  /** While the file is missing, that is the only warning. */
+  /** While the file is missing, that is the only warning about it. */
   @Override
   public List<String> warnings() {
-    return watch
-        .flatMap(ConfigFilePoller::problem)
-        .map(problem -> List.of(Notices.gone(source.label(), problem)))
-        .orElseGet(() -> Stream.concat(address.warning().stream(), notices.stream()).toList());
+    Stream<String> ofFile =
+        watch
+            .flatMap(ConfigFilePoller::problem)
+            .map(problem -> Stream.of(Notices.gone(source.label(), problem)))
+            .orElseGet(() -> Stream.concat(address.warning().stream(), active.notices().stream()));
+    return Stream.concat(ofFile, active.directNotices()).toList();
   }
 
   @Override
   public synchronized Optional<Export> export() {
-    return Optional.ofNullable(applied).map(loaded -> Exporter.export(loaded, inForce));
+    return active.applied().map(loaded -> Exporter.export(loaded, active.inForce().orElseThrow()));
   }
 
   @Override
   public synchronized Optional<Disclosure> disclose() {
-    return Optional.ofNullable(applied).map(loaded -> Discloser.disclose(loaded, inForce));
+    return active
+        .applied()
+        .map(loaded -> Discloser.disclose(loaded, active.inForce().orElseThrow()));
   }
 
-  private synchronized void reload() {
-    ConfigurationLoader now =
-        inForce == null
-            ? loader
-            : loader.with(providers.discoveryTypes(inForce), this::servesScheme, PLUGIN);
-    LoadResult result = now.load(source, environment);
-    List<ConfigurationProblem> problems =
-        result instanceof LoadResult.Loaded loaded ? objections(loaded) : result.problems();
-    rejected = !problems.isEmpty() && inForce != null;
-    if (problems.isEmpty() && result instanceof LoadResult.Loaded loaded) {
-      apply(loaded);
-    } else {
-      tell(Notices.rejected(problems, inForce != null), true);
+  @Override
+  public ConfigurationSource source() {
+    return source;
+  }
+
+  @Override
+  public Map<String, String> environment() {
+    return environment;
+  }
+
+  @Override
+  public PluginSettings plugins() {
+    return declared.get();
+  }
+
+  @Override
+  public synchronized Set<String> discoveryTypes() {
+    return active.discoveryTypes();
+  }
+
+  @Override
+  public synchronized State state() throws E2dException {
+    LoadResult.Loaded applied = active.applied().orElseThrow(this::refusal);
+    return new State(applied.with(active.inForce().orElseThrow()), active.startable(), true);
+  }
+
+  @Override
+  public LoadResult check(ConfigurationSource.Edited content, List<SettingChange> changes) {
+    LoadResult result;
+    synchronized (this) {
+      result = active.check(content, changes);
+    }
+    if (!(result instanceof LoadResult.Loaded loaded)) {
+      return result;
+    }
+    Optional<Path> home = Optional.ofNullable(context.getProperty("e2d.home")).map(Path::of);
+    Preflight.Report report = new Preflight(home, environment).checkChange(loaded, changes);
+    return loaded.with(report.problems(), report.warnings());
+  }
+
+  @Override
+  public void adopt(List<SettingChange> changes) throws E2dException {
+    try {
+      CountDownLatch delivered;
+      synchronized (this) {
+        reload(changes);
+        if (!active.problems().isEmpty()) {
+          throw refusal();
+        }
+        delivered = active.delivery();
+      }
+      if (!delivered.await(DELIVERY.toSeconds(), TimeUnit.SECONDS)) {
+        throw unfinished("a bundle is still busy with it; see e2d status");
+      }
+    } catch (IOException e) {
+      throw unfinished("Config Admin has failed: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unfinished("the wait for the bundles was interrupted");
     }
   }
 
-  private List<ConfigurationProblem> objections(LoadResult.Loaded loaded) {
-    return inForce == null ? List.of() : new HarmfulChanges(inForce).in(loaded);
+  private E2dException refusal() {
+    return Refusals.refused(active.notices().get(0));
   }
 
-  private boolean servesScheme(String scheme) {
-    return StorageOffers.serve(providers.storageSchemes(inForce), scheme);
+  private E2dException unfinished(String why) {
+    return new E2dException(
+        ErrorCode.FAILED, "config.change", source.label(), "the change is saved, but " + why);
   }
 
-  private void apply(LoadResult.Loaded loaded) {
-    LiveUpdate update =
-        inForce == null
-            ? new LiveUpdate(loaded.configuration(), List.of())
-            : LiveUpdate.of(inForce, loaded.configuration());
-    try {
-      Set<String> written =
-          writer.write(ConfigAdminProperties.of(update.inForce()), ConfigAdminProperties.OPTIONAL);
-      if (!written.isEmpty()) {
-        LOG.info("applied the configuration of {} to {}", loaded.label(), written);
-      }
-      inForce = update.inForce();
-      applied = loaded;
+  private void reload() {
+    reload(List.of());
+  }
+
+  private synchronized void reload(List<SettingChange> decided) {
+    active.reload(source, decided);
+    rejected = !active.problems().isEmpty() && active.inForce().isPresent();
+    if (active.problems().isEmpty()) {
+      Configuration inForce = active.inForce().orElseThrow();
       manifest =
           CompanionDefaults.manifest(inForce.get(Keys.COMPANION_OF))
               .map(file -> new ConfigFilePoller(file, this::reload));
-      address.follow(loaded.isHostDetected() ? inForce.host() : null);
-      successor.leave(inForce);
-    } catch (IOException e) {
-      LOG.error("cannot apply the configuration", e);
-      tell(List.of(Notices.notHandedOn(loaded.label(), e)), true);
-      return;
+      address.follow(active.applied().orElseThrow().isHostDetected() ? inForce.host() : null);
     }
-    tell(
-        Stream.concat(
-                Notices.waiting(loaded, update.waiting()).stream(),
-                loaded.warnings().stream().map(ConfigurationProblem::toString))
-            .toList(),
-        false);
-  }
-
-  /** Logs the warnings if they have changed. */
-  private void tell(List<String> now, boolean error) {
-    if (!now.isEmpty() && !now.equals(notices)) {
-      now.forEach(line -> LOG.atLevel(error ? Level.ERROR : Level.WARN).log("{}", line));
-    }
-    notices = now;
   }
 
   private static ConfigurationSource source(BundleContext context) {
@@ -240,7 +288,7 @@ public final class ConfigurationPublisher implements WarningSource, EffectiveCon
         : new ConfigurationSource.None();
   }
 
-  private static Set<String> discoveryTypes(BundleContext context) {
+  private static Set<String> knownTypes(BundleContext context) {
     String types = context.getProperty("e2d.discovery.types");
     return types == null
         ? Set.of()

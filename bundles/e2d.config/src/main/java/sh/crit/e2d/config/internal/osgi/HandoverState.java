@@ -1,17 +1,24 @@
 package sh.crit.e2d.config.internal.osgi;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Dictionary;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationListener;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.config.internal.edit.EditRequest;
 
 /**
  * The active configuration, stored in Config Admin for the next version of this bundle if it is
@@ -21,11 +28,14 @@ import sh.crit.e2d.config.ConfigurationSource;
 final class HandoverState {
   private static final String PID = "sh.crit.e2d.config";
   private static final String FRAMEWORK = "framework";
+  private static final String DIRECT = "direct";
 
+  private final BundleContext context;
   private final ConfigurationAdmin admin;
   private final String framework;
 
   HandoverState(BundleContext context, ConfigurationAdmin admin) {
+    this.context = context;
     this.admin = admin;
     this.framework = context.getProperty(Constants.FRAMEWORK_UUID);
   }
@@ -33,9 +43,13 @@ final class HandoverState {
   /**
    * @throws IOException if Config Admin cannot store it
    */
-  void leave(Configuration inForce) throws IOException {
+  void leave(Configuration inForce, DirectChanges direct) throws IOException {
     Map<String, Object> all = FlattenedConfiguration.of(inForce);
     all.put(FRAMEWORK, framework);
+    if (!direct.isEmpty()) {
+      all.put(
+          DIRECT, new EditRequest(Path.of(""), "", direct.all()).words().toArray(String[]::new));
+    }
     admin.getConfiguration(PID, "?").update(FrameworkUtil.asDictionary(all));
   }
 
@@ -54,5 +68,34 @@ final class HandoverState {
     }
     Configuration defaults = loader.load(new ConfigurationSource.None(), Map.of()).configuration();
     return Optional.of(FlattenedConfiguration.read(FrameworkUtil.asMap(left), defaults));
+  }
+
+  /**
+   * The changes in Config Admin that the previous version has accepted. Call {@link #find} first.
+   */
+  DirectChanges directChanges() throws IOException, E2dException {
+    return admin.getConfiguration(PID, "?").getProperties().get(DIRECT) instanceof String[] words
+        ? new DirectChanges(EditRequest.of(List.of(words)).changes())
+        : DirectChanges.NONE;
+  }
+
+  /**
+   * Stores the state again, and returns a latch that opens with the event about that. Config Admin
+   * delivers its events in order, so the components have handled all earlier ones by then.
+   */
+  CountDownLatch afterDelivery(Configuration inForce, DirectChanges direct) throws IOException {
+    CountDownLatch delivered = new CountDownLatch(1);
+    AtomicReference<ServiceRegistration<?>> listening = new AtomicReference<>();
+    ConfigurationListener listener =
+        event -> {
+          if (event.getPid().equals(PID)) {
+            delivered.countDown();
+            Optional.ofNullable(listening.getAndSet(null))
+                .ifPresent(ServiceRegistration::unregister);
+          }
+        };
+    listening.set(context.registerService(ConfigurationListener.class, listener, null));
+    leave(inForce, direct);
+    return delivered;
   }
 }

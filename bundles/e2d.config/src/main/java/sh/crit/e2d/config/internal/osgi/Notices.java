@@ -65,4 +65,13 @@ final class Notices {
         + cause.getMessage()
         + "; the previous configuration stays active; save the file again";
   }
+
+  /** A change in Config Admin that was not accepted. */
+  static String takenBack(String what, String why) {
+    return "a change of "
+        + what
+        + " in Config Admin was taken back: "
+        + why
+        + "; change settings with e2d config set";
+  }
 }

@@ -17,5 +17,12 @@ public enum ValueShape {
   /** Names with values, both {@link #TEXT}. */
   PAIRS,
   /** Names with values, each a {@link #LITERAL}: numbers and booleans count as written. */
-  OPTIONS
+  OPTIONS,
+  /** Names with values, each a {@link #SECRET}. Nested names are joined by dots. */
+  SETTINGS;
+
+  /** Whether it has names with values. */
+  public boolean hasEntries() {
+    return this == PAIRS || this == OPTIONS || this == SETTINGS;
+  }
 }

@@ -8,6 +8,7 @@ import java.util.function.BiFunction;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.internal.model.GivenValue;
 
 /** Reads the keys whose value depends on other keys or on the machine. For one load. */
 final class DependentKeys {
@@ -67,6 +68,9 @@ final class DependentKeys {
     put(Keys.ALERTS_WEBHOOK, AlertValues::webhook);
     put(Keys.ALERTS_FORMAT, AlertValues::format);
     put(Keys.PLUGINS_SIGNERS, PathValues::file);
+    put(
+        Keys.PLUGIN_SETTINGS,
+        (values, key) -> values.draft().value(key).map(GivenValue::entries).orElse(Map.of()));
   }
 
   private <T> void put(Key<T> key, BiFunction<ValueParser, Key<?>, T> reader) {

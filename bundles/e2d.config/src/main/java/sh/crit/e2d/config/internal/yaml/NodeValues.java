@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -21,6 +23,7 @@ import sh.crit.e2d.config.internal.schema.ValueShape;
 /** Reads the value of a key from YAML and checks its shape. */
 final class NodeValues {
   private static final int MAX_ITEMS = 1000;
+  private static final int MAX_DEPTH = 8;
 
   private final Problems problems;
 
@@ -34,6 +37,7 @@ final class NodeValues {
       case LIST -> items(node, origin);
       case PAIRS -> pairs(node, ValueShape.TEXT, origin);
       case OPTIONS -> pairs(node, ValueShape.LITERAL, origin);
+      case SETTINGS -> settings(node, origin);
       case TEXT, LITERAL, SECRET, NUMBER, FLAG ->
           scalar(node, shape, origin).map(GivenValue.class::cast);
     };
@@ -124,6 +128,54 @@ final class NodeValues {
           .ifPresent(name -> pair(name, tuple, values, pairs));
     }
     return Optional.of(new GivenValue.Pairs(List.copyOf(pairs.values()), origin));
+  }
+
+  private Optional<GivenValue> settings(Node node, ValueOrigin origin) {
+    if (!(node instanceof MappingNode mapping)) {
+      return refuse(origin, "is not a mapping; write it as {PLUGIN.NAME: value, …}");
+    }
+    Map<String, GivenValue.Pair> pairs = new LinkedHashMap<>();
+    List<NodeTuple> flat = new ArrayList<>();
+    flatten(mapping, "", flat, 0);
+    for (NodeTuple tuple : flat) {
+      int line = tuple.getKeyNode().getStartMark().getLine() + 1;
+      ValueOrigin at = new ValueOrigin(origin.source(), line, origin.key());
+      scalar(tuple.getKeyNode(), ValueShape.LITERAL, at)
+          .ifPresent(name -> pair(name, tuple, ValueShape.SECRET, pairs));
+    }
+    return flat.size() > MAX_ITEMS
+        ? refuse(origin, "has more than " + MAX_ITEMS + " entries; write fewer")
+        : Optional.of(new GivenValue.Pairs(List.copyOf(pairs.values()), origin));
+  }
+
+  /** Joins nested names by dots, and the items of a list by commas. An alias may nest endlessly. */
+  private static void flatten(MappingNode mapping, String prefix, List<NodeTuple> flat, int depth) {
+    for (NodeTuple tuple : mapping.getValue()) {
+      Node value = tuple.getValueNode();
+      if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
+        flat.add(tuple);
+      } else if (value instanceof MappingNode below
+          && depth < MAX_DEPTH
+          && flat.size() <= MAX_ITEMS) {
+        flatten(below, prefix + key.getValue() + ".", flat, depth + 1);
+      } else {
+        if (value instanceof SequenceNode list
+            && list.getValue().stream().allMatch(ScalarNode.class::isInstance)) {
+          value =
+              text(
+                  list.getValue().stream()
+                      .map(item -> ((ScalarNode) item).getValue())
+                      .collect(Collectors.joining(",")),
+                  list);
+        }
+        flat.add(new NodeTuple(text(prefix + key.getValue(), key), value));
+      }
+    }
+  }
+
+  private static Node text(String text, Node place) {
+    return new ScalarNode(
+        Tag.STR, text, place.getStartMark(), place.getEndMark(), DumperOptions.ScalarStyle.PLAIN);
   }
 
   /** Entries of the form {@code name=value}, as on a command line. */

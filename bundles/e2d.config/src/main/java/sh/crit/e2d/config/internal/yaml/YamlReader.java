@@ -91,7 +91,8 @@ public final class YamlReader {
     return tabs.replaceAll("  ");
   }
 
-  private static Node compose(String text) {
+  /** The tree of a text without tabs; null if it is empty. */
+  public static Node compose(String text) {
     LoaderOptions options = new LoaderOptions();
     options.setNestingDepthLimit(DEEPEST);
     options.setMaxAliasesForCollections(MAX_ALIASES);

@@ -71,7 +71,11 @@ class ManualTest {
         code(key.variables().get(0)),
         key.fallback().isEmpty() ? key.defaultInWords() : code(key.fallback()),
         key.effect().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-        key.meaning() + (key.hidden() ? " `e2d config show` hides the value that you set." : ""));
+        key.meaning() + (key.hidden() ? " `e2d config show` hides " + hidden(key) + "." : ""));
+  }
+
+  private static String hidden(Key<?> key) {
+    return key.shape().hasEntries() ? "those that are secret" : "the value that you set";
   }
 
   private static String row(String... cells) {

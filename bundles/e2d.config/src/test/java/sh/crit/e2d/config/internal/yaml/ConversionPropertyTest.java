@@ -150,7 +150,7 @@ class ConversionPropertyTest {
       case NUMBER -> any(List.of("3", "5", "77", "1e3", "-1"));
       case FLAG -> any(List.of("true", "no", "On"));
       case LIST -> "[" + quoted(any(TEXTS)) + ", " + quoted(any(TEXTS)) + "]";
-      case PAIRS, OPTIONS ->
+      case PAIRS, OPTIONS, SETTINGS ->
           "{" + quoted(any(TEXTS)) + ": " + quoted(any(TEXTS)) + ", zz: " + quoted("9") + "}";
     };
   }

@@ -197,6 +197,7 @@ public final class CompanionAppliance implements Appliance {
             "quorum",
             quorum,
             quorum ? "linearizable read at " + status.clientUrl() : status.reason()));
+    HealthReport.settings(status).ifPresent(checks::add);
     checks.add(HealthReport.disk(status));
     checks.add(HealthReport.alarms(status.alarms()));
     checks.add(HealthReport.loops());

@@ -19,6 +19,7 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 /** Checks the node now instead of reporting the last observation. */
 public final class HealthReport {
@@ -67,6 +68,7 @@ public final class HealthReport {
     checks.add(gossip(status));
     standing.ifPresent(s -> checks.addAll(of(s, status.members().isEmpty())));
     checks.add(files());
+    settings(status).ifPresent(checks::add);
     checks.add(disk(status));
     checks.add(alarms(status.alarms()));
     checks.add(loops());
@@ -152,6 +154,14 @@ public final class HealthReport {
         "disk",
         full.isEmpty(),
         full.isEmpty() ? "no lack of room is known" : String.join("; ", full));
+  }
+
+  /** Passes, because the restart by a supervisor would lose the very change that it tells of. */
+  public static Optional<HealthView.Check> settings(StatusView status) {
+    return status.warnings().stream()
+        .filter(line -> line.startsWith(EffectiveConfiguration.UNSAVED))
+        .findFirst()
+        .map(line -> new HealthView.Check("settings", true, "warning: " + line));
   }
 
   public static HealthView.Check loops() {

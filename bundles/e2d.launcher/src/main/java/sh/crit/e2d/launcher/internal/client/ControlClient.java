@@ -12,6 +12,7 @@ import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.Request.Mode;
 import sh.crit.e2d.commands.TerminalInfo;
+import sh.crit.e2d.spi.command.Call;
 
 /**
  * Makes the running appliance execute a command. Can be used by any thread; each call has its own
@@ -22,6 +23,7 @@ public final class ControlClient {
   private final ClientTimeouts timeout;
   private final String terminal;
   private final boolean waitsForStart;
+  private final Call.Editor editor;
 
   /**
    * Does not connect yet. For programs, which parse the answers and retry by themselves if the
@@ -30,7 +32,7 @@ public final class ControlClient {
    * @param files of the node to talk to
    */
   public ControlClient(NodeFiles files) {
-    this(files, ClientTimeouts.USUAL, false, false);
+    this(files, ClientTimeouts.USUAL, false, false, Call.Editor.NONE);
   }
 
   /**
@@ -41,11 +43,22 @@ public final class ControlClient {
    * @param screen whether answers go to a terminal with colours
    */
   public ControlClient(NodeFiles files, ClientTimeouts timeout, boolean screen) {
-    this(files, timeout, screen, true);
+    this(files, timeout, screen, Call.Editor.NONE);
+  }
+
+  /** The same for commands that may change the configuration file. */
+  public ControlClient(
+      NodeFiles files, ClientTimeouts timeout, boolean screen, Call.Editor editor) {
+    this(files, timeout, screen, true, editor);
   }
 
   private ControlClient(
-      NodeFiles files, ClientTimeouts timeout, boolean screen, boolean waitsForStart) {
+      NodeFiles files,
+      ClientTimeouts timeout,
+      boolean screen,
+      boolean waitsForStart,
+      Call.Editor editor) {
+    this.editor = editor;
     this.waitsForStart = waitsForStart;
     this.files = files;
     this.timeout = timeout;
@@ -133,7 +146,7 @@ public final class ControlClient {
         : ControlConnection.open(files, time);
   }
 
-  private static int answer(
+  private int answer(
       ControlConnection connection,
       Duration time,
       OutputStream out,
@@ -147,6 +160,7 @@ public final class ControlClient {
         case Frame.OUTPUT -> copy(frame, out);
         case Frame.ERROR -> copy(frame, err);
         case Frame.FILE -> copy(frame, file);
+        case Frame.EDIT -> connection.edit(frame, editor);
         case Frame.EXIT -> {
           return frame.numbers(1).getInt();
         }

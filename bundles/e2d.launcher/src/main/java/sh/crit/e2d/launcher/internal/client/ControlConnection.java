@@ -13,12 +13,14 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.spi.command.Call;
 
 /** A connection to the running appliance of a data directory. */
 final class ControlConnection implements AutoCloseable {
@@ -130,6 +132,16 @@ final class ControlConnection implements AutoCloseable {
   synchronized void send(Frame frame) throws IOException {
     frame.write(out);
     out.flush();
+  }
+
+  /** Makes the change of the configuration that a frame asks for, and tells the node the result. */
+  void edit(Frame request, Call.Editor editor) throws IOException {
+    try {
+      editor.apply(request.words());
+      send(Frame.edit(List.of()));
+    } catch (E2dException e) {
+      send(Frame.edit(List.of(e.code().name(), e.getMessage())));
+    }
   }
 
   /** Blocks until a frame arrives. */

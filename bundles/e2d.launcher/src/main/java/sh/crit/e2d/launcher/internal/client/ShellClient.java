@@ -20,6 +20,7 @@ import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.TerminalInfo;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+import sh.crit.e2d.spi.command.Call;
 
 /**
  * Connects this terminal to the shell of the running appliance. The terminal only transports bytes;
@@ -31,6 +32,7 @@ public final class ShellClient {
 
   private final NodeFiles files;
   private final ClientTimeouts timeout;
+  private final Call.Editor editor;
 
   /**
    * Does not connect yet.
@@ -38,7 +40,8 @@ public final class ShellClient {
    * @param files of the node to talk to
    * @param timeout how long the appliance may take to open the shell
    */
-  public ShellClient(NodeFiles files, ClientTimeouts timeout) {
+  public ShellClient(NodeFiles files, ClientTimeouts timeout, Call.Editor editor) {
+    this.editor = editor;
     this.files = files;
     this.timeout = timeout;
   }
@@ -97,15 +100,18 @@ public final class ShellClient {
         .build();
   }
 
-  private static int show(ControlConnection connection, OutputStream screen) throws IOException {
+  private int show(ControlConnection connection, OutputStream screen) throws IOException {
     while (true) {
       Frame frame = connection.receive();
       connection.taken(Duration.ZERO);
       if (frame.kind() == Frame.EXIT) {
         return frame.numbers(1).getInt();
+      } else if (frame.kind() == Frame.EDIT) {
+        connection.edit(frame, editor);
+      } else {
+        screen.write(frame.content());
+        screen.flush();
       }
-      screen.write(frame.content());
-      screen.flush();
     }
   }
 

@@ -31,15 +31,6 @@ public interface ConfigurationChecker {
   NodeFiles files(ConfigurationChoice choice) throws E2dException;
 
   /**
-   * A value in effect.
-   *
-   * @param key its name, nested keys joined by dots
-   * @param value empty if it is not set
-   * @param origin where it was set
-   */
-  record Value(String key, String value, String origin) {}
-
-  /**
    * A configuration in its newest version.
    *
    * @param document its text
@@ -69,9 +60,6 @@ public interface ConfigurationChecker {
 
     /** One of the node's own names that does not resolve now, if there is one. */
     Optional<String> unresolvedName();
-
-    /** Every value, in the order of the documentation. */
-    List<Value> values();
 
     /**
      * Checks the configured files, and nothing else on this machine.

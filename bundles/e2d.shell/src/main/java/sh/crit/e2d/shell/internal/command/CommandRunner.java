@@ -37,7 +37,8 @@ public record CommandRunner(CommandSource source) {
       throw call.refused(CompanionView.REFUSAL + "; " + advice);
     }
     try (ProgressPump pump = new ProgressPump(progress)) {
-      Call whole = new Call(call.name(), call.arguments(), call.flags(), pump, download);
+      Call whole =
+          new Call(call.name(), call.arguments(), call.flags(), pump, download, call.editor());
       return source
           .<CommandResult<?>>with(command, component -> component.run(whole))
           .orElseThrow(() -> call.refused(whyMissing(command)));

@@ -61,7 +61,8 @@ public final class CommandConversation implements Conversation {
     }
     CommandResult<?> answer =
         new CommandRunner(commands)
-            .run(call, this::progress, Optional.of(frames.stream(Frame.FILE)));
+            .run(
+                call.with(frames.editor()), this::progress, Optional.of(frames.stream(Frame.FILE)));
     TextLayout screen =
         TextLayout.of(request.terminal().type(), request.terminal().columns())
             .withConfig(call.value("--config"))

@@ -99,10 +99,12 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  private static void receive(DataInputStream in, Conversation conversation) throws IOException {
+  private void receive(DataInputStream in, Conversation conversation) throws IOException {
     Frame frame = Frame.read(in, LARGEST_FRAME);
     if (frame.kind() == Frame.INPUT) {
       conversation.keyboard(frame.content());
+    } else if (frame.kind() == Frame.EDIT) {
+      frames.editor().answered(frame.words());
     } else if (frame.kind() == Frame.WINDOW) {
       ByteBuffer size = frame.numbers(2);
       conversation.resize(size.getInt(), size.getInt());

@@ -12,6 +12,7 @@ public final class FrameWriter {
   private static final int LARGEST = 32 * 1024;
 
   private final DataOutputStream out;
+  private final RemoteEditor editor = new RemoteEditor(this);
   private boolean ended;
 
   FrameWriter(OutputStream out) {
@@ -37,6 +38,16 @@ public final class FrameWriter {
    */
   synchronized void accept() throws IOException {
     new Frame(Frame.OUTPUT, new byte[0]).write(out);
+    out.flush();
+  }
+
+  /** Lets the client change the configuration file. */
+  public RemoteEditor editor() {
+    return editor;
+  }
+
+  synchronized void send(Frame frame) throws IOException {
+    frame.write(out);
     out.flush();
   }
 

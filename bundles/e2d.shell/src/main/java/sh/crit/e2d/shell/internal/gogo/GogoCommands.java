@@ -53,6 +53,9 @@ public final class GogoCommands {
   public static final String ABOUT_FRAMEWORK_LOG =
       "felix:log shows only the messages of the OSGi framework. For e2d's log, use e2d:log.";
 
+  /** The variable of a session with the {@link Call.Editor} of its client. */
+  public static final String EDITOR = ".e2d.editor";
+
   /** The variable that only a session with a terminal has. */
   private static final String LINE_READER = ".reader";
 
@@ -132,7 +135,10 @@ public final class GogoCommands {
       PrintStream beside = beside(session);
       CommandResult<?> result =
           new CommandRunner(source)
-              .run(call, line -> beside.println(TextLayout.clean(line)), Optional.empty());
+              .run(
+                  withEditor(call, session),
+                  line -> beside.println(TextLayout.clean(line)),
+                  Optional.empty());
       if (result.value() instanceof EndlessAnswer feed) {
         follow(feed, session, call.json());
         return null;
@@ -162,6 +168,10 @@ public final class GogoCommands {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static Call withEditor(Call call, CommandSession session) {
+    return session.get(EDITOR) instanceof Call.Editor editor ? call.with(editor) : call;
   }
 
   /**

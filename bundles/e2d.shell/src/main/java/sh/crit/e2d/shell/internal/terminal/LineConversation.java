@@ -17,6 +17,7 @@ import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
+import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 import sh.crit.e2d.shell.internal.gogo.SessionResults;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.TextLayout;
@@ -54,6 +55,7 @@ public final class LineConversation implements Conversation {
       session.put(Shell.VAR_TERMINAL, terminal);
       session.put("TERM", request.terminal().type());
       session.put("COLUMNS", request.terminal().columns());
+      session.put(GogoCommands.EDITOR, frames.editor());
       session.put("exit", exit());
       session.put("quit", exit());
       return execute(session, out, err);

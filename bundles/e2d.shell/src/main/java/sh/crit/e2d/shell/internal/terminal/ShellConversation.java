@@ -8,9 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
@@ -23,6 +26,8 @@ import sh.crit.e2d.commands.TerminalInfo;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
+import sh.crit.e2d.shell.internal.gogo.GogoCommands;
+import sh.crit.e2d.spi.command.Call;
 
 /**
  * Gogo's shell on the client's terminal, with completion, history and Ctrl-C, until exit or Ctrl-D.
@@ -35,6 +40,16 @@ public final class ShellConversation implements Conversation {
    */
   private static final String PROFILE = "e2d_profile";
 
+  /**
+   * The lines that the history leaves out, as JLine's patterns. They cannot ignore case, so each
+   * word lacks its first letter, and is also there in capitals.
+   */
+  private static final String MAY_HOLD_SECRET =
+      Stream.of("assw", "asword", "ecret", "oken", "ebhook", "lert*ommand", "lugins*ettings")
+          .flatMap(word -> Stream.of(word, word.toUpperCase(Locale.ROOT)))
+          .flatMap(word -> Stream.of("*set *" + word + "*", "*put *" + word + "*"))
+          .collect(Collectors.joining(":"));
+
   private static final int MAX_LINES = 1_000;
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
@@ -45,6 +60,7 @@ public final class ShellConversation implements Conversation {
   private final Gogo gogo;
   private final NodeFiles files;
   private final CommandSource commands;
+  private final Call.Editor editor;
   private final OutputPump output;
   private final RemoteTerminal terminal;
   private volatile CommandSession session;
@@ -60,6 +76,7 @@ public final class ShellConversation implements Conversation {
     this.gogo = gogo;
     this.files = files;
     this.commands = commands;
+    this.editor = frames.editor();
     this.output = OutputPump.start(frames);
     this.terminal = new RemoteTerminal(info, output);
   }
@@ -103,12 +120,14 @@ public final class ShellConversation implements Conversation {
   private void prepare(CommandSession opened, PromptText prompt) {
     opened.put(Shell.VAR_TERMINAL, terminal);
     opened.put("#" + Shell.VAR_PROMPT, (Function) (s, arguments) -> prompt.next());
+    opened.put(GogoCommands.EDITOR, editor);
     keepHistory(opened);
     Completions.install(opened, commands);
   }
 
   /** Keeps the history in a file that only its owner can read, or in memory if that fails. */
   private void keepHistory(CommandSession session) {
+    session.put(LineReader.HISTORY_IGNORE, MAY_HOLD_SECRET);
     session.put(LineReader.HISTORY_SIZE, MAX_LINES);
     session.put(LineReader.HISTORY_FILE_SIZE, MAX_LINES);
     Path path = files.home().resolve("shell_history");

@@ -166,6 +166,7 @@ public final class SnapshotComponent {
             context.registerService(StoredHistory.class, node.history(), null),
             context.registerService(Backups.class, node.offers(), null),
             context.registerService(WarningSource.class, node::warnings, null));
+    node.catchUp();
   }
 
   @Deactivate

@@ -382,6 +382,21 @@ public final class BackupNode {
     }
   }
 
+  /**
+   * Lets a node that leads already make its first backup at once. Its store may have just been
+   * swapped, and until then a total loss would find no backup there, or an old one.
+   */
+  public void catchUp() {
+    once(
+        Duration.ZERO,
+        "the first backup",
+        () -> {
+          if (leads.getAsBoolean()) {
+            leader.hurry();
+          }
+        });
+  }
+
   private void once(Duration delay, String name, Runnable work) {
     timing.after(delay, () -> Loop.once(name, Loop.UNLIMITED, LOG::error, work));
   }

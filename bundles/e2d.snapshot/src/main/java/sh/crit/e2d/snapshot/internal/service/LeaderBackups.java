@@ -74,6 +74,11 @@ final class LeaderBackups {
     schedule.ifPresent(Schedule::soon);
   }
 
+  /** Takes the next turn now, and returns at once. */
+  void hurry() {
+    schedule.ifPresent(Schedule::soon);
+  }
+
   /** Makes a full backup. If that fails, the next turn does. */
   void now() throws E2dException {
     requested.incrementAndGet();

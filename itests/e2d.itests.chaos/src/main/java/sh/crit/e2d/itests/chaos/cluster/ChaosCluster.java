@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.net.Host;
 import sh.crit.e2d.itests.chaos.net.Network;
@@ -73,6 +74,22 @@ public final class ChaosCluster implements AutoCloseable {
   public final void set(String key, Object value) {
     settings.put(key, value.toString());
     publish();
+  }
+
+  /**
+   * Sets a key with {@code e2d config set} on these nodes, and then in the files of all.
+   *
+   * @return the answers of the commands that have failed
+   */
+  public List<String> setByCommand(List<ChaosNode> nodes, String key, String value) {
+    List<String> failures =
+        nodes.stream()
+            .map(node -> node.e2d("config", "set", key, value))
+            .filter(result -> result.exit() != 0)
+            .map(Commands.Result::output)
+            .toList();
+    set(key, value);
+    return failures;
   }
 
   /** Removes a key from the configuration of all nodes. */

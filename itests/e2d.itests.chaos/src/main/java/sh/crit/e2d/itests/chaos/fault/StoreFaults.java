@@ -91,12 +91,20 @@ final class StoreFaults {
 
   private static void use(Scene scene, ChaosNode asked, Path directory) {
     String usual = scene.cluster().get(KEY);
-    scene.atEnd(() -> switchTo(scene, asked, usual));
-    switchTo(scene, asked, Trees.make(directory).resolve("etcd").toUri().toString());
+    String url = Trees.make(directory).resolve("etcd").toUri().toString();
+    scene.atEnd(
+        () -> {
+          scene.cluster().set(KEY, usual);
+          awaitUse(scene, asked, usual);
+        });
+    scene
+        .cluster()
+        .setByCommand(scene.members(), KEY, url)
+        .forEach(why -> scene.violate("e2d config set has failed: " + why));
+    awaitUse(scene, asked, url);
   }
 
-  private static void switchTo(Scene scene, ChaosNode asked, String url) {
-    scene.cluster().set(KEY, url);
+  private static void awaitUse(Scene scene, ChaosNode asked, String url) {
     for (ChaosNode node : scene.members()) {
       Waits.until(
           node.name() + " to use " + url,

@@ -1,0 +1,124 @@
+package sh.crit.e2d.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.config.internal.command.ConfigCommand;
+import sh.crit.e2d.config.internal.edit.DocumentEditor;
+import sh.crit.e2d.config.internal.edit.EditRequest;
+import sh.crit.e2d.config.internal.edit.FileContent;
+import sh.crit.e2d.config.internal.edit.Refusals;
+import sh.crit.e2d.config.internal.edit.SettingChange;
+import sh.crit.e2d.config.internal.machine.OtherWriters;
+import sh.crit.e2d.config.internal.model.Discloser;
+import sh.crit.e2d.config.internal.model.MessageText;
+import sh.crit.e2d.spi.command.Call;
+
+/**
+ * Writes the changes of {@code config set} and {@code config unset} with the rights of the user,
+ * which the node may lack. The node only proposes changes of keys. This class decides whether to
+ * believe it, and makes them in the file that the user's program has chosen.
+ */
+public final class ConfigurationFile implements Call.Editor {
+  /**
+   * With these, a later command of the user would run a program or use a file of the node's choice.
+   */
+  private static final Pattern NAMES_FILES =
+      Pattern.compile(
+          "dataDir|tls\\.(.*(Cert|Key)|clients)|etcd\\.(binary|flags|rootPasswordFile)|companion\\..*"
+              + "|alerts\\.command|bundle\\.passphraseFile|plugins\\.signers");
+
+  private final ConfigurationSource source;
+  private final Map<String, String> environment;
+  private final Predicate<SettingChange> believed;
+
+  private ConfigurationFile(
+      ConfigurationSource source,
+      Map<String, String> environment,
+      Predicate<SettingChange> believed) {
+    this.source = source;
+    this.environment = environment;
+    this.believed = believed;
+  }
+
+  /** Makes only the changes that the user has asked for in this call. */
+  public static ConfigurationFile forCall(
+      ConfigurationSource source, Map<String, String> environment, Call call) throws E2dException {
+    return new ConfigurationFile(source, environment, ConfigCommand.changes(call)::contains);
+  }
+
+  /**
+   * Makes the changes of a shell, whose lines only the node knows.
+   *
+   * @param sameUser whether the node has the rights of this user anyway
+   */
+  public static ConfigurationFile forShell(
+      ConfigurationSource source, Map<String, String> environment, boolean sameUser) {
+    return new ConfigurationFile(source, environment, change -> sameUser || isHarmless(change));
+  }
+
+  private static boolean isHarmless(SettingChange change) {
+    if (change.key().equals(Keys.ETCD_FLAGS) && !change.entry().isEmpty()) {
+      return change.entry().matches("[\\w-]+")
+          && change.text().map(value -> Discloser.isPlainFlag(change.entry(), value)).orElse(true);
+    }
+    return !NAMES_FILES.matcher(change.key().fullName()).matches();
+  }
+
+  @Override
+  public synchronized void apply(List<String> words) throws E2dException {
+    EditRequest request = EditRequest.of(words);
+    Path file = chosen(request);
+    for (SettingChange change : request.changes()) {
+      if (!believed.test(change)) {
+        throw Refusals.refused(
+            change.key()
+                + " can name programs or files, which the node must not choose for your user; change it with e2d config outside of this shell");
+      }
+    }
+    FileContent content = FileContent.read(file);
+    try {
+      if (!content.digest().equals(request.digest())
+          || !content.replace(new DocumentEditor(file).edit(content.text(), request.changes()))) {
+        throw new E2dException(
+            ErrorCode.PRECONDITION_FAILED,
+            "config.change",
+            file.toString(),
+            file
+                + " was changed by somebody else just now, and is left as it is; run the command again");
+      }
+    } catch (IOException e) {
+      throw Refusals.unwritable(file, e, request.changes(), environment);
+    }
+  }
+
+  private Path chosen(EditRequest request) throws E2dException {
+    if (!(source instanceof ConfigurationSource.File own) || !own.is(request.file())) {
+      String theirs = MessageText.printable(request.file().toString());
+      throw Refusals.refused("the node reads " + theirs + "; name that file with -c");
+    }
+    Path file = own.path();
+    Optional<Path> open = OtherWriters.of(file);
+    try {
+      if (open.isPresent()
+          && !file.toRealPath().equals(file.toAbsolutePath().normalize())
+          && Files.getAttribute(file, "unix:uid").equals(0)) {
+        throw Refusals.refused(
+            file
+                + " leads through a link to a file of root, and another user can change "
+                + open.get()
+                + "; name the file itself with -c");
+      }
+    } catch (IOException e) {
+      throw Refusals.unwritable(file, e, request.changes(), environment);
+    }
+    return file;
+  }
+}

@@ -1,0 +1,161 @@
+package sh.crit.e2d.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.Spelling;
+import sh.crit.e2d.config.internal.model.GivenValue;
+import sh.crit.e2d.config.internal.model.MessageText;
+import sh.crit.e2d.config.internal.schema.MetatypeReader;
+import sh.crit.e2d.config.internal.schema.PluginSetting;
+
+/** The settings that plugins declare, against which {@code plugins.settings} is checked. */
+public final class PluginSettings {
+  private final Map<String, PluginSetting> byName = new TreeMap<>();
+
+  /** Of two declarations with one name, the later one counts. */
+  public PluginSettings(List<PluginSetting> declared) {
+    declared.forEach(each -> byName.put(each.name(), each));
+  }
+
+  /** Reads the jars in a directory. One that cannot be read declares nothing. */
+  public static PluginSettings in(Path directory) {
+    List<PluginSetting> all = new ArrayList<>();
+    String[] names = directory.toFile().list();
+    for (String name : names == null ? List.<String>of() : new TreeSet<>(List.of(names))) {
+      if (name.endsWith(".jar") && Files.isRegularFile(directory.resolve(name))) {
+        all.addAll(inJar(directory.resolve(name)));
+      }
+    }
+    return new PluginSettings(all);
+  }
+
+  private static List<PluginSetting> inJar(Path jar) {
+    List<PluginSetting> all = new ArrayList<>();
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      for (ZipEntry entry : Collections.list(zip.entries())) {
+        if (entry.getName().startsWith(MetatypeReader.FOLDER) && entry.getName().endsWith(".xml")) {
+          all.addAll(MetatypeReader.read(zip.getInputStream(entry)));
+        }
+      }
+      return all;
+    } catch (IOException e) {
+      // A node reports such a jar when it is to install it.
+      return List.of();
+    }
+  }
+
+  /** Sorted by their names. */
+  public List<PluginSetting> all() {
+    return List.copyOf(byName.values());
+  }
+
+  public Optional<PluginSetting> find(String name) {
+    return Optional.ofNullable(byName.get(name));
+  }
+
+  /** Whether a value must not be shown. One that nobody declares may be a secret too. */
+  public boolean isSecret(String name) {
+    return find(name).map(PluginSetting::isSecret).orElse(true);
+  }
+
+  /** Why there is no such setting, and what would be right. */
+  public String unknown(String name) {
+    return "is not a setting of any plugin; "
+        + Spelling.nearest(name, byName.keySet())
+            .map(near -> "did you mean " + Keys.PLUGIN_SETTINGS + "." + near + "?")
+            .orElse(
+                "copy its plugin to plugins/, or see e2d config show for the settings that exist");
+  }
+
+  /** The values that their declarations forbid. */
+  public List<ConfigurationProblem> problems(LoadResult.Loaded loaded) {
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    for (GivenValue.Pair pair : given(loaded)) {
+      try {
+        find(pair.name()).ifPresent(setting -> setting.parse(pair.value().text()));
+      } catch (IllegalArgumentException e) {
+        String shown = isSecret(pair.name()) ? "" : MessageText.quoted(pair.value().text()) + " ";
+        problems.add(problem(pair, pair.name(), shown + e.getMessage()));
+      }
+    }
+    return problems;
+  }
+
+  /** Unknown and missing settings. These only warn, because a plugin may come and go. */
+  public List<ConfigurationProblem> warnings(LoadResult.Loaded loaded) {
+    Map<String, String> values = loaded.configuration().get(Keys.PLUGIN_SETTINGS);
+    Map<String, ConfigurationProblem> warnings = new LinkedHashMap<>();
+    for (GivenValue.Pair pair : given(loaded)) {
+      Optional<PluginSetting> known = find(pair.name());
+      if (known.isEmpty()) {
+        warnings.put(pair.name(), problem(pair, pair.name(), unknown(pair.name())));
+      } else if (known.get().isSecret() && ConfigurationLoader.isReadByAll(pair.value().origin())) {
+        warnings.put(pair.name(), problem(pair, pair.name(), ConfigurationLoader.READ_BY_ALL));
+      }
+      all().stream()
+          .filter(other -> known.isPresent() && other.pid().equals(known.get().pid()))
+          .filter(
+              other ->
+                  other.required()
+                      && other.fallback().isEmpty()
+                      && !values.containsKey(other.name()))
+          .forEach(
+              other ->
+                  warnings.putIfAbsent(
+                      other.name(),
+                      problem(pair, other.name(), "is required by its plugin; set it")));
+    }
+    return List.copyOf(warnings.values());
+  }
+
+  private static List<GivenValue.Pair> given(LoadResult.Loaded loaded) {
+    return loaded.given().get(Keys.PLUGIN_SETTINGS) instanceof GivenValue.Pairs pairs
+        ? pairs.pairs()
+        : List.of();
+  }
+
+  private static ConfigurationProblem problem(GivenValue.Pair at, String name, String message) {
+    ValueOrigin origin = at.value().origin();
+    String key = Keys.PLUGIN_SETTINGS + "." + MessageText.printable(name);
+    return new ConfigurationProblem(
+        ErrorCode.BAD_CONFIGURATION, new ValueOrigin(origin.source(), origin.line(), key), message);
+  }
+
+  /** The valid values for Config Admin, by PID. */
+  public Map<String, Map<String, Object>> properties(Configuration configuration) {
+    Map<String, Map<String, Object>> all = new TreeMap<>();
+    configuration
+        .get(Keys.PLUGIN_SETTINGS)
+        .forEach(
+            (name, text) ->
+                find(name)
+                    .ifPresent(
+                        setting ->
+                            valid(setting, text)
+                                .ifPresent(
+                                    value ->
+                                        all.computeIfAbsent(setting.pid(), pid -> new TreeMap<>())
+                                            .put(setting.id(), value))));
+    return all;
+  }
+
+  private static Optional<Object> valid(PluginSetting setting, String text) {
+    try {
+      return Optional.of(setting.parse(text));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}

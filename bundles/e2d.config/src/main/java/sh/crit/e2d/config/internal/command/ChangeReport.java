@@ -1,0 +1,68 @@
+package sh.crit.e2d.config.internal.command;
+
+import java.util.List;
+import java.util.Locale;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.spi.command.TextBuilder;
+import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.spi.command.TextStyle;
+
+/**
+ * The answer of {@code config set} and {@code config unset}.
+ *
+ * @param written whether the file had to be changed
+ */
+record ChangeReport(String file, boolean written, List<Result> changes, List<String> warnings) {
+
+  /** When a value takes effect. */
+  enum When {
+    NOW("is in force"),
+    IN_TURN(
+        "takes effect when the node has restarted its etcd, which it does by itself in its turn"),
+    RESTART("takes effect at the next restart of e2d"),
+    START("takes effect when the node starts");
+
+    private final String words;
+
+    When(String words) {
+      this.words = words;
+    }
+  }
+
+  /**
+   * What has become of one key.
+   *
+   * @param effect a {@link When} in lower case
+   * @param sameOnAllNodes whether all nodes of a cluster need the same value
+   */
+  record Result(String key, String value, String effect, boolean sameOnAllNodes) {
+    boolean isNewStore() {
+      return key.equals(Keys.SNAPSHOT_FILE.fullName()) && !value.isEmpty() && effect.equals("now");
+    }
+  }
+
+  String text(TextLayout screen) {
+    TextBuilder page = new TextBuilder(screen);
+    for (Result each : changes) {
+      String what = each.value().isEmpty() ? " is not set" : " is " + each.value();
+      When when = When.valueOf(each.effect().toUpperCase(Locale.ROOT));
+      page.copyable(
+          when == When.NOW ? TextStyle.GOOD : TextStyle.PLAIN,
+          each.key() + what + ". This " + when.words + ".");
+    }
+    page.copyable(
+        TextStyle.PLAIN, written ? "Saved in " + file + "." : file + " needed no change.");
+    List<String> shared = changes.stream().filter(Result::sameOnAllNodes).map(Result::key).toList();
+    if (!shared.isEmpty()) {
+      page.line(TextStyle.PLAIN, "Give all nodes the same " + String.join(", ", shared) + ".");
+    }
+    if (changes.stream().anyMatch(Result::isNewStore)) {
+      page.line(
+          TextStyle.PLAIN,
+          "A restore now looks only in that store; "
+              + screen.caller()
+              + "snapshot status shows when it has a backup.");
+    }
+    return page.list("Warnings", TextStyle.WARN, warnings).text();
+  }
+}

@@ -1,0 +1,56 @@
+package sh.crit.e2d.config.internal.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.Setting;
+
+/** The settings that all nodes of a cluster must have alike. */
+public final class SharedSettings {
+  /** Nodes compare these by asking each other. */
+  private static final List<Key<?>> COMPARED =
+      List.of(
+          Keys.HEALING,
+          Keys.KEEP_VOLUMES,
+          Keys.SNAPSHOT_FILE,
+          Keys.SNAPSHOT_INTERVAL,
+          Keys.SNAPSHOT_DELTA_INTERVAL,
+          Keys.SNAPSHOT_ENCRYPTION);
+
+  private SharedSettings() {}
+
+  /** Nodes find a different size or token in their gossip. */
+  public static boolean isShared(Key<?> key) {
+    return COMPARED.contains(key)
+        || key.equals(Keys.CLUSTER_SIZE)
+        || key.equals(Keys.CLUSTER_TOKEN);
+  }
+
+  /** What a node tells others, by the names of the keys. Only the digest of a URL is told. */
+  public static Map<String, String> of(Configuration configuration) {
+    Map<String, String> told = new TreeMap<>();
+    Optional<String> store = configuration.get(Keys.SNAPSHOT_FILE);
+    for (Key<?> key : COMPARED) {
+      if (store.isPresent() || !key.fullName().startsWith("snapshot.")) {
+        told.put(key.fullName(), Setting.text(configuration.get(key)));
+      }
+    }
+    // Each node may have a directory of its own, or mount the same one elsewhere.
+    told.put(
+        Keys.SNAPSHOT_FILE.fullName(),
+        store
+            .map(
+                url ->
+                    url.startsWith("file:")
+                        ? "directory"
+                        : Sha256.of(url.getBytes(StandardCharsets.UTF_8)))
+            .orElse("none"));
+    return told;
+  }
+}

@@ -1,0 +1,334 @@
+package sh.crit.e2d.config.internal.osgi;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.ConfigurationLoader;
+import sh.crit.e2d.config.ConfigurationProblem;
+import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.StorageOffers;
+import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.internal.edit.SettingChange;
+import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+import sh.crit.e2d.config.internal.model.LiveUpdate;
+
+/**
+ * Decides which configuration is in force, from the file and the direct changes in Config Admin,
+ * and publishes it. One thread at a time, except for {@link #notices}.
+ */
+final class ActiveConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigurationPublisher.class);
+  private static final String PLUGIN =
+      "; if a plugin provides it, copy that to plugins/, and the file is checked again";
+
+  /** How long the status tells of a change that was taken back. */
+  private static final long TOLD_NANOS = Duration.ofMinutes(10).toNanos();
+
+  private final Map<String, String> environment;
+  private final Providers providers;
+  private final DeclaredSettings declared;
+  private final ConfigAdminWriter writer;
+  private final HandoverState successor;
+  private ConfigurationLoader loader;
+  private volatile Configuration inForce;
+  private DirectChanges direct = DirectChanges.NONE;
+
+  /** The last content of the file that was accepted, without and with the direct changes. */
+  private LoadResult.Loaded stored;
+
+  private LoadResult.Loaded applied;
+
+  /** The last content with which a node could start, although a running one may have refused it. */
+  private LoadResult.Loaded startable;
+
+  private List<ConfigurationProblem> problems = List.of();
+  private volatile List<String> ofFile = List.of();
+  private volatile Optional<String> unsaved = Optional.empty();
+  private volatile Optional<TakenBack> takenBack = Optional.empty();
+
+  private record TakenBack(String line, long nanos) {}
+
+  /** Continues with what the previous version of this bundle has applied in this node, if any. */
+  ActiveConfiguration(
+      BundleContext context,
+      ConfigurationAdmin admin,
+      Map<String, String> environment,
+      DeclaredSettings declared,
+      ConfigurationLoader loader) {
+    this.environment = environment;
+    this.providers = new Providers(context);
+    this.declared = declared;
+    this.writer = new ConfigAdminWriter(admin);
+    this.successor = new HandoverState(context, admin);
+    this.loader = loader;
+    try {
+      inForce = successor.find(loader).orElse(null);
+      direct = inForce == null ? direct : successor.directChanges();
+    } catch (IOException | E2dException e) {
+      throw new IllegalStateException("cannot read the active configuration from Config Admin", e);
+    }
+  }
+
+  void use(ConfigurationLoader fresh) {
+    loader = fresh;
+  }
+
+  /** Any thread. */
+  Optional<Configuration> inForce() {
+    return Optional.ofNullable(inForce);
+  }
+
+  /** The file with the direct changes, of which some may wait for a restart. */
+  Optional<LoadResult.Loaded> applied() {
+    return Optional.ofNullable(applied);
+  }
+
+  LoadResult.Loaded startable() {
+    return startable;
+  }
+
+  /** Why the file is not in force; empty if it is. */
+  List<ConfigurationProblem> problems() {
+    return problems;
+  }
+
+  List<String> notices() {
+    return ofFile;
+  }
+
+  /** The warnings about changes in Config Admin. Any thread. */
+  Stream<String> directNotices() {
+    return Stream.concat(
+        unsaved.stream(),
+        takenBack
+            .filter(last -> System.nanoTime() - last.nanos() < TOLD_NANOS)
+            .map(TakenBack::line)
+            .stream());
+  }
+
+  Set<String> discoveryTypes() {
+    return inForce == null ? Set.of() : providers.discoveryTypes(inForce);
+  }
+
+  /**
+   * At the start the launcher has checked the configuration already. A plugin that fails to install
+   * must not take the configuration away from a node that has data.
+   */
+  private ConfigurationLoader loader() {
+    return inForce == null
+        ? loader
+        : loader.with(
+            discoveryTypes(),
+            scheme -> StorageOffers.serve(providers.storageSchemes(inForce), scheme),
+            PLUGIN);
+  }
+
+  /** Checks a content of the file, as if these changes had been made in it. */
+  LoadResult check(ConfigurationSource content, List<SettingChange> changes) {
+    LoadResult result = loader().load(content, environment);
+    return result instanceof LoadResult.Loaded file
+        ? judged(combined(file, direct.without(changes)))
+        : result;
+  }
+
+  /** Reads the file. It decides the values of these changes, and all that it has changed itself. */
+  void reload(ConfigurationSource source, List<SettingChange> decided) {
+    LoadResult result = loader().load(source, environment);
+    if (result instanceof LoadResult.Loaded file) {
+      startable = file;
+      DirectChanges left =
+          (stored == null ? direct : direct.untouched(stored, file)).without(decided);
+      LoadResult both = combined(file, left);
+      result = judged(both instanceof LoadResult.Loaded ? both : file);
+      if (result instanceof LoadResult.Loaded accepted) {
+        takenBack = decided.isEmpty() ? takenBack : Optional.empty();
+        if (both instanceof LoadResult.Rejected) {
+          takeBack(left.toString(), "with the edited file, " + reason(both.problems().get(0)));
+        }
+        apply(file, accepted, both instanceof LoadResult.Loaded ? left : DirectChanges.NONE);
+        return;
+      }
+    }
+    problems = result.problems();
+    tell(Notices.rejected(problems, inForce != null), Level.ERROR);
+  }
+
+  /** Accepts what somebody has written to a PID, or writes the former values back. */
+  void review(String pid) throws IOException {
+    if (inForce == null) {
+      return;
+    }
+    try {
+      List<SettingChange> changes = writer.changes(pid, inForce, declared::get);
+      if (!changes.isEmpty()) {
+        accept(changes);
+      }
+    } catch (IllegalArgumentException e) {
+      takeBack(pid, e.getMessage());
+    }
+    publish(inForce);
+  }
+
+  private void accept(List<SettingChange> changes) {
+    if (stored == null) {
+      throw new IllegalArgumentException("the file has a mistake; correct that first");
+    }
+    DirectChanges all = direct.and(changes);
+    LoadResult result = judged(combined(stored, all));
+    if (!(result instanceof LoadResult.Loaded accepted)) {
+      throw new IllegalArgumentException(reason(result.problems().get(0)));
+    }
+    Configuration live = LiveUpdate.of(inForce, accepted.configuration()).inForce();
+    for (SettingChange change : changes) {
+      if (!change.valueIn(live).equals(change.valueIn(accepted.configuration()))) {
+        throw new IllegalArgumentException(change + " changes only at a restart");
+      }
+    }
+    List<ConfigurationProblem> refused = problems;
+    List<String> told = ofFile;
+    apply(stored, accepted, all);
+    if (!refused.isEmpty()) {
+      problems = refused;
+      ofFile = told;
+    }
+  }
+
+  private static String reason(ConfigurationProblem problem) {
+    return problem.origin().key() + ": " + problem.message();
+  }
+
+  private void takeBack(String what, String why) {
+    String line = Notices.takenBack(what, why);
+    LOG.warn("{}", line);
+    takenBack = Optional.of(new TakenBack(line, System.nanoTime()));
+  }
+
+  private LoadResult combined(LoadResult.Loaded file, DirectChanges changes) {
+    return changes.isEmpty()
+        ? file
+        : loader().change(file, changes.all(), ValueOrigin.CONFIG_ADMIN, environment);
+  }
+
+  /** A wrong value of a plugin that is in force already must not block other keys. */
+  private LoadResult judged(LoadResult result) {
+    if (!(result instanceof LoadResult.Loaded loaded)) {
+      return result;
+    }
+    Map<String, String> values = loaded.configuration().get(Keys.PLUGIN_SETTINGS);
+    if (inForce != null) {
+      result = result.with(new HarmfulChanges(inForce).in(loaded), List.of());
+    }
+    if (values.isEmpty()) {
+      return result;
+    }
+    Map<String, String> before = inForce == null ? values : inForce.get(Keys.PLUGIN_SETTINGS);
+    Map<Boolean, List<ConfigurationProblem>> isOld =
+        declared.get().problems(loaded).stream()
+            .collect(
+                Collectors.partitioningBy(
+                    problem -> {
+                      String name =
+                          problem.origin().key().substring((Keys.PLUGIN_SETTINGS + ".").length());
+                      return Objects.equals(before.get(name), values.get(name));
+                    }));
+    return result
+        .with(isOld.get(false), isOld.get(true))
+        .with(List.of(), declared.get().warnings(loaded));
+  }
+
+  private void apply(LoadResult.Loaded file, LoadResult.Loaded loaded, DirectChanges changes) {
+    DirectChanges needed = changes.effective(file.configuration(), loaded.configuration());
+    if (!needed.equals(changes)
+        && judged(combined(file, needed)) instanceof LoadResult.Loaded less) {
+      apply(file, less, needed);
+    } else {
+      activate(file, loaded, changes);
+    }
+  }
+
+  private void activate(LoadResult.Loaded file, LoadResult.Loaded loaded, DirectChanges changes) {
+    LiveUpdate update =
+        inForce == null
+            ? new LiveUpdate(loaded.configuration(), List.of())
+            : LiveUpdate.of(inForce, loaded.configuration());
+    try {
+      Set<String> written = publish(update.inForce());
+      if (!written.isEmpty()) {
+        LOG.info("applied the configuration of {} to {}", loaded.label(), written);
+      }
+      inForce = update.inForce();
+      stored = file;
+      applied = loaded;
+      problems = List.of();
+      note(changes);
+      successor.leave(inForce, direct);
+    } catch (IOException e) {
+      LOG.error("cannot apply the configuration", e);
+      String line = Notices.notHandedOn(loaded.label(), e);
+      problems =
+          List.of(
+              new ConfigurationProblem(
+                  ErrorCode.FAILED, new ValueOrigin(ValueOrigin.CONFIG_ADMIN, 0, ""), line));
+      tell(List.of(line), Level.ERROR);
+      return;
+    }
+    Stream<String> warnings = loaded.warnings().stream().map(ConfigurationProblem::toString);
+    tell(
+        Stream.concat(Notices.waiting(loaded, update.waiting()).stream(), warnings).toList(),
+        Level.WARN);
+  }
+
+  private Set<String> publish(Configuration configuration) throws IOException {
+    Set<String> written = writer.writePlugins(configuration, declared::get);
+    written.addAll(
+        writer.write(ConfigAdminProperties.of(configuration), ConfigAdminProperties.OPTIONAL));
+    return written;
+  }
+
+  private void note(DirectChanges now) {
+    DirectChanges ended = direct.without(now.all());
+    if (!ended.isEmpty()) {
+      LOG.info("the file decides {} again, instead of Config Admin", ended);
+    }
+    direct = now;
+    Optional<String> warning = now.warning(this::isSecret);
+    warning.filter(any -> !warning.equals(unsaved)).ifPresent(line -> LOG.warn("{}", line));
+    unsaved = warning;
+  }
+
+  private boolean isSecret(SettingChange change) {
+    return change.key().equals(Keys.PLUGIN_SETTINGS)
+        ? declared.get().isSecret(change.entry())
+        : change.key().hidden();
+  }
+
+  /** Returns a latch that opens when the bundles have got all that was published so far. */
+  CountDownLatch delivery() throws IOException {
+    return successor.afterDelivery(inForce, direct);
+  }
+
+  /** Logs the warnings if they have changed. */
+  private void tell(List<String> now, Level level) {
+    if (!now.isEmpty() && !now.equals(ofFile)) {
+      now.forEach(line -> LOG.atLevel(level).log("{}", line));
+    }
+    ofFile = now;
+  }
+}

@@ -1,0 +1,57 @@
+package sh.crit.e2d.config.internal.osgi;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Remembers since when the settings of other nodes differ from this node's. One thread. */
+final class Differences {
+  /**
+   * An operator needs this long to change all nodes, and Kubernetes to update the files of all
+   * pods.
+   */
+  static final Duration ROLLING_CHANGE = Duration.ofMinutes(2);
+
+  private final Map<String, Long> sinceNanos = new HashMap<>();
+
+  /** The form in which a node tells its settings. */
+  static String text(Map<String, String> settings) {
+    return settings.entrySet().stream().map(Object::toString).collect(Collectors.joining("\n"));
+  }
+
+  /**
+   * Returns a line for each key that has differed for longer than a rolling change takes.
+   *
+   * @param answers the {@link #text} of the other nodes, by their names
+   */
+  List<String> warnings(Map<String, String> own, Map<String, String> answers, long nanos) {
+    Map<String, List<String>> nodes = new TreeMap<>();
+    answers.forEach(
+        (node, text) ->
+            text.lines()
+                .map(line -> line.split("=", 2))
+                .filter(
+                    pair -> pair.length == 2 && !own.getOrDefault(pair[0], pair[1]).equals(pair[1]))
+                .forEach(
+                    pair -> nodes.computeIfAbsent(pair[0], any -> new ArrayList<>()).add(node)));
+    sinceNanos.keySet().retainAll(nodes.keySet());
+    List<String> lines = new ArrayList<>();
+    nodes.forEach(
+        (key, names) -> {
+          if (nanos - sinceNanos.computeIfAbsent(key, any -> nanos) >= ROLLING_CHANGE.toNanos()) {
+            lines.add(
+                key
+                    + " differs between this node and "
+                    + String.join(", ", names)
+                    + ", but must be the same on all nodes; compare e2d config get "
+                    + key
+                    + " on them, and correct it with e2d config set");
+          }
+        });
+    return lines;
+  }
+}

@@ -1,0 +1,93 @@
+package sh.crit.e2d.config.internal.osgi;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.config.internal.command.Settings;
+import sh.crit.e2d.config.internal.model.SharedSettings;
+import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.notice.WarningSource;
+
+/** Warns while other nodes differ from this one in a setting that has to be the same. */
+@Component(immediate = true, service = WarningSource.class)
+public final class SettingsComparison implements WarningSource {
+  private static final Logger LOG = LoggerFactory.getLogger(SettingsComparison.class);
+  private static final String TOPIC = "settings";
+  private static final Duration INTERVAL = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration PRESENCE = Duration.ofSeconds(10);
+
+  private final Settings settings;
+  private final Gossip gossip;
+  private final Questions questions;
+  private final Gossip.Subscription answering;
+  private final Differences differences = new Differences();
+  private final Loop loop = new Loop("the comparison of settings", Loop.BRIEF, LOG::error);
+  private volatile List<String> warnings = List.of();
+
+  @Activate
+  public SettingsComparison(
+      @Reference Settings settings, @Reference Gossip gossip, @Reference Questions questions) {
+    this.settings = settings;
+    this.gossip = gossip;
+    this.questions = questions;
+    this.answering =
+        questions.answer(TOPIC, Questions.Asker.ANYBODY, any -> Differences.text(own()));
+    loop.start("e2d-config-compare", INTERVAL, INTERVAL, this::compare);
+  }
+
+  private Map<String, String> own() {
+    try {
+      return SharedSettings.of(settings.state().inForce().configuration());
+    } catch (E2dException e) {
+      return Map.of();
+    }
+  }
+
+  /** A node of an earlier version does not know the question, and is left out. */
+  private void compare() {
+    Optional<String> token = gossip.published().map(NodeInfo::clusterToken);
+    Map<String, CompletableFuture<Questions.Reply>> replies = new TreeMap<>();
+    for (PeerSighting peer : gossip.sightings()) {
+      if (System.nanoTime() - peer.heardNanos() < PRESENCE.toNanos()
+          && token.equals(Optional.of(peer.info().clusterToken()))) {
+        replies.put(peer.info().name(), questions.ask(peer.info(), TOPIC, "", TIMEOUT));
+      }
+    }
+    Map<String, String> answers = new TreeMap<>();
+    replies.forEach(
+        (name, reply) -> {
+          if (reply.join().outcome() == Questions.Outcome.ANSWERED) {
+            answers.put(name, reply.join().text());
+          }
+        });
+    List<String> now = differences.warnings(own(), answers, System.nanoTime());
+    now.stream().filter(line -> !warnings.contains(line)).forEach(line -> LOG.warn("{}", line));
+    warnings = now;
+  }
+
+  @Override
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  @Deactivate
+  void close() {
+    loop.close();
+    answering.close();
+  }
+}

@@ -1,0 +1,273 @@
+package sh.crit.e2d.config.internal.osgi;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.zip.ZipEntry;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.service.cm.Configuration;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.config.ConfigurationFile;
+import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.config.internal.command.ConfigCommand;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+
+/** The commands about settings, and direct changes, with the real Config Admin. */
+class SettingsOSGiTest extends PublisherFixture {
+  private static final String SNAPSHOT = "sh.crit.e2d.snapshot";
+  private static final String FORMER = "snapshot: {file: \"s3://b/former\"}\n";
+  private static final String METATYPE =
+      """
+      <MetaData xmlns="http://www.osgi.org/xmlns/metatype/v1.2.0">
+        <OCD id="c" name="c">
+          <AD id="port" type="Integer" default="8500" min="1" max="65535"/>
+          <AD id=".token" type="Password" required="false"/>
+        </OCD>
+        <Designate pid="consul"><Object ocdref="c"/></Designate>
+      </MetaData>
+      """;
+
+  private String run(String line) throws E2dException {
+    List<String> words = List.of(line.split(" "));
+    Call call = new Call("config " + words.get(0), words.subList(1, words.size()), Map.of());
+    Call.Editor editor =
+        ConfigurationFile.forShell(new ConfigurationSource.File(file), Map.of(), true);
+    return new ConfigCommand(publisher).run(call.with(editor)).text(TextLayout.PLAIN);
+  }
+
+  private void assertRefused(String line, String told) throws IOException {
+    String before = Files.readString(file);
+    assertEquals(told, assertThrows(E2dException.class, () -> run(line)).getMessage());
+    assertEquals(before, Files.readString(file));
+  }
+
+  private String row(String key) throws E2dException {
+    return run("show")
+        .lines()
+        .filter(l -> l.startsWith(key + " "))
+        .findFirst()
+        .orElseThrow()
+        .replaceAll(" +", " ");
+  }
+
+  private void start(String yaml) throws IOException {
+    Files.writeString(file, yaml);
+    publish();
+  }
+
+  private void put(String pid, String name, Object value) throws IOException {
+    Configuration configuration = admin.getConfiguration(pid, "?");
+    Map<String, Object> all = new HashMap<>();
+    Optional.ofNullable(configuration.getProperties())
+        .ifPresent(old -> all.putAll(FrameworkUtil.asMap(old)));
+    all.put(name, value);
+    configuration.update(FrameworkUtil.asDictionary(all));
+  }
+
+  private void installPlugin() throws Exception {
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+    manifest.getMainAttributes().putValue("Bundle-SymbolicName", "consul");
+    Path jar = directory.resolve("consul.jar");
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+      out.putNextEntry(new ZipEntry("OSGI-INF/metatype/c.xml"));
+      out.write(METATYPE.getBytes(StandardCharsets.UTF_8));
+    }
+    framework.context().installBundle(jar.toUri().toString());
+  }
+
+  @Test
+  void setTellsWhenEachChangeTakesEffect() throws Exception {
+    start("name: one # mine\n");
+
+    List<String> answer =
+        run("set snapshot.file s3://b/e name two etcd.flags.snapshot-count 9").lines().toList();
+
+    assertEquals("s3://b/e", property(SNAPSHOT, "url"));
+    assertEquals("snapshot.file is s3://b/e. This is in force.", answer.get(0));
+    assertEquals("name is two. This takes effect at the next restart of e2d.", answer.get(1));
+    assertTrue(answer.get(2).contains("in its turn"), answer.get(2));
+    assertEquals("name one " + file + ":1; a restart would use two", row("name"));
+    assertTrue(Files.readString(file).startsWith("name: two # mine\n"));
+  }
+
+  @Test
+  void aWrongValueChangesNothing() throws Exception {
+    start("cluster: {size: 3}\ndiscovery: {initialPeers: [a]}\nhost: 10.0.0.1\n");
+
+    assertRefused(
+        "set zone a snapshot.interval 5",
+        "snapshot.interval: 5 has no unit; write a duration such as 30s, 5m or 1h30m");
+    assertRefused(
+        "unset cluster.size",
+        "cluster.size: was 3 and was removed; write cluster.size: 1 if the cluster should have that size");
+    assertEquals("", property(CORE, "zone"));
+  }
+
+  @Test
+  void onlyTheEnvironmentRemovesItsValue() throws Exception {
+    Files.writeString(file, "name: one\n");
+    publisher =
+        new ConfigurationPublisher(framework.context(), admin, Map.of("E2D_ZONE", "a"), PATIENCE);
+
+    assertTrue(
+        assertThrows(E2dException.class, () -> run("unset zone"))
+            .getMessage()
+            .contains("variable E2D_ZONE"));
+    run("set zone b");
+    assertEquals("b", property(CORE, "zone"));
+    assertTrue(run("unset zone").startsWith("zone is a."));
+  }
+
+  @Test
+  void aDirectChangeIsInForceAndWarnsUntilItIsKept() throws Exception {
+    start(FORMER);
+
+    put(SNAPSHOT, "url", "s3://b/other");
+
+    assertEquals("s3://b/other", property(CORE, "backupUrl"));
+    assertEquals(
+        "snapshot.file s3://b/other Config Admin; a restart would use s3://b/former",
+        row("snapshot.file"));
+    String warning = publisher.warnings().get(0);
+    assertTrue(warning.startsWith(EffectiveConfiguration.UNSAVED), warning);
+    run(warning.substring(warning.indexOf("e2d config ") + "e2d config ".length()));
+    assertEquals(FORMER.replace("former", "other"), Files.readString(file));
+    assertEquals(List.of(), publisher.warnings());
+  }
+
+  @Test
+  void aDirectChangeOutlastsOtherEditsAndAnUpdateOfTheBundle() throws Exception {
+    start(FORMER);
+    put(SNAPSHOT, "url", "s3://b/other");
+
+    Files.writeString(file, FORMER + "zone: a\n");
+    await().atMost(PATIENCE).until(() -> "a".equals(property(CORE, "zone")));
+    publisher.deactivate();
+    publish();
+
+    assertEquals("s3://b/other", property(SNAPSHOT, "url"));
+    assertEquals(1, publisher.warnings().size());
+    run("set snapshot.file s3://b/former");
+    assertEquals("s3://b/former", property(SNAPSHOT, "url"));
+    assertEquals(List.of(), publisher.warnings());
+  }
+
+  @Test
+  void anEditOfTheSameKeyEndsADirectChange() throws Exception {
+    start(FORMER);
+    put(SNAPSHOT, "url", "s3://b/other");
+
+    Files.writeString(file, FORMER.replace("former", "third"));
+
+    await().atMost(PATIENCE).until(publisher::warnings, List.of()::equals);
+    assertEquals("s3://b/third", property(SNAPSHOT, "url"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "snapshot, intervalMillis, 5m, 5m is not a number of milliseconds",
+    "snapshot, intervalMilis, 5, is not one of its properties",
+    "snapshot, compression, rar, is not a compression",
+    "core, requiredClusterSize, 2, requiredClusterSize",
+    "core, name, other, name changes only at a restart",
+    "gossip, bindPort, 1, follows from other settings"
+  })
+  void anInvalidDirectChangeIsTakenBack(String bundle, String name, String value, String told)
+      throws Exception {
+    start(FORMER);
+    String pid = "sh.crit.e2d." + bundle;
+    Object before = property(pid, name);
+
+    put(pid, name, value);
+
+    assertEquals(before, property(pid, name));
+    String warning = publisher.warnings().get(0);
+    assertTrue(warning.contains("was taken back") && warning.contains(told), warning);
+  }
+
+  @Test
+  void aPluginGetsItsCheckedSettingsAndItsSecretIsShownNowhere() throws Exception {
+    start("plugins: {settings: {consul: {port: 80}}}\n");
+    assertTrue(publisher.warnings().get(0).contains("is not a setting of any plugin"));
+    installPlugin();
+    assertEquals(80, property("consul", "port"));
+    assertEquals(List.of(), publisher.warnings());
+
+    assertRefused(
+        "set plugins.settings.consul.port 0",
+        "plugins.settings.consul.port: 0 is out of range; write a number from 1 up to 65535");
+    assertRefused(
+        "set plugins.settings.consul.prot 1",
+        "plugins.settings.consul.prot is not a setting of any plugin; did you mean plugins.settings.consul.port?");
+    String said = run("set plugins.settings.consul.token hush-1");
+    assertEquals("hush-1", property("consul", ".token"));
+    put("consul", ".token", "hush-2");
+    said +=
+        run("show")
+            + run("get plugins.settings.consul.token")
+            + run("get plugins.settings")
+            + publisher.warnings()
+            + publisher.disclose()
+            + log.list;
+
+    assertFalse(said.contains("hush"), said);
+    assertEquals(
+        "hush-2",
+        publisher.disclose().orElseThrow().withheld().get("plugins.settings.consul.token"));
+    run("unset plugins.settings");
+    assertNull(property("consul", "port"));
+    assertEquals("plugins.settings.consul.port 8500 default", row("plugins.settings.consul.port"));
+  }
+
+  @Test
+  void whatAPluginDoesNotDeclareIsLeftAlone() throws Exception {
+    start(FORMER);
+    installPlugin();
+
+    put("consul", "own", "kept");
+    put("another", "own", "kept");
+    assertEquals(List.of(), publisher.warnings());
+    put("consul", "port", "many");
+
+    assertNull(property("consul", "port"));
+    assertEquals("kept", property("consul", "own"));
+    assertEquals("kept", property("another", "own"));
+  }
+
+  @Test
+  void tabOffersKeysAndValues() throws Exception {
+    start(FORMER);
+    installPlugin();
+    ConfigCommand command = new ConfigCommand(publisher);
+
+    assertTrue(
+        command
+            .complete(new Call("config set", List.of("zone", "a"), Map.of()))
+            .containsAll(List.of("cluster.size", "plugins.settings.consul.port")));
+    assertEquals(
+        List.of("true", "false"),
+        command.complete(new Call("config set", List.of("snapshot.encryption"), Map.of())));
+    assertEquals(
+        List.of("snapshot.file"), command.complete(new Call("config unset", List.of(), Map.of())));
+  }
+}

@@ -1,0 +1,152 @@
+package sh.crit.e2d.launcher.internal;
+
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.config.ConfigurationFile;
+import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
+import sh.crit.e2d.launcher.internal.client.ControlClient;
+import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.TextLayout;
+
+/**
+ * Lets the running node show and check settings, or does that here if none uses the configuration.
+ * This process writes the file in both cases, because the node may lack the right.
+ */
+@CommandSpec(name = "config show")
+@CommandSpec(name = "config get")
+@CommandSpec(name = "config set")
+@CommandSpec(name = "config unset")
+record SettingsCommands(ProgramContext context) implements ProgramCommand {
+
+  @Override
+  public int run(Call typed) throws E2dException {
+    ProcessEnvironment around = context.around();
+    ConfigurationChoice choice = context.choice(typed);
+    ConfigurationSource source = LibraryChecker.source(choice);
+    Call call = withInput(typed);
+    boolean changes = call.name().endsWith("set");
+    if (changes) {
+      call = call.with(ConfigurationFile.forCall(source, around.environment(), call));
+    }
+    OptionalInt answered =
+        choice.text().isPresent() ? OptionalInt.empty() : ask(call, choice, changes);
+    if (answered.isPresent()) {
+      return answered.getAsInt();
+    }
+    CommandResult<?> result = stored(source).run(call);
+    String text =
+        call.json() ? Gsons.UNESCAPED.toJson(result.value()) : result.text(TextLayout.PLAIN);
+    return context.print(text + System.lineSeparator());
+  }
+
+  /**
+   * Returns the exit code of the node's answer, or nothing if this process has to answer. The file
+   * can always be shown, but is not changed behind a node that cannot be reached.
+   */
+  private OptionalInt ask(Call call, ConfigurationChoice choice, boolean changes)
+      throws E2dException {
+    Optional<NodeFiles> files = files(choice);
+    if (files.isEmpty()) {
+      return OptionalInt.empty();
+    }
+    List<String> words = new ArrayList<>(new RemoteCommands(context).words(call));
+    words.addAll(
+        2, choice.file().map(file -> List.of("--config", file.toString())).orElse(List.of()));
+    ClientTimeouts timeout = RemoteCommands.timeout(call, context.catalog());
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    try {
+      int code =
+          new ControlClient(files.get(), timeout, context.around().screen(), call.editor())
+              .call(words, call.json(), context.around().out(), errors);
+      if (code == ErrorCode.NOT_RUNNING.exitCode()
+          || (code != 0 && call.name().equals("config show"))) {
+        return OptionalInt.empty();
+      }
+      context.around().err().writeBytes(errors.toByteArray());
+      return OptionalInt.of(code);
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.NOT_RUNNING && changes) {
+        throw e;
+      } else if (e.code() != ErrorCode.NOT_RUNNING) {
+        context.warn("only the file is shown, because the node cannot be asked: " + e.getMessage());
+      }
+      return OptionalInt.empty();
+    }
+  }
+
+  /** Empty if a mistake hides the data directory; reading the file then tells of that. */
+  private Optional<NodeFiles> files(ConfigurationChoice choice) {
+    try {
+      return Optional.of(context.checker().files(choice));
+    } catch (E2dException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Replaces each value {@code -} by a line of standard input, which keeps a secret out of the list
+   * of processes. The configuration has been chosen already.
+   */
+  private Call withInput(Call call) throws E2dException {
+    List<String> arguments = new ArrayList<>(call.arguments());
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(context.around().in(), StandardCharsets.UTF_8));
+    for (int i = 1; call.name().equals("config set") && i < arguments.size(); i += 2) {
+      if (arguments.get(i).equals(ProgramContext.STANDARD_INPUT)) {
+        arguments.set(
+            i,
+            line(in, arguments.get(i - 1))
+                .orElseThrow(() -> call.wrong("standard input has no line for the value -")));
+      }
+    }
+    Map<String, String> flags = new LinkedHashMap<>(call.flags());
+    flags.remove("--config");
+    return new Call(call.name(), arguments, flags);
+  }
+
+  private Optional<String> line(BufferedReader in, String key) {
+    Console console = context.around().keyboard() ? System.console() : null;
+    try {
+      return console == null
+          ? Optional.ofNullable(in.readLine())
+          : Optional.ofNullable(console.readPassword("%s: ", key)).map(String::new);
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private Command stored(ConfigurationSource source) {
+    return new LibraryChecker(context.around().layout(), context.around().environment())
+        .settings(source);
+  }
+
+  @Override
+  public List<String> complete(Call call) {
+    try {
+      boolean piped = call.value("--config").equals(ProgramContext.STANDARD_INPUT);
+      ConfigurationChoice choice = piped ? ConfigurationChoice.builtIn() : context.choice(call);
+      return stored(LibraryChecker.source(choice)).complete(call);
+    } catch (E2dException e) {
+      return List.of();
+    }
+  }
+}
