@@ -10,7 +10,8 @@ import sh.crit.e2d.api.model.Vitals;
 
 /**
  * The running appliance, for commands and monitoring. An OSGi service, registered while core is
- * active.
+ * active. Every node and companion has it, so it is the service for observing. What needs a node
+ * that manages its cluster asks for {@link ClusterManager} instead.
  *
  * <p>Threading: every method may be called from any thread; those that use etcd block for up to a
  * few seconds. Errors: if etcd cannot be reached, the result shows that; there is no exception,
@@ -36,18 +37,31 @@ public interface Appliance {
    */
   List<MemberView> members() throws E2dException;
 
-  /** Calls discovery now; blocks until the provider has answered, at most 20 seconds. */
-  DiscoveryView discover();
-
-  /** Returns what the node would do next, without doing it. */
-  PlanView plan();
+  /**
+   * Calls discovery now; blocks until the provider has answered, at most 20 seconds. Only a {@link
+   * ClusterManager} finds any peers.
+   */
+  default DiscoveryView discover() {
+    return new DiscoveryView("", List.of(), List.of(), List.of(), CompanionView.REFUSAL, 0);
+  }
 
   /**
-   * The last decisions that changed anything, newest first.
+   * Returns what the node would do next, without doing it. Only a {@link ClusterManager} has any
+   * steps.
+   */
+  default PlanView plan() {
+    return new PlanView(0, "", CompanionView.REFUSAL, List.of(), List.of(), List.of());
+  }
+
+  /**
+   * The last decisions that changed anything, newest first. Only a {@link ClusterManager} makes
+   * any.
    *
    * @param limit the maximum number, at least 1
    */
-  List<ExplanationView> explain(int limit);
+  default List<ExplanationView> explain(int limit) {
+    return List.of();
+  }
 
   /** Checks this node and its view of the cluster now. */
   HealthView health();

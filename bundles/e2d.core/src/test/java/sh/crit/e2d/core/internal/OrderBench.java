@@ -242,7 +242,9 @@ public final class OrderBench {
         List::of,
         () -> nobody,
         Optional::empty,
-        () -> certificates);
+        () -> certificates,
+        Optional::empty,
+        () -> {});
   }
 
   private EngineConfig config() {

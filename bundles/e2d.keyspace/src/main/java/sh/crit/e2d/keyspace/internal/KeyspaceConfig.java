@@ -10,9 +10,6 @@ public @interface KeyspaceConfig {
   @AttributeDefinition(description = "the node's data directory, absolute")
   String dataDir();
 
-  @AttributeDefinition(description = "whether somebody else runs the cluster")
-  boolean companion() default false;
-
   @AttributeDefinition(
       description = "on a companion, the database file of a member; empty for none")
   String database() default "";

@@ -7,6 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.Call;
@@ -38,7 +39,7 @@ public final class BundleCommand implements Command {
   private final Appliance appliance;
 
   @Activate
-  public BundleCommand(@Reference RecoveryBundles bundles, @Reference Appliance appliance) {
+  public BundleCommand(@Reference RecoveryBundles bundles, @Reference ClusterManager appliance) {
     this.bundles = bundles;
     this.appliance = appliance;
   }

@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -35,7 +36,7 @@ public final class StandbyCommand implements Command {
   private final Appliance appliance;
 
   @Activate
-  public StandbyCommand(@Reference Appliance appliance) {
+  public StandbyCommand(@Reference ClusterManager appliance) {
     this.appliance = appliance;
   }
 

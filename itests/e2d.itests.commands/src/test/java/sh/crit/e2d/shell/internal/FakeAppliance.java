@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
@@ -19,7 +19,7 @@ import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StatusView;
 
 /** An appliance whose answers the test sets. {@code health} can be made to hang. */
-public final class FakeAppliance implements Appliance {
+public final class FakeAppliance implements ClusterManager {
   public final CountDownLatch hanging = new CountDownLatch(1);
   public final CountDownLatch interrupted = new CountDownLatch(1);
   public final AtomicInteger shutdowns = new AtomicInteger();

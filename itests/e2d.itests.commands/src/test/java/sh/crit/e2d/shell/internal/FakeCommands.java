@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Declaration;
@@ -77,6 +78,8 @@ public final class FakeCommands implements CommandSource {
   private Object reference(Type type) {
     return type instanceof ParameterizedType optional
         ? Optional.ofNullable(services.get(optional.getActualTypeArguments()[0]))
-        : services.get(type);
+        : type == ClusterManager.class
+            ? appliance().filter(ClusterManager.class::isInstance).orElse(null)
+            : services.get(type);
   }
 }

@@ -24,6 +24,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.launcher.internal.framework.SystemPackages;
 import sh.crit.e2d.shell.internal.control.Client;
@@ -35,6 +36,7 @@ import sh.crit.e2d.testkit.osgi.BundleFramework;
  */
 @Timeout(120)
 class ShellOSGiTest {
+  private static final String[] NODE = {Appliance.class.getName(), ClusterManager.class.getName()};
   @TempDir private Path dir;
   private final FakeAppliance appliance = new FakeAppliance();
   @RegisterExtension final BundleFramework framework = new BundleFramework();
@@ -69,8 +71,7 @@ class ShellOSGiTest {
   @Test
   void coreMayAppearAndDisappear() throws Exception {
     assertEquals(1, Client.run(socket, false, "status").exitCode());
-    ServiceRegistration<Appliance> core =
-        framework.context().registerService(Appliance.class, appliance, null);
+    ServiceRegistration<?> core = framework.context().registerService(NODE, appliance, null);
     Client.Reply status = Client.run(socket, false, "status");
     assertEquals(0, status.exitCode(), status.err());
     core.unregister();
@@ -80,14 +81,14 @@ class ShellOSGiTest {
   /** As after a change of the configuration, when a monitor asks for the status. */
   @Test
   void aCoreThatIsBeingReplacedIsWaitedFor() throws Exception {
-    framework.context().registerService(Appliance.class, appliance, null).unregister();
+    framework.context().registerService(NODE, appliance, null).unregister();
     try (Client client = new Client(socket)) {
       client.line(false, "status");
       await()
           .pollInterval(Duration.ofMillis(5))
           .atMost(Duration.ofMinutes(1))
           .until(ShellOSGiTest::aCommandWaits);
-      framework.context().registerService(Appliance.class, appliance, null);
+      framework.context().registerService(NODE, appliance, null);
 
       assertEquals(0, client.reply().exitCode());
     }
@@ -102,7 +103,7 @@ class ShellOSGiTest {
   @Test
   void backupsMayAppearAndDisappear() throws Exception {
     BundleContext context = framework.context();
-    context.registerService(Appliance.class, appliance, null);
+    context.registerService(NODE, appliance, null);
     Client.Reply absent =
         new Client.Reply(1, "", "e2d: no backups are configured: set snapshot.file\n");
     assertEquals(absent, Client.run(socket, false, "snapshot", "list"));
@@ -124,7 +125,7 @@ class ShellOSGiTest {
 
   @Test
   void gogoFindsTheCommandsAndItsOwn() throws Exception {
-    framework.context().registerService(Appliance.class, appliance, null);
+    framework.context().registerService(NODE, appliance, null);
     Client.Reply piped = line("e2d:members | grep alpha");
     assertEquals(0, piped.exitCode(), piped.err());
     assertTrue(piped.out().startsWith("alpha  8e9e05c52164694d"), piped.out());

@@ -96,10 +96,9 @@ public final class ConfigAdminProperties {
   private void putCompanion(Configuration from) {
     Optional<Path> database =
         from.get(Keys.COMPANION_ETCD_DATA_DIR).map(dir -> new NodeFiles(dir).database());
-    for (Pid pid : List.of(Pid.SNAPSHOT, Pid.KEYSPACE)) {
-      put(pid, "companion", true);
-      put(pid, "database", database);
-    }
+    put(Pid.KEYSPACE, "database", database);
+    put(Pid.SNAPSHOT, "database", database);
+    put(Pid.SNAPSHOT, "companion", true);
     put(Pid.ETCD, "companion", true);
     put(Pid.ETCD, "caCert", from.get(Keys.COMPANION_CA_CERT));
     put(Pid.ETCD, "serverCert", from.get(Keys.COMPANION_CERT));

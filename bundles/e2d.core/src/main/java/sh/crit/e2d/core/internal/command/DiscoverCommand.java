@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.Call;
@@ -27,7 +28,7 @@ public final class DiscoverCommand implements Command {
   private final Appliance appliance;
 
   @Activate
-  public DiscoverCommand(@Reference Appliance appliance) {
+  public DiscoverCommand(@Reference ClusterManager appliance) {
     this.appliance = appliance;
   }
 

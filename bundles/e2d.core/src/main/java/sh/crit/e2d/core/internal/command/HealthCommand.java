@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.NodeHealthView;
@@ -45,7 +46,7 @@ public final class HealthCommand implements Command {
     if (!call.has("--all") && call.argument().isEmpty()) {
       return new CommandResult<>(appliance.health(), HealthCommand::text, HealthView::healthy);
     }
-    if (appliance.isCompanion()) {
+    if (!(appliance instanceof ClusterManager)) {
       throw call.refused(CompanionView.REFUSAL + "; it knows no other nodes");
     }
     Nodes others = nodes.orElseThrow(() -> call.refused(OrderCommand.NO_NODES));

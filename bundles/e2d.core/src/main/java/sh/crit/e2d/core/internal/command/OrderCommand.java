@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.OrderView;
@@ -114,7 +115,7 @@ public final class OrderCommand implements Command {
   private final Optional<Nodes> nodes;
 
   @Activate
-  public OrderCommand(@Reference Appliance appliance, @Reference Optional<Nodes> nodes) {
+  public OrderCommand(@Reference ClusterManager appliance, @Reference Optional<Nodes> nodes) {
     this.appliance = appliance;
     this.nodes = nodes;
   }

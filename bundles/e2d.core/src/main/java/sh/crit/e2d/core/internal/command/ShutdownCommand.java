@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -32,7 +33,7 @@ public final class ShutdownCommand implements Command {
   public CommandResult<?> run(Call call) throws E2dException {
     appliance.shutdown();
     return new CommandResult<>(
-        new Stopped(!appliance.isCompanion()),
+        new Stopped(appliance instanceof ClusterManager),
         (answer, screen) ->
             (answer.stopped() ? "etcd has stopped; " : "") + "the appliance shuts down");
   }

@@ -20,14 +20,11 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.CompanionView;
-import sh.crit.e2d.api.service.DiscoveryView;
-import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
-import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
@@ -228,21 +225,6 @@ public final class CompanionAppliance implements Appliance {
         .view()
         .own()
         .map(own -> new SpaceView(own.dbSize(), own.dbInUse(), own.dbQuota(), ""));
-  }
-
-  @Override
-  public DiscoveryView discover() {
-    return new DiscoveryView("", List.of(), List.of(), List.of(), CompanionView.REFUSAL, 0);
-  }
-
-  @Override
-  public PlanView plan() {
-    return new PlanView(0, "", CompanionView.REFUSAL, List.of(), List.of(), List.of());
-  }
-
-  @Override
-  public List<ExplanationView> explain(int limit) {
-    return List.of();
   }
 
   @Override

@@ -51,7 +51,7 @@ final class CoreAssembly implements AutoCloseable {
   private final ApplianceService appliance;
   private volatile CoreConfig config;
 
-  CoreAssembly(CoreServices services, CoreConfig config) {
+  CoreAssembly(CoreServices services, CoreConfig config, Runnable end) {
     this.services = services;
     this.config = config;
     secured = services.gossip().state().secured();
@@ -83,7 +83,9 @@ final class CoreAssembly implements AutoCloseable {
             lost::warnings,
             providers::askNow,
             services.snapshots(),
-            () -> services.certificates().get().map(NodeCertificates::state).orElse(List.of()));
+            () -> services.certificates().get().map(NodeCertificates::state).orElse(List.of()),
+            standby::view,
+            end);
   }
 
   /**
@@ -216,10 +218,6 @@ final class CoreAssembly implements AutoCloseable {
 
   ApplianceService appliance() {
     return appliance;
-  }
-
-  StandbyControl standby() {
-    return standby;
   }
 
   /** Ends all work; etcd keeps running. */

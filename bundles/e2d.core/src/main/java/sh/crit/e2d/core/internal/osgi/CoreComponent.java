@@ -3,7 +3,6 @@ package sh.crit.e2d.core.internal.osgi;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
@@ -17,22 +16,10 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
-import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
-import sh.crit.e2d.api.service.DiscoveryView;
-import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealthView;
-import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.api.service.PastOrderView;
-import sh.crit.e2d.api.service.PlanView;
-import sh.crit.e2d.api.service.RestoreView;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.SpaceView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.core.internal.engine.EngineConfig.CoreConfig;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
@@ -56,18 +43,18 @@ import sh.crit.e2d.spi.vitals.VitalsSource;
  * running engine; a changed service causes a new engine, while etcd keeps serving.
  */
 @Component(
-    service = Appliance.class,
+    service = {},
     immediate = true,
     configurationPid = "sh.crit.e2d.core",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = CoreConfig.class)
-public final class CoreComponent implements Appliance {
+public final class CoreComponent {
   private final AtomicReference<Backups> backups = new AtomicReference<>();
   private final AtomicReference<VitalsSource> vitals = new AtomicReference<>();
   private final BundleContext context;
   private final CoreAssembly core;
-  private final Appliance appliance;
   private final ServiceRegistration<PlatformCheck> platformCheck;
+  private ServiceRegistration<?> appliance;
 
   @Reference private volatile List<WarningSource> warnings = List.of();
 
@@ -122,8 +109,7 @@ public final class CoreComponent implements Appliance {
             () -> Optional.ofNullable(orchestrator),
             () -> warnings,
             () -> Optional.ofNullable(vitals.get()).map(VitalsSource::vitals).orElse(Vitals.NONE));
-    core = new CoreAssembly(services, config);
-    appliance = core.appliance();
+    core = new CoreAssembly(services, config, () -> FrameworkStop.begin(context));
     core.start();
     PlatformCheck check = core.providers()::findings;
     platformCheck = context.registerService(PlatformCheck.class, check, null);
@@ -172,6 +158,13 @@ public final class CoreComponent implements Appliance {
     core.engine().providersChanged();
   }
 
+  /** Called after the services that are present have been bound. */
+  @Activate
+  void register() {
+    String[] types = {Appliance.class.getName(), ClusterManager.class.getName()};
+    appliance = context.registerService(types, core.appliance(), null);
+  }
+
   @Modified
   void modified(CoreConfig config) {
     core.reconfigure(config);
@@ -179,83 +172,8 @@ public final class CoreComponent implements Appliance {
 
   @Deactivate
   void deactivate() {
+    appliance.unregister();
     platformCheck.unregister();
     core.close();
-  }
-
-  @Override
-  public StatusView status() {
-    return appliance.status().with(core.standby().view());
-  }
-
-  @Override
-  public StatusView localStatus() {
-    return appliance.localStatus();
-  }
-
-  @Override
-  public List<Ailment> ailments() {
-    return appliance.ailments();
-  }
-
-  @Override
-  public List<RestoreView> restores() {
-    return appliance.restores();
-  }
-
-  @Override
-  public Vitals vitals() {
-    return appliance.vitals();
-  }
-
-  @Override
-  public List<MemberView> members() throws E2dException {
-    return appliance.members();
-  }
-
-  @Override
-  public DiscoveryView discover() {
-    return appliance.discover();
-  }
-
-  @Override
-  public PlanView plan() {
-    return appliance.plan();
-  }
-
-  @Override
-  public List<ExplanationView> explain(int limit) {
-    return appliance.explain(limit);
-  }
-
-  @Override
-  public HealthView health() {
-    return appliance.health();
-  }
-
-  @Override
-  public Optional<SpaceView> space() {
-    return appliance.space();
-  }
-
-  @Override
-  public OrderView order(Order order, Consumer<String> progress) throws E2dException {
-    return appliance.order(order, progress);
-  }
-
-  @Override
-  public List<PastOrderView> pastOrders() {
-    return appliance.pastOrders();
-  }
-
-  @Override
-  public List<String> newerBackups(String backup) throws E2dException {
-    return appliance.newerBackups(backup);
-  }
-
-  @Override
-  public void shutdown() throws E2dException {
-    appliance.shutdown();
-    FrameworkStop.begin(context);
   }
 }

@@ -17,8 +17,8 @@ import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealthView;
@@ -30,6 +30,7 @@ import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Decision;
@@ -45,7 +46,7 @@ import sh.crit.e2d.core.internal.order.OrderWait;
 import sh.crit.e2d.core.internal.order.SpaceMaintenance;
 
 /** The appliance's service for commands and monitoring, based on one engine. */
-public final class ApplianceService implements Appliance {
+public final class ApplianceService implements ClusterManager {
   private static final Logger LOG = LoggerFactory.getLogger(ApplianceService.class);
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
   private static final Duration RECHECK_DEADLINE = Duration.ofSeconds(1);
@@ -69,6 +70,8 @@ public final class ApplianceService implements Appliance {
   private final Stragglers stragglers = new Stragglers();
   private final Supplier<DiscoveryView> discovery;
   private final Supplier<Optional<Snapshots>> snapshots;
+  private final Supplier<Optional<StandbyView>> standby;
+  private final Runnable end;
   private volatile boolean stopping;
 
   /**
@@ -79,6 +82,7 @@ public final class ApplianceService implements Appliance {
    * @param lostFiles the files that were deleted while the node runs, one line each
    * @param snapshots the current service that makes backups
    * @param certificates the last state of the certificates that the node depends on
+   * @param end ends the appliance after its etcd has stopped
    */
   public ApplianceService(
       EngineParts parts,
@@ -88,7 +92,9 @@ public final class ApplianceService implements Appliance {
       Supplier<List<String>> lostFiles,
       Supplier<DiscoveryView> discovery,
       Supplier<Optional<Snapshots>> snapshots,
-      Supplier<List<CertificateView>> certificates) {
+      Supplier<List<CertificateView>> certificates,
+      Supplier<Optional<StandbyView>> standby,
+      Runnable end) {
     BackupReport backups =
         new BackupReport(() -> !engine.config().backupUrl().isEmpty(), snapshots);
     this.parts = parts;
@@ -105,26 +111,34 @@ public final class ApplianceService implements Appliance {
         new StatusReport(
             parts,
             engine,
-            () ->
-                Stream.of(
-                        space.warnings().stream(),
-                        orders.corruption().warning().stream(),
-                        warnings.get().stream())
-                    .flatMap(lines -> lines)
-                    .toList(),
+            () -> withOwn(warnings.get()),
             backups,
             certificates,
             reconciler,
             orders.updates());
     this.health = new HealthReport(parts, () -> engine.config().clientUrl(), lostFiles, backups);
     this.discovery = discovery;
+    this.standby = standby;
+    this.end = end;
     this.snapshots = snapshots;
     this.members = new MemberReport(parts.cluster(), stragglers, parts.scheduler()::nanos);
   }
 
+  private List<String> withOwn(List<String> warnings) {
+    return Stream.of(
+            space.warnings().stream(), orders.corruption().warning().stream(), warnings.stream())
+        .flatMap(lines -> lines)
+        .toList();
+  }
+
   @Override
   public StatusView status() {
-    return engine.snapshot().map(this::status).orElseGet(status::starting).withRestores(restores());
+    return engine
+        .snapshot()
+        .map(this::status)
+        .orElseGet(status::starting)
+        .withRestores(restores())
+        .with(standby.get());
   }
 
   /**
@@ -344,5 +358,6 @@ public final class ApplianceService implements Appliance {
     if (machineGoes) {
       NodeShutdown.storeRemains(parts, engine.snapshot().orElseThrow());
     }
+    end.run();
   }
 }

@@ -39,7 +39,7 @@ import sh.crit.e2d.spi.snapshot.StoredHistory;
 @Component(
     service = {},
     immediate = true,
-    configurationPid = "sh.crit.e2d.keyspace",
+    configurationPid = {"sh.crit.e2d.companion", "sh.crit.e2d.keyspace"},
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class CompanionRecordsComponent {
 
@@ -67,9 +67,6 @@ public final class CompanionRecordsComponent {
 
   @Activate
   void activate(BundleContext context, KeyspaceConfig config) {
-    if (!config.companion()) {
-      return;
-    }
     Path directory = new NodeFiles(Path.of(config.dataDir())).storedCopy();
     InstantSource clock = InstantSource.system();
     CompanionRecords records =

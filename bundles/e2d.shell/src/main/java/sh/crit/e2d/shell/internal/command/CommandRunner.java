@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.spi.command.Call;
@@ -28,7 +28,8 @@ public record CommandRunner(CommandSource source) {
   public CommandResult<?> run(Call call, Consumer<String> progress, Optional<OutputStream> download)
       throws E2dException {
     Declaration command = source.catalog().ofNode(call.name()).orElseThrow(() -> outside(call));
-    if (command.ownCluster() && source.appliance().filter(Appliance::isCompanion).isPresent()) {
+    if (command.ownCluster()
+        && source.appliance().filter(present -> !(present instanceof ClusterManager)).isPresent()) {
       boolean order = Set.of(Section.MAINTENANCE, Section.REPAIR).contains(command.section());
       String advice =
           order

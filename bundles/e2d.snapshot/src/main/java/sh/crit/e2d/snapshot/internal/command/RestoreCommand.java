@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.Snapshots;
@@ -60,7 +61,7 @@ public final class RestoreCommand implements Command {
     if (call.has("--to")) {
       return unpack(call, at);
     }
-    if (appliance.isCompanion()) {
+    if (!(appliance instanceof ClusterManager)) {
       throw call.refused(
           CompanionView.REFUSAL + "; e2d snapshot export writes a file that its owner can restore");
     }
